@@ -3,6 +3,7 @@ import type { HomeView, Recoverable } from '../contract/home.ts';
 import { describeLongPause } from '../contract/long-pause.ts';
 import { roundedDuration } from '../contract/outage-words.ts';
 import { formatDuration, systemName } from '../contract/wording.ts';
+import { EXIT, type ExitStatus } from '../contract/exit-codes.ts';
 import type { Session } from './session.ts';
 import type { Colour } from './terminal.ts';
 
@@ -17,21 +18,24 @@ const COLOURS: Readonly<Record<Recoverable, Colour>> = {
 const figure = (seconds: number | null, limit: number | null, word: string): string =>
   `${seconds === null ? 'not known' : roundedDuration(seconds)}${limit === null ? '' : ` (${word} ${formatDuration(limit)})`}`;
 
-export function printSystems({ terminal, command }: Pick<Session, 'terminal' | 'command'>, home: HomeView): void {
+export function printSystems({ terminal, command }: Pick<Session, 'terminal' | 'command'>, home: HomeView): ExitStatus {
   const { headline, detail, systems, incidents = [], open_runs: open } = home;
   terminal.document({ headline, systems, incidents, open_runs: open, last_tested: home.last_tested ?? null });
   const pause = describeLongPause(home, Date.now());
-  if (pause !== null)
+  const alarms = systems.flatMap(({ ransomware }) => ransomware ?? []);
+  if (pause !== null && alarms.length === 0)
     terminal.line(
       `${terminal.paint('amber', pause.headline)}\n${pause.detail}\nTo test them now:\n  ${command(['prove', '--all'])}\n`,
     );
   terminal.line(terminal.paint('bold', headline));
-  if (systems.length === 0 || incidents.length > 0) terminal.line(detail);
+  if (systems.length === 0 || incidents.length > 0 || alarms.length > 0) terminal.line(detail);
   for (const { system, recoverable, answer, because, takes_s, rto_s, lost_s, rpo_s } of systems) {
     terminal.line(`\n${systemName(system)}: ${terminal.paint(COLOURS[recoverable], answer)}. ${because}`);
     terminal.line(`  It would take:  ${figure(takes_s, rto_s, 'target')}`);
     terminal.line(`  You would lose: ${figure(lost_s, rpo_s, 'allowed')}`);
   }
+  for (const id of alarms.flatMap(({ accept_id }) => accept_id ?? []))
+    terminal.line(`\nIf the change to the files is intended:\n  ${command(['prove', '--accept', id])}`);
   for (const { system } of systems.filter(({ is_left_down }) => is_left_down))
     terminal.line(
       `\nIf ${systemName(system)} works again:\n  ${command(['incident', 'mark-up', system, '--by', 'NAME'])}`,
@@ -41,4 +45,5 @@ export function printSystems({ terminal, command }: Pick<Session, 'terminal' | '
   if (open.length === 0 && incidents.length > 0)
     terminal.line(`\nTo close the outage:\n  ${command(['incident', 'close', '--by', 'NAME'])}`);
   if (systems.length === 0) terminal.line(`\nTo begin:\n  ${command(['prove', 'PATH'])}`);
+  return alarms.length === 0 ? EXIT.good : EXIT.bad;
 }

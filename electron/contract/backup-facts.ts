@@ -32,6 +32,11 @@ const VERDICT = {
   databases_not_restored: Count,
   /** The number of unaccepted changes since the previous backup. */
   changes: Count,
+  /** The id that accepts these changes, and the verdict without them. */
+  comparison: Text,
+  if_accepted: z.object({ outcome: Text, fault: BackupFault.exactOptional() }),
+  /** With signs of ransomware, the time of the last clean backup. */
+  last_clean_at: Text.nullable(),
   /** Sentences on the limits of the test. They are not a warning. */
   note: Text,
   /** What was checked, if the backup was read but not restored. */

@@ -1,7 +1,7 @@
 /** A copy held against an earlier one. Names of tables, folders and settings files, and counts; never their content. */
 import { z } from 'zod';
 import { Timestamp } from './scalars.ts';
-import { formatBytes } from './wording.ts';
+import { formatBytes, formatUtcDateTime } from './wording.ts';
 
 const Count = z.int().nonnegative();
 
@@ -16,22 +16,29 @@ export const ComparedCount = z.object({
 export type ComparedCount = z.infer<typeof ComparedCount>;
 
 export const CopyChange = z.object({
-  kind: z.enum(['gone', 'fewer', 'smaller', 'emptied', 'changed', 'noise']),
+  kind: z.enum(['gone', 'fewer', 'smaller', 'emptied', 'changed', 'noise', 'ransomware']),
   /** The names in the proof's tree that lead to the part; none for the copy itself. */
   path: z.array(z.string()),
   text: z.string(),
 });
 export type CopyChange = z.infer<typeof CopyChange>;
 
+/** A table of sessions, caches, queues or logs, with its rows in both backups. */
+export const LeftOutTable = z.object({ name: z.string(), before: Count, now: Count });
+export type LeftOutTable = z.infer<typeof LeftOutTable>;
+
 export const Comparison = z.object({
   /** What `prove --accept` takes. Null where two copies were compared on request. */
   id: z.string().nullable(),
-  before: z.object({ name: z.string(), made_at: Timestamp }),
-  /** Each is a warning, unless `is_accepted`. */
+  /** Null for a first backup that is suspicious by itself. */
+  before: z.object({ name: z.string(), made_at: Timestamp }).nullable(),
+  /** Unless `is_accepted`, `ransomware` fails the test and every other kind is a warning. */
   changes: z.array(CopyChange),
   is_accepted: z.boolean(),
   /** The counts that changed, then the totals. */
   counts: z.array(ComparedCount),
+  /** These are not judged one by one. They count in the total. */
+  left_out: z.array(LeftOutTable).optional(),
 });
 export type Comparison = z.infer<typeof Comparison>;
 
@@ -46,7 +53,44 @@ export function describeChange({ path, text }: CopyChange): string {
 export const needsAccepting = ({ id, changes, is_accepted }: Comparison): boolean =>
   id !== null && changes.length > 0 && !is_accepted;
 
-export const howToAccept = ({ id }: Comparison): string =>
+export const hasRansomware = ({ changes }: Pick<Comparison, 'changes'>): boolean =>
+  changes.some(({ kind }) => kind === 'ransomware');
+
+/** The one name of this finding in the terminal, the window and the alerts. */
+export const RANSOMWARE = 'Signs of ransomware';
+
+/** `accept_id` is what `prove --accept` takes. */
+export const RansomwareAlarm = z.object({ last_clean_at: Timestamp.nullable(), accept_id: z.string().nullable() });
+export type RansomwareAlarm = z.infer<typeof RansomwareAlarm>;
+
+/** @param evidence of a restore test or a check */
+export function findAlarm(evidence: Readonly<Record<string, unknown>>): RansomwareAlarm | undefined {
+  if (evidence['fault'] !== 'ransomware') return undefined;
+  const { last_clean_at = null, comparison: accept_id = null } = evidence;
+  return RansomwareAlarm.safeParse({ last_clean_at, accept_id }).data ?? { last_clean_at: null, accept_id: null };
+}
+
+/** @returns a clause without a full stop */
+export const describeLastClean = ({ last_clean_at: at }: Pick<RansomwareAlarm, 'last_clean_at'>): string =>
+  at === null ? 'no clean backup is known' : `the last clean backup is from ${formatUtcDateTime(at)}`;
+
+export const describeAlarm = (where: string, alarm: Pick<RansomwareAlarm, 'last_clean_at'>): string =>
+  `${RANSOMWARE} in ${where}; ${describeLastClean(alarm)}.`;
+
+const MOST_LEFT_OUT = 10;
+
+/** @returns a sentence, or null for an empty list */
+export function describeLeftOut(tables: readonly LeftOutTable[] = []): string | null {
+  if (tables.length === 0) return null;
+  const named = tables
+    .toSorted((a, b) => b.before - b.now - (a.before - a.now))
+    .slice(0, MOST_LEFT_OUT)
+    .map(({ name, before, now }) => `${name} (${before.toLocaleString('en-US')} → ${now.toLocaleString('en-US')})`);
+  const more = tables.length > named.length ? ` and ${tables.length - named.length} more` : '';
+  return `Judged only in the total, because they look like sessions, caches, queues or logs: ${named.join(', ')}${more}.`;
+}
+
+export const howToAccept = ({ id }: Pick<Comparison, 'id'>): string =>
   `If that is intended, run: blackstart prove --accept ${id ?? ''}`;
 
 /** @returns the count before, the count now, and "−92 %" or "same" */

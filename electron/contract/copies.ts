@@ -19,8 +19,10 @@ export const OfferedCopy = z.object({
   /** What its proof found, or why it is doubtful. */
   note: z.string(),
   proven_at: z.string().nullable(),
-  /** Of its newest row, where a proof has read that. */
+  /** Of its latest row or its latest recoverable moment, where a test has read that. */
   newest_at: z.string().nullable(),
+  /** A WAL archive continues it, so the data loss never counts from `made_at`. */
+  has_wal_archive: z.literal(true).exactOptional(),
   /** The room that its files, or its database, took when it was proven, where the proof has measured that. */
   files_bytes: z.int().optional(),
   database_bytes: z.int().optional(),
@@ -101,11 +103,23 @@ export const LATE_COPY = {
   advice: 'If data was deleted or changed, take an older copy.',
 };
 
-/** Null for a late copy, of which nobody can say it. */
-export function secondsLostWith(copy: Pick<OfferedCopy, 'made_at' | 'newest_at'>, outage: number): number | null {
-  if (isLateCopy(copy, outage)) return null;
+/** Null for a late backup, and for a WAL archive that has not been tested. */
+export function secondsLostWith(
+  copy: Pick<OfferedCopy, 'made_at' | 'newest_at' | 'has_wal_archive'>,
+  outage: number,
+): number | null {
+  if (isLateCopy(copy, outage) || (copy.has_wal_archive && copy.newest_at === null)) return null;
   return Math.max(0, Math.round((outage - Date.parse(copy.newest_at ?? copy.made_at)) / 1000));
 }
+
+/** Why `secondsLostWith` has no figure. */
+export const whyLossUnknown = (
+  copy: Pick<OfferedCopy, 'made_at'>,
+  outage: number,
+): { short: string; warning: string } =>
+  isLateCopy(copy, outage)
+    ? LATE_COPY
+    : { short: 'data loss unknown', warning: 'The data loss is unknown, because its WAL archive has not been tested.' };
 
 export const STANDING_WORDS: Readonly<Record<CopyStanding, string>> = {
   proven: 'Proven',

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { IncidentView } from './incident-view.ts';
 import { RunSummary } from './run/summary.ts';
 import { DrillKind, ActionItemStatus, ProofLevel, ReadinessState } from './vocabulary.ts';
+import { RansomwareAlarm } from './comparison.ts';
 
 const DrillResult = z.object({
   run: z.string().nullable(),
@@ -29,10 +30,12 @@ export const SystemRow = z.object({
   because: z.string(),
   /** It is down, and its incident is closed. It stays down until it is recovered or marked as up. */
   is_left_down: z.literal(true).optional(),
+  /** The latest test of one of its backups found signs of ransomware. */
+  ransomware: RansomwareAlarm.optional(),
   /** As it was last measured, in a rehearsal or for real. */
   takes_s: z.number().nullable(),
   rto_s: z.number().nullable(),
-  /** The age of the newest proven copy; of several backups, the oldest of those. */
+  /** The age of the latest verified recoverable moment; of several backups, the oldest of those. */
   lost_s: z.number().nullable(),
   rpo_s: z.number().nullable(),
   runbooks: z.array(z.string()),

@@ -4,6 +4,7 @@ import { DatedCopy } from './prove.ts';
 import { ProbeResult } from './readiness.ts';
 import { Timestamp } from './scalars.ts';
 import { DAY_MS } from './wording.ts';
+import { RansomwareAlarm } from './comparison.ts';
 
 export const NIGHT_OVERDUE_MS = 2 * DAY_MS;
 
@@ -21,6 +22,9 @@ export const NightlyItem = z.object({
   /** The same for what leaves the laptop: it quotes nothing from the backup. */
   brief: z.string(),
   made_at: Timestamp.nullable(),
+  /** With a WAL archive, the latest recoverable moment. */
+  recoverable_at: Timestamp.optional(),
+  ransomware: RansomwareAlarm.optional(),
   duration_ms: z.int().nullable(),
 });
 export type NightlyItem = z.infer<typeof NightlyItem>;

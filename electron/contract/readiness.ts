@@ -23,6 +23,7 @@ export const BackupFault = z.enum([
   'damaged',
   'wrong-key',
   'wrong-content',
+  'ransomware',
   'too-old',
   'archived',
   'unproven', // nothing was found wrong with it, but what would prove the level is not there, such as its checksum

@@ -15,6 +15,7 @@ const SPOKEN: Readonly<Record<BackupFault, RegExp>> = {
   'wrong-key': /key|passw|passphrase|rotat|cipher|decrypt|gibberish|seal/iu,
   'wrong-content': /content|rows?\b|wrong (?:database|dump|system)|lost|fewer|other (?:database|system)/iu,
   archived: /archiv|glacier|cold|\btiers?\b|lifecycle/iu,
+  ransomware: /ransom|encrypt|attack/iu,
   'too-old': /\bold|late|stale|age|stopped|behind|outdated/iu,
   unproven: /checksum|sums?\b|unproven|not proven/iu,
 };

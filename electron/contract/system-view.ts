@@ -16,6 +16,8 @@ export const BackupHistory = z.object({
   title: z.string(),
   at: z.string(),
   /** When the newest proven copy was made. */
+  /** If so, the age of the full backup is not judged against the RPO. */
+  has_wal_archive: z.boolean().optional(),
   proven_copy_at: z.string().nullable(),
   /** Oldest first; the last is today. */
   nights: z.array(

@@ -65,14 +65,14 @@ describe('a copy against the one before', () => {
     ).toContain('−92 %');
 
     const next = (await proveIn(place, pack('shop', 1))).proof;
-    expect([next.outcome, next.comparison?.before.name]).toEqual(['warn', `shop-${day(3)}.tar.gz`]);
+    expect([next.outcome, next.comparison?.before?.name]).toEqual(['warn', `shop-${day(3)}.tar.gz`]);
     const id = next.comparison?.id ?? '';
     expect((await place.run('prove', 'nas-shop', '--no-save')).stdout).toContain(`prove --accept ${id}`);
     expect((await place.run('prove', '--accept', id, '--by', 'the operator')).status).toBe(0);
     const again = (await proveIn(place, 'nas-shop')).proof;
     expect([again.outcome, again.comparison?.is_accepted]).toEqual(['pass', true]);
     const last = (await proveIn(place, pack('shop', 0))).proof;
-    expect([last.outcome, last.comparison?.before.name]).toEqual(['pass', `shop-${day(1)}.tar.gz`]);
+    expect([last.outcome, last.comparison?.before?.name]).toEqual(['pass', `shop-${day(1)}.tar.gz`]);
     expect((await place.run('prove', '--accept', 'abcdef12')).status).toBe(3);
   });
 
@@ -97,7 +97,6 @@ describe('a copy against the one before', () => {
   it.each([
     ['lost', 'rm -r uploads .env', ['gone', 'gone']],
     ['hollow', 'truncate -s 0 uploads/*', ['emptied']],
-    ['ransom', 'for f in uploads/*; do openssl enc -aes-256-ctr -pbkdf2 -k x -in $f -out $f.x; rm $f; done', ['noise']],
     ['zeros', 'for f in uploads/*; do n=$(stat -c%s $f); head -c $n /dev/zero > $f; done', ['noise']],
     ['dropped', 'sqlite3 app.sqlite3 "DROP TABLE users"', ['dropped/app.sqlite3 gone']],
     ['nodump', 'rm app.sqlite3', ['gone']],

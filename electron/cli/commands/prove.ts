@@ -33,6 +33,7 @@ import { proveBackup, type ProveRequest } from '../../engine/console/tasks/prove
 import { ProvenSystem } from '../../engine/proof/prove/proven-system.ts';
 import { acceptChanges, compareInTerminal, type CompareOptions, withCompareOptions } from '../prove/compare.ts';
 import { hasServersOwnName, mayBeEmpty } from '../../engine/backup/contents/servers-own.ts';
+import { findAlarm } from '../../contract/comparison.ts';
 
 interface Options extends SourceOptions, KeepOptions, KeepProvingOptions, CompareOptions {
   copy?: string;
@@ -224,7 +225,7 @@ async function proveOne(
   const passedOver = describePassedOver(opened.backup);
   if (passedOver !== null) terminal.line(`  ${passedOver}`);
   if (proof.runbook !== null) terminal.line(`  The checks are those of the runbook ${proof.runbook}.`);
-  if (proof.outcome === 'fail' && opened.backup.copies.length > 1)
+  if (proof.outcome === 'fail' && opened.backup.copies.length > 1 && findAlarm(proof.evidence)?.last_clean_at == null)
     terminal.line('  To find the last good copy, run this command again with --since-when.');
   return proof;
 }

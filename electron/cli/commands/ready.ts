@@ -32,6 +32,8 @@ import { withCurrentCheckIds } from '../../contract/current-check-id.ts';
 import { acceptNamedKeys, readNamedKeys } from '../accept-host-keys.ts';
 import { HostKey, hostKeyAdvice } from '../../contract/host-key.ts';
 import { factsOf } from '../../contract/backup-facts.ts';
+import { FAILED_BACKUP, isFailedBackup } from '../../contract/failed-backup.ts';
+import { describeAlarm, findAlarm } from '../../contract/comparison.ts';
 
 interface Options {
   param?: Record<string, string>;
@@ -220,13 +222,16 @@ function printReadiness(
   { runbook, state, checks, dependencies, missing_programs: missing = [], warnings }: ReadinessReport,
 ): void {
   const isReady = isReadyToRun(state);
+  const verdict = isReady && checks.some(isFailedBackup) ? ([FAILED_BACKUP, 'amber'] as const) : STATE[state];
+  const [alarm] = checks.flatMap(({ evidence, outcome }) => (outcome === 'fail' ? (findAlarm(evidence) ?? []) : []));
+  if (alarm !== undefined) terminal.line(terminal.paint('red', describeAlarm(`a backup of ${runbook.id}`, alarm)));
   const [word, colour] =
     isReady && missing.length > 0
       ? [
-          `${STATE[state][0]}, but ${pluralize(missing.length, 'program is', 'programs are')} missing on this laptop`,
+          `${verdict[0]}, ${verdict === STATE[state] ? 'but' : 'and'} ${pluralize(missing.length, 'program is', 'programs are')} missing on this laptop`,
           'amber' as const,
         ]
-      : STATE[state];
+      : verdict;
   terminal.line(`${terminal.paint('bold', runbook.id)}: ${terminal.paint(colour, word)}`);
   for (const check of checks) {
     const [mark, tone] = MARK[check.outcome];

@@ -4,6 +4,7 @@ import { printLines, printRun } from '../run-text.ts';
 import { CliCommand } from '../cli-command.ts';
 import { readHome } from '../../engine/console/home/read-home.ts';
 import { printSystems } from '../print-systems.ts';
+import { EXIT } from '../../contract/exit-codes.ts';
 
 export function statusCommand(): CliCommand {
   return new CliCommand('status')
@@ -26,5 +27,6 @@ export function statusCommand(): CliCommand {
         terminal.line(
           `This run is not finished. Continue in the window, or with:\n  ${typed(['resume', document.id])}`,
         );
+      return EXIT.good;
     });
 }

@@ -21,7 +21,7 @@ export function withCompareOptions(command: CliCommand): CliCommand {
       '--compare [earlier]',
       'prove an earlier copy too, by its name or path, and compare (default: the one before)',
     )
-    .option('--accept <id>', 'say that the changes in a warning are intended');
+    .option('--accept <id>', 'accept the changes that a comparison found, including signs of ransomware');
 }
 
 export function acceptChanges(session: Session, id: string, by: string): ExitStatus {

@@ -24,6 +24,7 @@ import {
   CHANGES_SHOWN,
   type Comparison,
   describeChange,
+  describeLeftOut,
   formatCompared,
   howToAccept,
   needsAccepting,
@@ -163,7 +164,7 @@ function printTables(terminal: Terminal, group: TableGroup): void {
 function printComparison(terminal: Terminal, comparison: Comparison): void {
   const { before, counts, changes, is_accepted: isAccepted } = comparison;
   const lines = [
-    [`Compared with ${before.name}`, 'Before', 'Now', 'Change'],
+    ...(before === null ? [] : [[`Compared with ${before.name}`, 'Before', 'Now', 'Change']]),
     ...counts.slice(0, TABLES_SHOWN).map((count) => [count.title, ...formatCompared(count)]),
   ];
   const width = (column: number): number => Math.max(...lines.map((cells) => cells[column]?.length ?? 0));
@@ -173,6 +174,8 @@ function printComparison(terminal: Terminal, comparison: Comparison): void {
     const isWarning = counts[index - 1]?.is_warning === true && !isAccepted;
     terminal.line(`  ${isWarning ? terminal.paint('amber', line.join('  ')) : line.join('  ')}`);
   }
+  const leftOut = describeLeftOut(comparison.left_out);
+  if (leftOut !== null) terminal.line(`  ${leftOut}`);
   if (isAccepted) terminal.line('  These changes were accepted.');
   // The summary tells only the first few.
   else if (changes.length > CHANGES_SHOWN) for (const change of changes) terminal.line(`  ${describeChange(change)}`);

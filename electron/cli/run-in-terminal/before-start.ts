@@ -12,7 +12,13 @@ import type { Session } from '../session.ts';
 import { chooseFrom } from './choose-from.ts';
 import { askPassphrase } from './terminal-prompt.ts';
 import { QuestionCancelled, Questions } from './questions.ts';
-import { isLateCopy, LATE_COPY, type OfferedCopy, secondsLostWith, STANDING_WORDS } from '../../contract/copies.ts';
+import {
+  isLateCopy,
+  type OfferedCopy,
+  secondsLostWith,
+  whyLossUnknown,
+  STANDING_WORDS,
+} from '../../contract/copies.ts';
 import { roundedDuration } from '../../contract/outage-words.ts';
 import { findFailure } from '../../contract/place-tests.ts';
 import { proveOfferedCopy } from '../../engine/console/tasks/prove-offered-copy.ts';
@@ -104,7 +110,8 @@ async function askCopies(
     if (copy === null) continue;
     params[slot.name] = copy.value;
     const lost = secondsLostWith(copy, outage);
-    const loss = lost === null ? LATE_COPY.warning : `About ${roundedDuration(lost)} of data will be lost.`;
+    const loss =
+      lost === null ? whyLossUnknown(copy, outage).warning : `About ${roundedDuration(lost)} of data will be lost.`;
     questions.say(`The copy of ${slot.title} is ${copy.name}. ${STANDING_WORDS[copy.standing]}. ${loss}`);
   }
 }

@@ -1,10 +1,10 @@
 /** The copies of a backup as a list, and the choice of one. */
 import {
   type CopySlot,
-  LATE_COPY,
   type OfferedCopy,
   recommendCopy,
   secondsLostWith,
+  whyLossUnknown,
   STANDING_WORDS,
 } from '../../contract/copies.ts';
 import { roundedDuration } from '../../contract/outage-words.ts';
@@ -31,7 +31,7 @@ export async function chooseCopy(
     const facts = [
       formatUtcDateTime(copy.made_at),
       formatBytes(copy.size),
-      lost === null ? LATE_COPY.short : `${roundedDuration(lost)} lost`,
+      lost === null ? whyLossUnknown(copy, outage).short : `${roundedDuration(lost)} lost`,
     ];
     questions.say(
       `  ${String(index + 1).padStart(3)}  ${copy.name}: ${facts.join(', ')}. ${STANDING_WORDS[copy.standing]}${doubt}`,

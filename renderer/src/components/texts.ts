@@ -4,6 +4,7 @@ import type { StepView } from '../../../electron/contract/run.ts';
 import type { SignatureState } from '../../../electron/contract/runbook.ts';
 import type { ReadinessState, RunStatus } from '../../../electron/contract/vocabulary.ts';
 import type { GlyphShape, GlyphTone } from './Glyph.tsx';
+import { FAILED_BACKUP } from '../../../electron/contract/failed-backup.ts';
 
 /** What many forms say. */
 export const FORM = {
@@ -111,6 +112,8 @@ export const RUN_LABELS: Readonly<Record<RunStatus, StatusLabel>> = {
   aborted: { word: 'Aborted', shape: 'skipped', tone: 'grey' },
   interrupted: { word: 'Interrupted', shape: 'unknown', tone: 'amber' },
 };
+
+export const FAILED_BACKUP_LABEL: StatusLabel = { word: FAILED_BACKUP, shape: 'failed', tone: 'amber' };
 
 export const READINESS_LABELS: Readonly<Record<ReadinessState, StatusLabel>> = {
   READY: { word: 'Ready', shape: 'sensed', tone: 'green' },

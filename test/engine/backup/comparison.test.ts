@@ -109,3 +109,12 @@ it('noise is random bytes without the mark of a picture or an archive', () => {
   heads[0]?.write('Salted__');
   expect(heads.map(looksLikeNoise)).toEqual([true, false, false]);
 });
+
+it('names the tables that it does not judge, and judges the total', () => {
+  const copy = (jobs: number, users: number) => ({ name: 'a', madeMs: 0, size: 1, counts: database({ jobs, users }) });
+  expect(compareCopies(copy(5000, 3), copy(0, 3)).changes).toMatchObject([{ kind: 'fewer' }]);
+  expect(compareCopies(copy(5000, 900), copy(0, 900))).toMatchObject({
+    changes: [],
+    left_out: [{ name: 'jobs', before: 5000, now: 0 }],
+  });
+});

@@ -79,7 +79,9 @@ describe('a streamed proof', () => {
     const found = await prove(given, { streamsFiles: true }, async (files) => {
       seen.push(digestsIn(await files.onDisk([])));
       expect(files.head('state')).toEqual(readFileSync(at('site/state')).subarray(0, 1024));
-      expect(files.sample()).toContainEqual(readFileSync(at('site/uploads/9.txt')).subarray(0, 1024));
+      expect(files.sample().map(({ head }) => head)).toContainEqual(
+        readFileSync(at('site/uploads/9.txt')).subarray(0, 1024),
+      );
       expect(Date.now() - (files.list[0]?.mtimeMs ?? 0)).toBeLessThan(600_000);
       seen.push(digestsIn(await files.onDisk(files.list.map(({ name }) => name))));
     });

@@ -1,4 +1,4 @@
-/** Folders that vanished or lost much, files that became empty or noise, and settings that are gone or changed. */
+/** Folders that vanished or lost much, files that became empty or zeros, and settings that are gone or changed. */
 import { countOf, formatBytes } from '../../../contract/wording.ts';
 import { forPeople } from '../contents/count-tables.ts';
 import { seriesPattern } from '../names/series.ts';
@@ -25,17 +25,14 @@ export function renamerOf(before: FileCounts, now: FileCounts): (name: string) =
 }
 
 export function findChangesOfFiles(before: FileCounts, now: FileCounts): FoundChange[] {
-  return [...findNoise(before, now), ...changesOfFolders(before, now), ...changesOfSettings(before, now)];
+  return [...findZeros(before, now), ...changesOfFolders(before, now), ...changesOfSettings(before, now)];
 }
 
-function findNoise(before: FileCounts, now: FileCounts): FoundChange[] {
+function findZeros(before: FileCounts, now: FileCounts): FoundChange[] {
   if (Math.min(before.sampled, now.sampled) < FEWEST_SAMPLED) return [];
-  return (['noise', 'blank'] as const).flatMap((sort) => {
-    const [had = 0, has = 0] = [before, now].map((one) => Math.round((100 * one[sort]) / one.sampled));
-    const what = sort === 'noise' ? 'random bytes, as after ransomware' : 'filled with zeros';
-    const text = `${has} % of the files that were looked at are ${what}; before, ${had} % were.`;
-    return has >= 50 && has - had >= 40 ? [{ kind: 'noise', text }] : [];
-  });
+  const [had = 0, has = 0] = [before, now].map(({ blank, sampled }) => Math.round((100 * blank) / sampled));
+  const text = `${has} % of the sampled files are filled with zeros; before, ${had} % were.`;
+  return has >= 50 && has - had >= 40 ? [{ kind: 'noise', text }] : [];
 }
 
 function changesOfFolders(before: FileCounts, now: FileCounts): FoundChange[] {

@@ -1,12 +1,13 @@
 /** Two copies held against each other, part by part. */
-import type { ComparedCount, Comparison, CopyChange } from '../../../contract/comparison.ts';
+import type { ComparedCount, Comparison, CopyChange, LeftOutTable } from '../../../contract/comparison.ts';
 import { capitalize, countOf } from '../../../contract/wording.ts';
 import { untaggedPattern } from '../names/series.ts';
 import type { FoundChange } from './change.ts';
 import { findChangesOfFiles, renamerOf } from './changes-of-files.ts';
-import { findChangesOfTables, totalRows } from './changes-of-tables.ts';
+import { findChangesOfTables, listLeftOutTables, totalRows } from './changes-of-tables.ts';
 import { isInPassingFolder, isPassingTable } from '../names/comes-and-goes.ts';
 import type { CountedCopy, Counts } from './counts.ts';
+import { findSignsInFirstBackup, findSignsSince } from './ransomware-signs.ts';
 
 const MOST_CHANGES = 50;
 const MOST_TOTALS = 6;
@@ -14,12 +15,15 @@ const MOST_TOTALS = 6;
 interface Found {
   changes: (FoundChange & Pick<CopyChange, 'path'>)[];
   totals: ComparedCount[];
+  leftOut: LeftOutTable[];
 }
 
-export function compareCopies(before: CountedCopy, now: CountedCopy): Omit<Comparison, 'id' | 'is_accepted'> {
-  const found: Found = { changes: [], totals: [] };
+export type Differences = Omit<Comparison, 'id' | 'is_accepted'>;
+
+export function compareCopies(before: CountedCopy, now: CountedCopy): Differences {
+  const found: Found = { changes: [], totals: [], leftOut: [] };
   compareParts(inShapeOf(now.counts, before.counts), inShapeOf(before.counts, now.counts), [], found);
-  const changes = found.changes.slice(0, MOST_CHANGES);
+  const changes = signsFirst(found.changes);
   const changed = changes.flatMap(({ count }) => (count === undefined ? [] : [{ ...count, is_warning: true }]));
   const totals = found.totals.filter(({ title }) => !changed.some((one) => one.title === title));
   const size = { title: 'Size', before: before.size, now: now.size, is_bytes: true, is_warning: false };
@@ -27,7 +31,23 @@ export function compareCopies(before: CountedCopy, now: CountedCopy): Omit<Compa
     before: { name: before.name, made_at: new Date(before.madeMs).toISOString() },
     changes: changes.map(({ kind, path, text }) => ({ kind, path, text })),
     counts: [...changed, ...totals.slice(0, MOST_TOTALS), size],
+    ...(found.leftOut.length === 0 ? {} : { left_out: found.leftOut }),
   };
+}
+
+/** @returns null unless a backup without an earlier one is suspicious by itself */
+export function examineFirstCopy({ counts }: CountedCopy): Differences | null {
+  const examine = ({ files, parts }: Counts, path: string[]): CopyChange[] => [
+    ...(files === undefined ? [] : findSignsInFirstBackup(files)).map(({ kind, text }) => ({ kind, path, text })),
+    ...parts.flatMap((part) => examine(part, [...path, part.name])),
+  ];
+  const changes = signsFirst(examine(counts, []));
+  return changes.length === 0 ? null : { before: null, changes, counts: [] };
+}
+
+function signsFirst<Change extends CopyChange>(changes: readonly Change[]): Change[] {
+  const rank = ({ kind }: Change): number => Number(kind !== 'ransomware');
+  return changes.toSorted((a, b) => rank(a) - rank(b)).slice(0, MOST_CHANGES);
 }
 
 /** A zip that holds only a database is proven as that database. Beside a copy that holds more, it is an archive with one part. */
@@ -51,6 +71,7 @@ function compareParts(before: Counts, now: Counts, path: string[], found: Found)
   };
   if (before.database !== undefined && now.database !== undefined) {
     add(findChangesOfTables(before.database, now.database));
+    found.leftOut.push(...listLeftOutTables(before.database, now.database));
     if (path.length === 0 || !now.database.isLoose)
       total(`${now.database.units.item}s`, totalRows(before.database), totalRows(now.database));
   }
@@ -68,14 +89,21 @@ function compareParts(before: Counts, now: Counts, path: string[], found: Found)
   for (const [series, part] of earlier) {
     const same = present.get(series);
     const inner = part.name.slice(common.length);
-    if (isInPassingFolder(inner.replace(/\.git\//gu, '/')) || isPassingTable(inner.replace(/^.*\//u, ''))) continue;
-    if (same === undefined) gone.push(part);
+    if (isInPassingFolder(inner.replace(/\.git\//gu, '/')) || isPassingTable(inner.replace(/^.*\//u, '')))
+      found.leftOut.push(...describeLeftOutPart(part, same));
+    else if (same === undefined) gone.push(part);
     else compareParts(part, same, [...path, same.name], found);
   }
   // Of many git repositories, one is deleted now and then.
   const isLoose = ({ database }: Counts): boolean => database?.isLoose === true;
   const isOrdinary = gone.filter(isLoose).length < before.parts.filter(isLoose).length / 4;
   add(gone.filter((part) => !isOrdinary || !isLoose(part)).map(describeGone));
+  add(findSignsSince(before.files, now.files, gone.length > 0));
+}
+
+function describeLeftOutPart({ name, database }: Counts, now: Counts | undefined): LeftOutTable[] {
+  if (database === undefined || database.isLoose) return [];
+  return [{ name, before: totalRows(database), now: now?.database === undefined ? 0 : totalRows(now.database) }];
 }
 
 /** Of the dated dumps in one archive, the last by name stands for all. */

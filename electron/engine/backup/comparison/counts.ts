@@ -6,6 +6,21 @@ import { Units } from '../../../contract/prove.ts';
 const FolderCount = z.object({ name: z.string(), files: z.number(), bytes: z.number(), empty: z.number() });
 export type FolderCount = z.infer<typeof FolderCount>;
 
+/** What the search for ransomware needs. Files that come and go are left out. */
+const ContentCounts = z.object({
+  /** For each type of file, the bounds of how many consist of random bytes. They are equal if every file was sampled. */
+  groups: z.array(z.object({ name: z.string(), files: z.number(), leastNoise: z.number(), mostNoise: z.number() })),
+  /** Files whose last suffix says that they are encrypted. */
+  renamed: z.number(),
+  /** The remaining fields count sampled files only. These are random bytes with a suffix that only ransomware uses. */
+  locked: z.number(),
+  notes: z.number(),
+  /** Files that are named like a document or a picture, and those of them that are random bytes. */
+  documents: z.number(),
+  unreadable: z.number(),
+});
+export type ContentCounts = z.infer<typeof ContentCounts>;
+
 const FileCounts = z.object({
   /** The folder that all files have in common. Like every folder here it ends in a slash, and the top one has no name. */
   common: z.string(),
@@ -18,6 +33,8 @@ const FileCounts = z.object({
   noise: z.number(),
   /** And those that begin with nothing but zeros. */
   blank: z.number(),
+  /** Absent in counts that an earlier version stored. */
+  content: ContentCounts.optional(),
 });
 export type FileCounts = z.infer<typeof FileCounts>;
 

@@ -7,7 +7,7 @@ import { findSettingsFiles } from '../names/settings-files.ts';
 import { seriesPattern } from '../names/series.ts';
 import { isInPassingFolder, isPassingFile } from '../names/comes-and-goes.ts';
 import type { FileCounts, FolderCount } from './counts.ts';
-import { isBlank, looksLikeNoise } from '../core/looks-like-noise.ts';
+import { measureContent } from './measure-content.ts';
 
 const MOST_FOLDERS = 1000;
 const MOST_LEVELS = 4;
@@ -18,8 +18,10 @@ export async function measureFiles(files: RestoredFiles, parts: readonly string[
   const isInPart = insideOneOf(parts);
   const settings = findSettingsFiles(files.list).filter(({ name }) => !isInPart(name));
   const folder = await files.onDisk(settings.map(({ name }) => name));
-  const sample = files.sample();
-  const own = files.list.filter(({ name }) => !isPassingFile(name) && !isInPart(name));
+  const isOwn = ({ name }: { name: string }): boolean => !isPassingFile(name) && !isInPart(name);
+  const folderOf = ({ name }: { name: string }): string => name.slice(common.length, name.lastIndexOf('/') + 1);
+  const own = [...Map.groupBy(files.list.filter(isOwn), folderOf)].filter(([path]) => !isInPassingFolder(path));
+  const sample = files.sample().filter((file) => isOwn(file) && !isInPassingFolder(folderOf(file)));
   return {
     common,
     ...countFolders(own, common),
@@ -30,9 +32,10 @@ export async function measureFiles(files: RestoredFiles, parts: readonly string[
         .update(readFileSync(join(folder, name)))
         .digest('hex'),
     })),
-    sampled: sample.length,
-    noise: sample.filter(looksLikeNoise).length,
-    blank: sample.filter(isBlank).length,
+    ...measureContent(
+      own.flatMap(([, all]) => all),
+      sample,
+    ),
   };
 }
 
@@ -43,10 +46,12 @@ function insideOneOf(parts: readonly string[]): (name: string) => boolean {
 }
 
 /** Folders whose names differ only in a date count as one. */
-function countFolders(files: readonly RestoredFile[], common: string): Pick<FileCounts, 'levels' | 'folders'> {
+function countFolders(
+  files: readonly [folder: string, files: RestoredFile[]][],
+  common: string,
+): Pick<FileCounts, 'levels' | 'folders'> {
   const byLevel = Array.from({ length: MOST_LEVELS + 1 }, () => new Map<string, FolderCount>());
-  for (const [path, all] of Map.groupBy(files, ({ name }) => name.slice(common.length, name.lastIndexOf('/') + 1))) {
-    if (isInPassingFolder(path)) continue;
+  for (const [path, all] of files) {
     const bytes = all.reduce((sum, { size }) => sum + size, 0);
     const empty = all.filter(({ size }) => size === 0).length;
     const steps = seriesPattern(path).match(/[^/]*\//gu) ?? [];

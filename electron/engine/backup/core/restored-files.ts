@@ -3,11 +3,10 @@ import { openSync, readdirSync, readlinkSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { listFiles, readAt, withFile } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
+import { FileSample, type SampledFile } from './file-sample.ts';
 
 export const HEAD_BYTES = 1024;
 export const MOST_SAMPLED = 400;
-/** Fewer bytes do not show whether they are random. */
-export const SMALLEST_SAMPLED = 96;
 
 export interface RestoredFile {
   /** Relative, with slashes. */
@@ -36,8 +35,8 @@ export interface RestoredFiles {
   folders(): Iterable<string>;
   /** The first bytes of a file; null where they are not at hand. */
   head(name: string): Buffer | null;
-  /** The first bytes of some hundred files that are spread over all. */
-  sample(): Buffer[];
+  /** The first bytes of a sample of each type of file. */
+  sample(): SampledFile[];
   /** Makes these files lie on the disk. @returns the folder in which they have their names, the same each time */
   onDisk(names: readonly string[]): Promise<string>;
 }
@@ -56,9 +55,12 @@ export function filesInFolder(folder: string): RestoredFiles {
     links: () => linksBelow(folder, ''),
     folders: () => foldersBelow(folder, ''),
     sample() {
-      const large = list.filter(({ size }) => size >= SMALLEST_SAMPLED);
-      const step = Math.ceil(large.length / MOST_SAMPLED);
-      return large.flatMap(({ name }, index) => (index % step === 0 ? (head(name) ?? []) : []));
+      const sample = new FileSample<string>();
+      for (const { name, size } of list) sample.offer(name, size)?.push(name);
+      return sample.items().flatMap((name) => {
+        const bytes = head(name);
+        return bytes === null ? [] : [{ name, head: bytes }];
+      });
     },
     onDisk: async () => folder,
   };

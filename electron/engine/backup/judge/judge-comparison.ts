@@ -1,16 +1,40 @@
 /** What the changes since the previous backup mean for the verdict. */
-import type { Comparison } from '../../../contract/comparison.ts';
+import { type Comparison, describeAlarm, describeLeftOut, hasRansomware } from '../../../contract/comparison.ts';
+import { isProven } from '../../../contract/nightly.ts';
+import { hasLostMuch } from '../comparison/change.ts';
 import { describeChanges, markChangedParts } from '../comparison/hold-against-before.ts';
 import type { NodeVerdict } from './node-verdict.ts';
 
-export function judgeComparison(verdict: NodeVerdict, comparison: Comparison): NodeVerdict {
-  const warning = describeChanges(comparison);
-  if (warning === null) return verdict;
+/** @param name of the backup that was tested */
+export function judgeComparison(verdict: NodeVerdict, comparison: Comparison, name: string): NodeVerdict {
+  const { id, before, changes, left_out: leftOut = [] } = comparison;
+  const emptied = describeLeftOut(leftOut.filter((table) => hasLostMuch(table.before, table.now)));
+  const note = emptied === null ? '' : ` ${emptied}`;
+  if (changes.length === 0 || comparison.is_accepted) return { ...verdict, summary: `${verdict.summary}${note}` };
+  const { outcome, summary } = verdict;
+  const { fault } = verdict.evidence;
+  const evidence = {
+    ...verdict.evidence,
+    changes: changes.length,
+    ...(id === null ? {} : { comparison: id, if_accepted: { outcome, ...(fault === undefined ? {} : { fault }) } }),
+  };
+  const parts = markChangedParts(verdict.parts, changes);
+  if (!hasRansomware(comparison)) {
+    const lead = before === null ? '' : `It differs from ${before.name}. `;
+    return {
+      ...verdict,
+      outcome: 'warn',
+      summary: `${summary} ${lead}${describeChanges(changes)}${note}`,
+      evidence,
+      parts,
+    };
+  }
+  const alarm = { last_clean_at: before?.made_at ?? null };
   return {
     ...verdict,
-    outcome: 'warn',
-    summary: `${verdict.summary} ${warning}`,
-    evidence: { ...verdict.evidence, changes: comparison.changes.length },
-    parts: markChangedParts(verdict.parts, comparison.changes),
+    outcome: 'fail',
+    summary: [describeAlarm(name, alarm), describeChanges(changes), ...(isProven(outcome) ? [] : [summary])].join(' '),
+    evidence: { ...evidence, ...alarm, fault: 'ransomware' },
+    parts,
   };
 }

@@ -1,5 +1,6 @@
 /** The first bytes of those files that somebody may ask for. Their number does not grow with the backup. */
-import { HEAD_BYTES, MOST_SAMPLED, SMALLEST_SAMPLED } from '../core/restored-files.ts';
+import { FileSample, type SampledFile } from '../core/file-sample.ts';
+import { HEAD_BYTES } from '../core/restored-files.ts';
 
 /** Far more than the search for parts looks at. */
 const MOST_LARGEST = 2000;
@@ -28,18 +29,15 @@ class LargestFiles {
 export class KeptHeads {
   readonly #any = new LargestFiles();
   readonly #named = new LargestFiles();
-  #sample: Head[] = [];
-  /** Files that are large enough for the sample; each `#step`th of them is in it. */
-  #seen = 0;
-  #step = 1;
+  readonly #sample = new FileSample<SampledFile>();
 
   /** @param place of the file in the pass @param isNamed its name suggests a part @returns what to fill, if its head is kept */
-  offer(place: number, size: number, isNamed: boolean): Buffer | null {
+  offer(place: number, name: string, size: number, isNamed: boolean): Buffer | null {
     const largest = isNamed ? this.#named : this.#any;
-    const isSampled = size >= SMALLEST_SAMPLED && this.#takesSample();
-    if (!isSampled && !largest.wants(size)) return null;
+    const sampled = this.#sample.offer(name, size);
+    if (sampled === null && !largest.wants(size)) return null;
     const head = { place, size, bytes: Buffer.alloc(Math.min(size, HEAD_BYTES)) };
-    if (isSampled) this.#sample.push(head);
+    sampled?.push({ name, head: head.bytes });
     if (largest.wants(size)) largest.add(head);
     return head.bytes;
   }
@@ -48,16 +46,7 @@ export class KeptHeads {
     return new Map([...this.#any.heads, ...this.#named.heads].map(({ place, bytes }) => [place, bytes]));
   }
 
-  sample(): Buffer[] {
-    return this.#sample.map(({ bytes }) => bytes);
-  }
-
-  #takesSample(): boolean {
-    const index = this.#seen++;
-    if (index % this.#step !== 0) return false;
-    if (this.#sample.length < MOST_SAMPLED) return true;
-    this.#sample = this.#sample.filter((_, kept) => kept % 2 === 0);
-    this.#step *= 2;
-    return index % this.#step === 0;
+  sample(): SampledFile[] {
+    return this.#sample.items();
   }
 }

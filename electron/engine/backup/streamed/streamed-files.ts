@@ -17,6 +17,7 @@ import { KeptHeads } from './kept-heads.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
 import { foreseePart } from '../names/part-names.ts';
+import type { SampledFile } from '../core/file-sample.ts';
 
 /** The first pass writes at most so many files of each sort on suspicion. A further pass fetches any other. */
 const MOST_FORESEEN = 500;
@@ -86,7 +87,7 @@ export class StreamedFiles implements RestoredFiles {
     return this.#tree.folders;
   }
 
-  sample(): Buffer[] {
+  sample(): SampledFile[] {
     return this.#kept.sample();
   }
 
@@ -109,7 +110,7 @@ export class StreamedFiles implements RestoredFiles {
     this.#writer.remove(name);
     if (entry.type !== 'file') return null;
     const foreseen = this.#wanted?.has(name) === true ? 'content' : foreseePart(name);
-    const head = this.#kept.offer(place, entry.size, foreseen !== null);
+    const head = this.#kept.offer(place, name, entry.size, foreseen !== null);
     const write = this.#writesAtOnce(name, entry, foreseen === 'content') ? this.#writer.begin([name], entry) : null;
     if (head === null) return write;
     return (chunk, at) => {

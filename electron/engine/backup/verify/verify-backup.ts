@@ -2,8 +2,7 @@
 import type { Comparison } from '../../../contract/comparison.ts';
 import { isProven } from '../../../contract/nightly.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { compareCopies } from '../comparison/compare-copies.ts';
-import type { CountedCopy } from '../comparison/counts.ts';
+import type { CountedCopy, Counts } from '../comparison/counts.ts';
 import { holdAgainstBefore, identifyBackup, nameOfCopy } from '../comparison/hold-against-before.ts';
 import { KeptCounts } from '../comparison/kept-counts.ts';
 import { Tally } from '../comparison/tally.ts';
@@ -39,14 +38,15 @@ export async function verifyBackup(
   const { pattern, against, isCheck, onCounted } = request;
   const kept = new KeptCounts(context.dataDir);
   // If the data folder is read-only, the backup is tested without a comparison.
-  const key = against !== 'nothing' && isRestoredLevel(spec.level) ? attempt(() => kept.key()) : null;
+  const key = isRestoredLevel(spec.level) ? attempt(() => kept.key()) : null;
   const tally = key === null ? undefined : new Tally(key);
   const { tree, verdict } = await openAndJudge(spec, context, request, tally);
   const { outcome, evidence } = verdict;
-  // An increment has only what changed, so it cannot be compared.
-  const counts = evidence.is_increment === true ? undefined : tally?.counts;
-  if (counts === undefined || (counts.database ?? counts.files) === undefined || !isProven(outcome)) return verdict;
-  if (isCheck === true && spec.assert === undefined && counts.database?.tables.every(({ rows }) => rows === 0) === true)
+  const counts = tally?.counts;
+  if (counts === undefined || (counts.database ?? counts.files) === undefined || context.signal.aborted) return verdict;
+  // An increment or a failed backup has incomplete counts, so it is only searched for signs of ransomware.
+  const isComplete = isProven(outcome) && evidence.is_increment !== true;
+  if (isComplete && isCheck === true && spec.assert === undefined && isEmpty(counts))
     return {
       ...verdict,
       outcome: 'warn',
@@ -54,14 +54,17 @@ export async function verifyBackup(
     };
   const madeMs = (tree.state === 'opened' ? tree.timing?.at : undefined) ?? context.clock.now();
   const copy = { name: nameOfCopy(evidence), madeMs: Math.trunc(madeMs), size: evidence.size ?? 0, counts };
-  onCounted?.(copy);
+  if (isComplete) onCounted?.(copy);
   const at = pattern ?? (spec.at.includes('://') ? spec.at : context.resolve(spec.at));
-  const comparison =
-    typeof against === 'object'
-      ? { ...compareCopies(against, copy), id: null, is_accepted: false }
-      : holdAgainstBefore(kept, identifyBackup(at, spec.stanza, evidence), copy, evidence.made_at);
-  return comparison === null ? verdict : { ...judgeComparison(verdict, comparison), comparison };
+  const series = identifyBackup(at, spec.stanza, evidence);
+  const comparison = holdAgainstBefore(kept, series, copy, {
+    stamp: evidence.made_at,
+    against: isComplete ? against : 'nothing',
+  });
+  return comparison === null ? verdict : { ...judgeComparison(verdict, comparison, copy.name), comparison };
 }
+
+const isEmpty = ({ database }: Counts): boolean => database?.tables.every(({ rows }) => rows === 0) === true;
 
 async function openAndJudge(
   spec: BackupSpec,

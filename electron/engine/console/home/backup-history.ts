@@ -7,11 +7,16 @@ import type { CountedCopy } from '../../backup/comparison/counts.ts';
 import { findRowsOfCopy } from '../../backup/comparison/rows-of-copy.ts';
 import { isFaulty, isProof, type ProofMark } from '../../recovery/copies/proof-marks.ts';
 import { checkIdOfBackup } from '../../runbooks/format/system/backups.ts';
+import { hasWalArchive } from '../../recovery/copies/recoverable-at.ts';
+import { isRestoredLevel } from '../../backup/core/ladder.ts';
 
 const NIGHTS = 30;
+/** A check knows the time of a backup only to the second. */
+const SAME_TIME_MS = 2000;
 
-export interface SystemBackup extends Omit<BackupHistory, 'nights' | 'proven_copy_at'> {
+export interface SystemBackup extends Omit<BackupHistory, 'nights' | 'proven_copy_at' | 'has_wal_archive'> {
   isNeeded: boolean;
+  hasWalArchive: boolean;
   /** Oldest first. */
   marks: ProofMark[];
 }
@@ -33,6 +38,7 @@ export function listSystemBackups(runbooks: readonly Runbook[], marks: readonly 
           title: name ?? block.title,
           at: block.at,
           isNeeded: block.severity === 'blocker',
+          hasWalArchive: hasWalArchive(block.engine),
         },
       ];
     }),
@@ -45,7 +51,9 @@ export function listSystemBackups(runbooks: readonly Runbook[], marks: readonly 
       check === null
         ? distinct.length === 1 || liesAt(path ?? '', first.at)
         : check === first.check && same.some((one) => one.runbook === runbook);
-    return [{ ...first, isNeeded: same.some(({ isNeeded }) => isNeeded), marks: own.filter(isOwn) }];
+    const tests = own.filter(isOwn);
+    const isArchived = first.hasWalArchive || tests.some(({ evidence }) => evidence['newest_s'] !== undefined);
+    return [{ ...first, isNeeded: same.some(({ isNeeded }) => isNeeded), hasWalArchive: isArchived, marks: tests }];
   });
 }
 
@@ -55,16 +63,52 @@ const liesAt = (path: string, at: string): boolean =>
 const madeAt = ({ made_at, age_s, at }: ProofMark): number =>
   made_at == null ? Date.parse(at) - (age_s ?? Number.NaN) * 1000 : Date.parse(made_at);
 
-/** A copy that passed once and has failed since does not count. Milliseconds since 1970. */
-export function newestProvenCopy({ marks }: SystemBackup): number | null {
+/** A backup that passed once and has failed since does not count. */
+function listProofs({ marks }: SystemBackup): ProofMark[] {
   const last = new Map(
     marks.map((mark) => [
       `${mark.path ?? ''} ${mark.label ?? ''} ${(mark.path ?? '').endsWith(mark.snapshot ?? '') ? '' : (mark.snapshot?.slice(0, 8) ?? '')}`,
       mark,
     ]),
   );
-  const times = [...last.values()].filter(isProof).map(madeAt).filter(Number.isFinite);
+  return [...last.values()].filter((mark) => isProof(mark) && Number.isFinite(madeAt(mark)));
+}
+
+/** Milliseconds since 1970. */
+export function newestProvenCopy(backup: SystemBackup): number | null {
+  const times = listProofs(backup).map(madeAt);
   return times.length === 0 ? null : Math.max(...times);
+}
+
+export interface RecoverablePoint {
+  /** Milliseconds since 1970. */
+  at: number;
+  /** With a WAL archive, the time of the test. The archive may have grown since. */
+  testedAt: number | null;
+}
+
+/** The moment from which the data loss counts. Null where it is not known. */
+export function findRecoverablePoint(backup: SystemBackup): RecoverablePoint | null {
+  const points = listProofs(backup).flatMap((mark): RecoverablePoint[] => {
+    if (mark.evidence['newest_s'] !== undefined)
+      return [{ at: Date.parse(mark.newest_at ?? ''), testedAt: Date.parse(mark.at) }];
+    return backup.hasWalArchive ? [] : [{ at: madeAt(mark), testedAt: null }];
+  });
+  return points.toSorted((a, b) => a.at - b.at).at(-1) ?? null;
+}
+
+/** @returns the result that stands for the latest backup, if it is a failure */
+export function findFailure({ marks }: SystemBackup): ProofMark | null {
+  let latest: ProofMark | null = null;
+  for (const mark of marks) if (latest === null || supersedes(mark, latest)) latest = mark;
+  return latest?.outcome === 'fail' ? latest : null;
+}
+
+function supersedes(mark: ProofMark, earlier: ProofMark): boolean {
+  // A check always tests the latest backup. A person may test an older one.
+  if (mark.check === null && madeAt(mark) < madeAt(earlier) - SAME_TIME_MS) return false;
+  // Only a test that has read the files can clear the alarm.
+  return earlier.fault !== 'ransomware' || mark.fault === 'ransomware' || isRestoredLevel(mark.level);
 }
 
 function stateOf(mark: ProofMark | undefined): NightState {
@@ -92,5 +136,13 @@ export function toHistory(backup: SystemBackup, counted: readonly CountedCopy[],
       proof: mark?.proof ?? null,
     };
   });
-  return { runbook, check, title, at, proven_copy_at: iso(newestProvenCopy(backup)), nights };
+  return {
+    runbook,
+    check,
+    title,
+    at,
+    proven_copy_at: iso(newestProvenCopy(backup)),
+    has_wal_archive: backup.hasWalArchive,
+    nights,
+  };
 }

@@ -4,9 +4,9 @@ import type { UnavailableDependency } from '../../../contract/outage.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
-import { systemName, pluralize, formatDuration, toSentence } from '../../../contract/wording.ts';
+import { joinWithAnd, systemName, pluralize, formatDuration, toSentence } from '../../../contract/wording.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
-import { ProofLevel, type ReadinessState } from '../../../contract/vocabulary.ts';
+import { isReadyToRun, ProofLevel, type ReadinessState } from '../../../contract/vocabulary.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
 import { mostUrgentWork, Recoverable, type HomeView, type SystemRow } from '../../../contract/home.ts';
 import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
@@ -17,6 +17,8 @@ import { describeMissingRunbook } from '../../proof/readiness/build-readiness-re
 import type { ProofMark } from '../../recovery/copies/proof-marks.ts';
 import { listSystemBackups } from './backup-history.ts';
 import { answerForSystem } from './recoverable.ts';
+import { describeLastClean, RANSOMWARE } from '../../../contract/comparison.ts';
+import { isFailedBackup } from '../../../contract/failed-backup.ts';
 
 export interface HomeFacts {
   /** Without the examples, where those are hidden. */
@@ -105,6 +107,7 @@ function systemRows(facts: HomeFacts): SystemRow[] {
     .map((system) => systemRow(system, facts))
     .sort(
       (a, b) =>
+        Number(b.ransomware !== undefined) - Number(a.ransomware !== undefined) ||
         Recoverable.options.indexOf(a.recoverable) - Recoverable.options.indexOf(b.recoverable) ||
         compareCodeUnits(a.system.toLowerCase(), b.system.toLowerCase()),
     );
@@ -167,6 +170,10 @@ function headline(systems: readonly SystemRow[], open: readonly RunSummary[], is
           detail: 'Prove a backup and make a system of it, or add a runbook.',
         };
   const name = systemName(worst.system);
+  if (worst.ransomware !== undefined) {
+    const names = systems.flatMap(({ system, ransomware }) => (ransomware === undefined ? [] : [systemName(system)]));
+    return { headline: `${RANSOMWARE} in the backups of ${joinWithAnd(names)}`, detail: describeCleanBackups(systems) };
+  }
   const others = systems.filter(({ recoverable }) => recoverable === worst.recoverable).length - 1;
   const who = others === 0 ? name : `${name} and ${pluralize(others, 'other system', 'other systems')}`;
   const headlines: Record<Recoverable, string> = {
@@ -177,6 +184,14 @@ function headline(systems: readonly SystemRow[], open: readonly RunSummary[], is
     yes: `${others === 0 ? name : `All ${systems.length} systems`} could be recovered now`,
   };
   return { headline: headlines[worst.recoverable], detail: others === 0 ? worst.because : `${name}: ${worst.because}` };
+}
+
+function describeCleanBackups(systems: readonly SystemRow[]): string {
+  return systems
+    .flatMap(({ system, ransomware }) =>
+      ransomware === undefined ? [] : [`For ${systemName(system)}, ${describeLastClean(ransomware)}.`],
+    )
+    .join(' ');
 }
 
 function systemRow(system: string, facts: HomeFacts): SystemRow {
@@ -201,14 +216,18 @@ function systemRow(system: string, facts: HomeFacts): SystemRow {
     ),
   };
   const { incidents = [], marks, now } = facts;
-  return { ...row, ...answerForSystem(row, { runbooks, backups: listSystemBackups(runbooks, marks), incidents, now }) };
+  const backups = listSystemBackups(runbooks, marks);
+  const answers = answerForSystem(row, { runbooks, backups, incidents, now });
+  // The checks may be older than the test that failed.
+  const isOutdated = isReadyToRun(row.state) && answers.recoverable === 'no';
+  return { ...row, ...answers, ...(isOutdated ? { state: 'NOT_READY', why: answers.because } : {}) };
 }
 
 /** One sentence over all runbooks of a system: the worst first. */
 function why(reports: readonly ReadinessReport[]): string {
   const checks = distinctChecks(reports);
   const blockers = checks.filter(({ severity }) => severity === 'blocker');
-  const failed = blockers.find(({ outcome, expired }) => outcome === 'fail' && !expired);
+  const failed = blockers.find(({ outcome, expired }) => outcome === 'fail' && !expired) ?? checks.find(isFailedBackup);
   if (reports.length === 0) return 'Its runbook has errors.';
   const [missing] = reports.flatMap(({ missing_runbooks: ids = [] }) => ids);
   if (missing !== undefined) return describeMissingRunbook(missing);
@@ -226,6 +245,8 @@ function why(reports: readonly ReadinessReport[]): string {
   const overridden = checks.find(({ outcome }) => outcome === 'overridden');
   if (overridden !== undefined)
     return `“${overridden.title}” was overridden by ${overridden.override?.by ?? 'somebody'}.`;
+  if (checks.some(({ outcome }) => outcome === 'fail' || outcome === 'unknown'))
+    return 'The required checks have passed.';
   return checks.length === 1 ? 'Its check has passed.' : `All ${checks.length} checks have passed.`;
 }
 

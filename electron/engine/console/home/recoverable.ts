@@ -4,13 +4,14 @@ import type { IncidentView } from '../../../contract/incident-view.ts';
 import { timeInOutage } from '../../../contract/outage-words.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
-import { formatAgo, iso } from '../../../contract/wording.ts';
-import { newestProvenCopy, type SystemBackup } from './backup-history.ts';
+import { formatAgo, formatDuration, iso } from '../../../contract/wording.ts';
+import { findFailure, findRecoverablePoint, newestProvenCopy, type SystemBackup } from './backup-history.ts';
 import { findLeftDown } from '../../recovery/incident/left-down.ts';
+import { describeAlarm, findAlarm, RANSOMWARE } from '../../../contract/comparison.ts';
 
 type Answers = Pick<
   SystemRow,
-  'recoverable' | 'answer' | 'because' | 'takes_s' | 'rto_s' | 'lost_s' | 'rpo_s' | 'is_left_down'
+  'recoverable' | 'answer' | 'because' | 'takes_s' | 'rto_s' | 'lost_s' | 'rpo_s' | 'is_left_down' | 'ransomware'
 >;
 type Known = Pick<SystemRow, 'system' | 'state' | 'why' | 'last_drill'>;
 
@@ -38,15 +39,67 @@ export function answerForSystem(row: Known, { runbooks, backups, incidents, now 
   const drill = row.last_drill?.run == null ? null : row.last_drill;
   // A target that all its runbooks share is today's. Of different ones, that of the measured runbook counts.
   const rtos = new Set(runbooks.flatMap(({ front }) => optionalSeconds(front.targets?.rto) ?? []));
+  const loss = measureLoss(backups, since, target('rpo'));
   const figures = {
     takes_s: drill?.rto_s ?? null,
     rto_s: rtos.size === 1 ? target('rto') : (drill?.rto_target_s ?? target('rto')),
-    lost_s: oldest === null || hasLateCopy ? null : Math.max(0, Math.round((since - oldest) / 1000)),
+    lost_s: hasLateCopy ? null : loss.seconds,
     rpo_s: target('rpo'),
   };
-  if (outage !== undefined) return { ...figures, ...whileDown(row, outage, now) };
-  const isInDoubt = row.state !== 'NOT_READY' && backups.some(hasOnlyDoubtedCopy);
-  return { ...figures, ...(isInDoubt ? IN_DOUBT : judge(row, figures, oldest, now)) };
+  const alarm = findRansomware(backups);
+  if (outage !== undefined) {
+    const down = whileDown(row, outage, now);
+    return { ...figures, ...alarm, ...down, because: `${down.because} ${alarm?.because ?? ''}`.trim() };
+  }
+  if (alarm !== undefined) return { ...figures, ...alarm, recoverable: 'no', answer: RANSOMWARE };
+  const proven =
+    loss.words ?? (oldest === null ? '' : `The newest proven copy was made ${formatAgo(iso(oldest), now)}.`);
+  return { ...figures, ...(judgeBackups(row, backups, proven) ?? judge(row, figures, proven, now)) };
+}
+
+function findRansomware(backups: readonly SystemBackup[]): Pick<Answers, 'ransomware' | 'because'> | undefined {
+  return backups.flatMap((backup) => {
+    const ransomware = findAlarm(findFailure(backup)?.evidence ?? {});
+    return ransomware === undefined
+      ? []
+      : [{ ransomware, because: describeAlarm(`the backup “${backup.title}”`, ransomware) }];
+  })[0];
+}
+
+/** Of several backups, the one that loses most counts. */
+function measureLoss(
+  backups: readonly SystemBackup[],
+  since: number,
+  rpo_s: number | null,
+): { seconds: number | null; words?: string } {
+  const points = backups.filter(({ isNeeded }) => isNeeded).map(findRecoverablePoint);
+  const [worst] = points.toSorted((a, b) => (a?.at ?? 0) - (b?.at ?? 0));
+  if (worst == null) return { seconds: null };
+  const until = (end: number): number => Math.max(0, Math.round((end - worst.at) / 1000));
+  if (worst.testedAt === null) return { seconds: until(since) };
+  const lag = until(worst.testedAt);
+  // A WAL archive grows between tests, so the time since the last test is no loss.
+  const isUnknown = rpo_s !== null && lag <= rpo_s && until(since) > rpo_s;
+  return {
+    seconds: isUnknown ? null : until(since),
+    words: `At its last test, the WAL archive was ${formatDuration(lag)} behind.`,
+  };
+}
+
+/** A backup that has failed or is in doubt counts before checks that passed earlier. */
+function judgeBackups(
+  { state }: Known,
+  backups: readonly SystemBackup[],
+  proven: string,
+): Pick<Answers, 'recoverable' | 'answer' | 'because'> | null {
+  if (state === 'NOT_READY') return null;
+  const failed = backups.filter((backup) => findFailure(backup) !== null);
+  const worst = failed.find(({ isNeeded }) => isNeeded) ?? failed[0];
+  if (worst === undefined) return backups.some(hasOnlyDoubtedCopy) ? IN_DOUBT : null;
+  const because = `The backup “${worst.title}” failed its last test. ${proven}`.trim();
+  if (worst.isNeeded || failed.length === backups.length)
+    return { recoverable: 'no', answer: proven === '' ? 'No' : 'Not as planned', because };
+  return state === 'NEEDS_VERIFICATION' ? null : { recoverable: 'probably', answer: 'Probably', because };
 }
 
 const hasOnlyDoubtedCopy = (backup: SystemBackup): boolean =>
@@ -88,15 +141,14 @@ function whileDown(
 function judge(
   { state, why, last_drill: drill }: Known,
   { lost_s, rpo_s, takes_s, rto_s }: Pick<Answers, 'lost_s' | 'rpo_s' | 'takes_s' | 'rto_s'>,
-  copy: number | null,
+  proven: string,
   now: number,
 ): Pick<Answers, 'recoverable' | 'answer' | 'because'> {
-  const proven = copy === null ? '' : `The newest proven copy was made ${formatAgo(iso(copy), now)}.`;
   const isTooOld = lost_s !== null && rpo_s !== null && lost_s > rpo_s;
   if (state === 'NOT_READY')
     return {
       recoverable: 'no',
-      answer: isTooOld ? 'No, too much would be lost' : copy === null ? 'No' : 'Not as planned',
+      answer: isTooOld ? 'No, too much would be lost' : proven === '' ? 'No' : 'Not as planned',
       because: `${why} ${proven}`.trim(),
     };
   if (state === 'NEEDS_VERIFICATION')

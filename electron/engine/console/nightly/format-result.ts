@@ -1,6 +1,7 @@
 /** The result of a night as it leaves the laptop: names, outcomes and times. Nothing is quoted from a backup. */
 import { isProven, type NightlyItem, type NightlyResult } from '../../../contract/nightly.ts';
 import { WORST_FIRST } from '../../../contract/proof-tree.ts';
+import { RANSOMWARE } from '../../../contract/comparison.ts';
 
 const MOST_LINES = 100;
 
@@ -11,8 +12,9 @@ const HEADLINES: Readonly<Record<NightlyResult['outcome'], string>> = {
   unknown: 'Backups NOT proven',
 };
 
-export function formatSubject({ outcome, host }: NightlyResult): string {
-  return `${HEADLINES[outcome]} (Blackstart on ${host})`;
+export function formatSubject({ outcome, host, backups }: NightlyResult): string {
+  const alarm = backups.some(({ ransomware }) => ransomware !== undefined) ? `: ${RANSOMWARE.toLowerCase()}` : '';
+  return `${HEADLINES[outcome]}${alarm} (Blackstart on ${host})`;
 }
 
 export function nameItem({ runbook, check, copy }: NightlyItem): string {
@@ -77,6 +79,14 @@ export function formatMetrics({ outcome, ended_at, backups }: NightlyResult): st
       'When it was made.',
       each(({ made_at: at }) => (at === null ? null : seconds(at))),
     ],
+    [
+      'backup_recoverable_timestamp_seconds',
+      'The latest moment that it can recover. Alert on this for the RPO.',
+      each(({ outcome: result, made_at: made, recoverable_at: at = made }) =>
+        at === null || !isProven(result) ? null : seconds(at),
+      ),
+    ],
+    ['backup_ransomware', '1 if it shows signs of ransomware.', each((item) => Number(item.ransomware !== undefined))],
     ['backup_proof_duration_seconds', 'Time taken.', each(({ duration_ms: ms }) => (ms === null ? null : ms / 1000))],
   ];
   return gauges

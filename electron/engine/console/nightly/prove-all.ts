@@ -5,7 +5,7 @@ import { hostname } from 'node:os';
 import { describeError } from '../../../contract/errors.ts';
 import { isProven, type NightlyItem, type NightlyResult } from '../../../contract/nightly.ts';
 import { BackupFault, type ProbeResult } from '../../../contract/readiness.ts';
-import { DAY_MS, pluralize } from '../../../contract/wording.ts';
+import { DAY_MS, iso, pluralize } from '../../../contract/wording.ts';
 import { withRunbookSecrets, runReadinessChecks } from '../data-folder/run-readiness-checks.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import {
@@ -24,6 +24,9 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { listNightlyApplications, type NightlyApplication, proveApplication } from './prove-application.ts';
 import { sourcesOf } from '../../backup/recognise/recognise-named.ts';
 import { warn, unknown } from '../../backup/core/outcome.ts';
+import { describeAlarm, describeLastClean, findAlarm, RANSOMWARE } from '../../../contract/comparison.ts';
+import { isOfCopy, readProofMarks } from '../../recovery/copies/proof-marks.ts';
+import { findRecoverableAt } from '../../recovery/copies/recoverable-at.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
@@ -96,7 +99,11 @@ function summarize(clock: Clock, backups: NightlyItem[]): NightlyResult {
     ...count('older', 'older copy', 'older copies'),
     ...count('application', 'application', 'applications'),
   ];
-  return { ...empty, outcome: worst, summary: `${counts.join(' and ')} proven.`, backups };
+  const alarms = backups.flatMap(({ runbook, ransomware }) =>
+    ransomware === undefined ? [] : [describeAlarm(`a backup of ${runbook}`, ransomware)],
+  );
+  const summary = [...new Set(alarms), `${counts.join(' and ')} proven.`].join(' ');
+  return { ...empty, outcome: worst, summary, backups };
 }
 
 async function startApplication(
@@ -127,8 +134,10 @@ async function proveBackup(folder: DataFolder, own: OwnBackup, request: NightReq
       ? unknown('cancelled', 'The proof was cancelled.')
       : await prove(folder, own, request).catch((thrown: unknown) => unknown('not-started', describeError(thrown)));
     if (result === null) break;
+    const recoverableAt = findRecoverableAt(result.evidence, iso(folder.options.clock.now()));
     items.push({
       ...toItem(own.runbook.front.id, own.check.id, result),
+      ...(recoverableAt === null ? {} : { recoverable_at: recoverableAt }),
       copy,
       duration_ms: folder.options.clock.uptime() - start,
     });
@@ -158,7 +167,7 @@ async function proveNewest(
 
 /** A check without queries passes an empty database, and one without an age limit passes a job that has stopped. */
 function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check']): ProbeResult {
-  const days = Math.floor((Number(result.evidence['age_s'] ?? 0) * 1000) / DAY_MS);
+  const days = Math.floor((Number(result.evidence['newest_s'] ?? result.evidence['age_s'] ?? 0) * 1000) / DAY_MS);
   const warnings: string[] = [];
   // A check with `rows` counts what came back, also where it names no table.
   if ((check.assert ?? check.key ?? check.rows ?? check.holds) === undefined)
@@ -184,8 +193,12 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightRequ
     const access = { secrets, signal, passphrase: cipher && secrets.get(cipher.secret)?.bytes() };
     const backup = await folder.proofs.recognise({ at, endpoint, region, credentials, database, stanza }, access);
     if (backup.copies.length === 0) return unknown('not-started', backup.summary);
-    const among = backup.copies.length - 1;
-    const copy = among === 0 ? undefined : backup.copies[1 + randomInt(among)];
+    // A backup from a past attack must not raise the alarm again.
+    const alarms = readProofMarks(folder.journal).filter(({ fault }) => fault === 'ransomware');
+    const place = { at: backup.source.at, check: own.check.id };
+    const older = backup.copies.slice(1).filter((one) => !alarms.some((mark) => isOfCopy(mark, one, place)));
+    const among = older.length;
+    const copy = among === 0 ? undefined : older[randomInt(among)];
     if (copy === undefined) return null;
     return proveCopy(folder, own, { ...access, backup, copy, by, choice: { by: 'chance', among } }, 'lowered');
   });
@@ -197,7 +210,9 @@ function toItem(runbook: string, check: string | null, result: ProbeResult): Nig
     summary,
     evidence: { made_at: madeAt },
   } = result;
+  const ransomware = findAlarm(result.evidence);
   return {
+    ...(ransomware === undefined ? {} : { ransomware }),
     runbook,
     check,
     copy: 'newest',
@@ -211,6 +226,8 @@ function toItem(runbook: string, check: string | null, result: ProbeResult): Nig
 
 function describeBriefly({ outcome, evidence }: ProbeResult): string {
   const { fault, reason, databases_not_restored: unopened } = evidence;
+  const alarm = findAlarm(evidence);
+  if (alarm !== undefined) return `FAILED (${RANSOMWARE.toLowerCase()}; ${describeLastClean(alarm)})`;
   if (outcome === 'warn' && evidence['changes'] !== undefined) return 'proven, but it differs from the copy before';
   if (outcome === 'warn' && unopened !== undefined) return 'proven, with a warning (a database in it was not restored)';
   if (isProven(outcome)) return outcome === 'pass' ? 'proven' : 'proven, with a warning';

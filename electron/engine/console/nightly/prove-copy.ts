@@ -9,6 +9,8 @@ import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
 import { SQLITE } from '../../backup/contents/sql-dialects.ts';
 import { isRecognisedByContent, sourcesOf } from '../../backup/recognise/recognise-named.ts';
 import { FORMATS } from '../../backup/formats/formats.ts';
+import { isProven } from '../../../contract/nightly.ts';
+import { isFailedBackup } from '../../../contract/failed-backup.ts';
 
 const LOWERED = ' (for the newest copy; this older one needs only 1)';
 
@@ -43,9 +45,23 @@ export async function proveWithKeptChecks(
   const isNewest = name === undefined && !isSingledOut(own, request.backup);
   const check = isNewest ? { max_age, rpo, sha256 } : {};
   const choice = { by: isNewest ? 'newest' : 'person', among: copies.length } as const;
-  return withRunbookSecrets(folder, own.runbook, (secrets) =>
+  const proof = await withRunbookSecrets(folder, own.runbook, (secrets) =>
     proveCopy(folder, own, { ...request, copy, choice, check, secrets }, 'lowered'),
   );
+  if (copy === copies[0] && !isSingledOut(own, request.backup)) updateCheck(folder, own, proof, isNewest);
+  return proof;
+}
+
+/** The check must not go on passing after the latest backup has failed, nor stay failed after a complete test has passed. */
+function updateCheck(
+  { readiness }: DataFolder,
+  { runbook, check }: OwnBackup,
+  proof: BackupProof,
+  isComplete: boolean,
+): void {
+  const hasFailed = readiness.view(runbook).checks.some((one) => one.id === check.id && isFailedBackup(one));
+  if (proof.outcome === 'fail' || (hasFailed && isComplete && isProven(proof.outcome)))
+    readiness.recordProof(runbook, check.id, proof);
 }
 
 /** One file of the runbook's series was named, so nothing says that it is the newest. */

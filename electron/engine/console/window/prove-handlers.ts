@@ -119,6 +119,7 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
     },
     'prove.accept': ({ id, by }) => {
       proofs.accept(id, by);
+      publisher.emit({ event: 'home.changed' });
       return {};
     },
     'prove.page': ({ id }) => {

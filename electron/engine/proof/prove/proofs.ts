@@ -15,10 +15,9 @@ import { BY_FILE_TIME } from '../../backup/names/made-at.ts';
 import { KeptCounts } from '../../backup/comparison/kept-counts.ts';
 import { recordKeyUse } from '../../backup/key-trial/record-key-use.ts';
 import { BACKUP_SECRET } from '../../backup/core/spec.ts';
+import { CHANGES_ACCEPTED } from '../readiness/accepted-changes.ts';
 
 export type { ProofRequest } from './restore-copy.ts';
-
-const CHANGES_ACCEPTED = 'proof.accepted';
 
 export class BackupProofs {
   readonly #deps: ProofDeps;

@@ -10,6 +10,8 @@ import type { CheckPlan, PlannedCheck } from './plan-checks.ts';
 import { findRecorded, type RecordedChecks } from './recorded-checks.ts';
 import { rankSuspects } from './rank-suspects.ts';
 import { isNotTheBackupsFault } from '../../backup/core/outcome.ts';
+import { findAlarm } from '../../../contract/comparison.ts';
+import { isFailedBackup } from '../../../contract/failed-backup.ts';
 
 /** A result this much ahead of the clock was recorded under another clock, and its age cannot be told. */
 const AHEAD_MS = 120_000;
@@ -83,12 +85,16 @@ function failIfServiceDown(result: CheckResult, block: CheckBlock, marked: reado
 }
 
 /**
- * A blocker failed → NOT_READY; else a blocker unknown, expired or never run, or no blockers at all → NEEDS_VERIFICATION;
+ * A blocker failed, every backup failed, or one shows signs of ransomware → NOT_READY;
+ * else a blocker unknown, expired or never run, or no blockers at all → NEEDS_VERIFICATION;
  * else any override → READY_WITH_OVERRIDES; else READY.
  */
 export function readinessStateOf(
-  checks: readonly Pick<CheckResult, 'severity' | 'outcome' | 'expired' | 'checked_at'>[],
+  checks: readonly Pick<CheckResult, 'severity' | 'outcome' | 'expired' | 'checked_at' | 'kind' | 'evidence'>[],
 ): ReadinessState {
+  const failed = checks.filter(isFailedBackup);
+  const isOnlyBackup = failed.length > 0 && failed.length === checks.filter(({ kind }) => kind === 'backup').length;
+  if (isOnlyBackup || failed.some(({ evidence }) => findAlarm(evidence) !== undefined)) return 'NOT_READY';
   const blockers = checks.filter((check) => check.severity === 'blocker');
   if (blockers.some((check) => check.outcome === 'fail')) return 'NOT_READY';
   if (

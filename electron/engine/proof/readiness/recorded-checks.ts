@@ -5,8 +5,9 @@ import { Evidence } from '../../../contract/readiness.ts';
 import { durationSeconds } from '../../../contract/scalars.ts';
 import type { EventData, JournalEvent } from '../../record/journal/journal.ts';
 import type { PlannedCheck } from './plan-checks.ts';
+import { afterAccepting, CHANGES_ACCEPTED } from './accepted-changes.ts';
 
-export const READINESS_EVENTS = ['check.result', 'readiness.override'] as const;
+export const READINESS_EVENTS = ['check.result', 'readiness.override', CHANGES_ACCEPTED] as const;
 
 /** An entry without `subjects` was written by an earlier version. It holds for the exact text of its runbook. */
 const OfCheck = z.object({
@@ -49,10 +50,13 @@ export function nameInRecord({
 /** Events of other types are passed over, so the whole journal may be given. */
 export function reduceReadinessEvents(events: Iterable<JournalEvent>, from = NOTHING_RECORDED): RecordedChecks {
   const [results, overrides] = [new Map(from.results), new Map(from.overrides)];
-  for (const { type, data, wall: at, seq } of events) {
+  for (const event of events) {
+    const { type, data, wall: at, seq } = event;
     if (type === 'check.result') {
       const result = { ...CheckRecorded.parse(data), at, seq };
       for (const key of result.subjects ?? [textKey(result)]) results.set(key, result);
+    } else if (type === CHANGES_ACCEPTED) {
+      for (const [key, result] of results) results.set(key, { ...result, ...afterAccepting(result, event) });
     } else if (type === 'readiness.override') {
       const { by, reason, ...named } = OverrideRecorded.parse(data);
       for (const subject of named.subjects ?? [''])
@@ -83,7 +87,9 @@ function newest<T extends { seq: number }>(entries: readonly (T | undefined)[]):
 /** Whether a result of the same backup, judged by other limits of age, would be the same by the limits of this check. */
 function holdsAtAge(result: Result | undefined, block: CheckBlock): boolean {
   if (result === undefined || result.outcome === 'unknown' || block.kind !== 'backup') return false;
-  const { fault, age_s: age } = result.evidence;
+  const { fault, age_s, newest_s = age_s } = result.evidence;
+  // With a WAL archive, an RPO is judged by the latest recoverable moment.
+  const age = block.rpo === undefined ? age_s : newest_s;
   if (result.outcome === 'fail') return fault !== 'too-old';
   return [block.rpo, block.max_age].every(
     (limit) => limit === undefined || (typeof age === 'number' && age <= durationSeconds(limit)),

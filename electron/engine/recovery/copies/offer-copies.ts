@@ -18,6 +18,7 @@ import { resolveParams } from '../../runbooks/format/params.ts';
 import { fillTemplate, valuesFilledInto, variablesIn } from '../../runbooks/format/template.ts';
 import { type CopyUse, listCopyUses, type RunToRestore } from './copy-uses.ts';
 import { isFaulty, isOfCopy, isProof, type ProofMark } from './proof-marks.ts';
+import { hasWalArchive } from './recoverable-at.ts';
 
 type Found = RecognisedBackup | ProbeResult;
 
@@ -51,6 +52,7 @@ export interface CopyOffer extends CopySlot {
 interface Listing {
   copies: DatedCopy[];
   at: string;
+  engine?: RecognisedBackup['engine'];
 }
 
 const MOST_COPIES = 400;
@@ -134,7 +136,7 @@ async function list({ name, backup, step, runbook, values }: CopyUse, sources: C
       const asked = sources.listings.get(key) ?? sources.recognise(source, runbook);
       sources.listings.set(key, asked);
       const found = await asked;
-      if (!('outcome' in found)) return { at: found.source.at, copies: found.copies };
+      if (!('outcome' in found)) return { at: found.source.at, copies: found.copies, engine: found.engine };
       problems.push(found.summary);
     }
     return problems.join(' ') || 'The place of the backup is marked as down.';
@@ -192,6 +194,7 @@ function judge(
       note: (mark?.summary ?? compareSize(copy, shown.slice(index + 1, index + 6))).slice(0, 500),
       proven_at: standing === 'proven' || standing === 'outdated' ? (mark?.at ?? null) : null,
       newest_at: mark?.newest_at ?? null,
+      ...(hasWalArchive(listing.engine ?? use.check?.engine) ? { has_wal_archive: true } : {}),
       files_bytes: mark?.files_bytes,
       database_bytes: mark?.database_bytes,
     };

@@ -10,6 +10,8 @@ import { CheckRecorded } from '../../proof/readiness/recorded-checks.ts';
 import type { JournalEvent, JournalReader } from '../../record/journal/journal.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
 import { isRestoredLevel } from '../../backup/core/ladder.ts';
+import { afterAccepting, CHANGES_ACCEPTED } from '../../proof/readiness/accepted-changes.ts';
+import { findRecoverableAt } from './recoverable-at.ts';
 
 const Looked = z.object({
   path: z.string().nullish(),
@@ -33,13 +35,21 @@ export interface ProofMark extends z.infer<typeof Looked> {
   evidence: Evidence;
   check: string | null;
   runbook: string | null;
+  /** Of the latest row, or with a WAL archive the latest recoverable moment. */
   newest_at: string | null;
   /** It has lost so much since the copy before that a person has to accept that. */
   isDoubted: boolean;
 }
 
 export function toMark(evidence: Evidence, about: Pick<ProofMark, 'at' | 'outcome' | 'summary' | 'check'>): ProofMark {
-  return { ...Looked.safeParse(evidence).data, ...about, evidence, runbook: null, newest_at: null, isDoubted: false };
+  return {
+    ...Looked.safeParse(evidence).data,
+    ...about,
+    evidence,
+    runbook: null,
+    newest_at: findRecoverableAt(evidence, about.at),
+    isDoubted: false,
+  };
 }
 
 /** What the start page asks for again and again. A journal only grows. */
@@ -49,8 +59,12 @@ const READ = new WeakMap<object, { to: number; marks: Map<string, ProofMark> }>(
 export function readProofMarks(journal: Pick<JournalReader, 'events' | 'blobs'>): ProofMark[] {
   const read = READ.get(journal) ?? { to: 0, marks: new Map<string, ProofMark>() };
   READ.set(journal, read);
-  for (const event of journal.events({ after: read.to, types: ['check.result', PROOF_ENDED] })) {
+  for (const event of journal.events({ after: read.to, types: ['check.result', PROOF_ENDED, CHANGES_ACCEPTED] })) {
     read.to = event.seq;
+    if (event.type === CHANGES_ACCEPTED) {
+      acceptMarks(read.marks, event);
+      continue;
+    }
     const mark =
       event.type === PROOF_ENDED
         ? ofProof(readProofs({ blobs: journal.blobs, events: () => [event].values() })[0])
@@ -58,6 +72,17 @@ export function readProofMarks(journal: Pick<JournalReader, 'events' | 'blobs'>)
     if (mark !== null) read.marks.set(mark.check === null ? (mark.proof ?? '') : String(event.seq), mark);
   }
   return [...read.marks.values()];
+}
+
+function acceptMarks(marks: Map<string, ProofMark>, event: JournalEvent): void {
+  for (const [key, mark] of marks) {
+    const accepted = afterAccepting(mark, event);
+    if (accepted === null) continue;
+    const { outcome, summary, evidence } = accepted;
+    const { fault } = Looked.safeParse(evidence).data ?? {};
+    if (outcome === 'unknown') marks.delete(key);
+    else marks.set(key, { ...mark, outcome, summary, evidence, fault, isDoubted: false });
+  }
 }
 
 function ofCheck({ data, wall: at }: JournalEvent): ProofMark | null {
@@ -82,7 +107,7 @@ function ofProof(proof: BackupProof | undefined): ProofMark | null {
       proof: id,
       runbook,
     },
-    newest_at: newest?.isFile === false ? newest.at : null,
+    newest_at: findRecoverableAt(evidence, at) ?? (newest?.isFile === false ? newest.at : null),
     isDoubted: comparison !== undefined && needsAccepting(comparison),
   };
 }

@@ -21,6 +21,7 @@ import { section, signPaper } from './paper.ts';
 import { describeNodeOutcome, flattenTree, nameForPeople } from '../../../contract/proof-tree.ts';
 import { formatCompared } from '../../../contract/comparison.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
+import { describeLeftOut } from '../../../contract/comparison.ts';
 
 /** Of checks and tables together; more do not fit on the sheet. */
 const MOST_ROWS = 10;
@@ -162,7 +163,7 @@ function treeSection({ tree }: BackupProof): Element[] {
 }
 
 function comparisonSection({ comparison }: BackupProof): Element[] {
-  if (comparison === undefined) return [];
+  if (comparison?.before == null) return [];
   const { before, counts, changes, is_accepted: isAccepted } = comparison;
   const rows = counts.slice(0, MOST_COMPARED).map((count) => [shorten(count.title, 48), ...formatCompared(count)]);
   const found =
@@ -170,7 +171,9 @@ function comparisonSection({ comparison }: BackupProof): Element[] {
       ? 'no large loss'
       : `${pluralize(changes.length, 'change', 'changes')}${isAccepted ? ', accepted' : ''}`;
   const title = `Compared with the copy of ${formatMinute(before.made_at)} UTC: ${found}`;
-  return [section(title, [renderTable(['Counted', 'Before', 'Now', 'Change'], rows)])];
+  const leftOut = describeLeftOut(comparison.left_out);
+  const notes = leftOut === null ? [] : [h('p.quiet', shorten(leftOut, 240))];
+  return [section(title, [renderTable(['Counted', 'Before', 'Now', 'Change'], rows), ...notes])];
 }
 
 /** Of the main content: the largest database, if there is one. */

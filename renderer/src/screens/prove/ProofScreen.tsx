@@ -27,6 +27,7 @@ import { StarterCard } from './StarterCard.tsx';
 import { KEEP, KEPT, proofStatus, RESULT } from './texts.ts';
 import { ProofTree } from './ProofTree.tsx';
 import { ComparisonCard } from './ComparisonCard.tsx';
+import { findAlarm } from '../../../../electron/contract/comparison.ts';
 
 /** By proof, so that a look at the signed page does not undo them. */
 const editedChecks = new Map<string, CheckDraft[]>();
@@ -91,7 +92,9 @@ function TestFacts({ view: { proof, runbook, kept, picked_rows } }: { view: Proo
 function ResultNotices({ view: { proof, kept } }: { view: ProofView }) {
   return (
     <>
-      {proof.outcome === 'fail' && <Notice tone="red">{RESULT.failed}</Notice>}
+      {proof.outcome === 'fail' && (
+        <Notice tone="red">{findAlarm(proof.evidence) === undefined ? RESULT.failed : RESULT.ransomware}</Notice>
+      )}
       {proof.outcome === 'unknown' && (
         <Notice tone="amber" shape="unknown">
           {RESULT.unknown}

@@ -21,7 +21,13 @@ import type { StatusLabel } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatHourMinute, formatShortDay, formatStepClock } from '../../wording.ts';
 import { describeNodeOutcome, type ProofNode } from '../../../../electron/contract/proof-tree.ts';
-import { type Comparison, needsAccepting } from '../../../../electron/contract/comparison.ts';
+import {
+  type Comparison,
+  type CopyChange,
+  findAlarm,
+  needsAccepting,
+  RANSOMWARE,
+} from '../../../../electron/contract/comparison.ts';
 
 export const formatCount = (count: number): string => count.toLocaleString('en-US');
 export const formatMoment = (at: string): string => `${formatShortDay(at, Date.now())} ${formatHourMinute(at)}`;
@@ -182,14 +188,19 @@ export const TREE = {
 };
 
 export const COMPARED = {
-  title: ({ before }: Comparison) => `Compared with the copy of ${formatMoment(before.made_at)} UTC`,
+  title: ({ before }: Comparison) =>
+    before === null ? 'Suspicious files' : `Compared with the copy of ${formatMoment(before.made_at)} UTC`,
   columns: ['Counted', { numeric: 'Before' }, { numeric: 'Now' }, { numeric: 'Change' }],
-  changed: { ...proofStatus({ outcome: 'warn', level: 'restored' }), word: 'Changed' },
+  changed: ({ kind }: CopyChange): StatusLabel =>
+    kind === 'ransomware'
+      ? { shape: 'failed', tone: 'red', word: RANSOMWARE }
+      : { ...proofStatus({ outcome: 'warn', level: 'restored' }), word: 'Changed' },
   accepted: { shape: 'sensed', tone: 'green', word: 'Accepted' } as const,
   intended: 'This is intended…',
   question: 'Accept these changes?',
-  meaning:
-    'The warning ends with the next proof, and later copies are compared with this one. The record keeps your name.',
+  caution:
+    'Accept only if you know who encrypted or renamed these files. This backup will then be offered as verified.',
+  meaning: 'Later backups are compared with this one. The audit log records your name.',
   by: 'Your name',
   accept: 'Accept the changes',
   acceptedBy: (name: string) => `Accepted by ${escapeInvisible(name)}. Later copies are compared with this one.`,
@@ -219,13 +230,16 @@ export const RESULT = {
     const restored = `was restored${typeof took === 'number' ? ` in ${formatElapsed(took)}` : ''}`;
     const done = evidence['streamed'] === true ? 'was read in full' : restored;
     const good = until === null ? done : `is proven until ${formatMoment(until)} UTC`;
-    if (comparison !== undefined && needsAccepting(comparison))
+    if (findAlarm(evidence) !== undefined)
+      return { title: `${RANSOMWARE} in ${named(backup.name)}`, detail: sentence(summary) };
+    if (comparison?.before != null && needsAccepting(comparison))
       return { title: `${named(backup.name)} differs from the copy before`, detail: sentence(summary) };
     const verdict = outcome === 'fail' ? 'failed the test' : isRestored ? good : 'could not be proven on this laptop';
     return { title: `${named(backup.name)} ${verdict}`, detail: sentence(summary) };
   },
   copy: ({ copy }: BackupProof) =>
     `${escapeInvisible(copy.name)}, ${formatBytes(copy.size)}, made ${formatMoment(copy.made_at)} UTC`,
+  ransomware: 'Do not restore this backup. Isolate the server, and protect the older backups from rotation.',
   failed: 'Do not rely on this copy. Check the job that writes the backup, and find the last good copy.',
   unknown:
     'This does not mean that the backup is broken. The test did not finish, for the reason above. Prove it again.',

@@ -4,7 +4,7 @@ import type { UnavailableDependency } from '../../../../electron/contract/outage
 import type { ReadinessReport } from '../../../../electron/contract/readiness.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { Notice, StatusWord, StatusIcon } from '../../components/StatusLabels.tsx';
-import { READINESS_LABELS } from '../../components/texts.ts';
+import { FAILED_BACKUP_LABEL, READINESS_LABELS } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { listShortcuts, neighbour, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { Dependents } from '../services/Dependents.tsx';
@@ -18,6 +18,8 @@ import { ReadinessDialogs, type ReadinessDialog } from './ReadinessDialogs.tsx';
 import { READINESS, isStale, DOWN, WHY_DOWN, summariseChecks } from './texts.ts';
 import type { ReadinessQuery } from './use-readiness.ts';
 import './readiness.css';
+import { isFailedBackup } from '../../../../electron/contract/failed-backup.ts';
+import { isReadyToRun } from '../../../../electron/contract/vocabulary.ts';
 
 export function CheckAllButton({ readiness, report }: { readiness: ReadinessQuery; report: ReadinessReport }) {
   if (readiness.running.size > 0)
@@ -63,6 +65,7 @@ interface ChecksProps {
 
 function ChecksHead({ readiness, report, runbooks, onRunbook, onValues }: ChecksProps) {
   const stale = report.checks.filter(isStale);
+  const hasFailedBackup = isReadyToRun(report.state) && report.checks.some(isFailedBackup);
   const isBusy = readiness.running.size > 0;
   const onlyStale = (): void => {
     if (stale.length > 0) void readiness.start.run(stale.map((check) => check.id));
@@ -71,7 +74,7 @@ function ChecksHead({ readiness, report, runbooks, onRunbook, onValues }: Checks
   return (
     <div className="row wrap checks-head">
       <h2 className="s16">{READINESS.title}</h2>
-      <StatusWord state={READINESS_LABELS[report.state]} badge />
+      <StatusWord state={hasFailedBackup ? FAILED_BACKUP_LABEL : READINESS_LABELS[report.state]} badge />
       <p className="t2 grow">{summariseChecks(report)}</p>
       {runbooks.length > 1 && (
         <select

@@ -15,6 +15,7 @@ import { escapeInvisible } from '../../escape-invisible.ts';
 import { rich } from '../../rich.ts';
 import { formatDayTime } from '../../wording.ts';
 import { FORM } from '../../components/texts.ts';
+import { isFailedBackup } from '../../../../electron/contract/failed-backup.ts';
 
 /** The head of the checks, and the notices under it. */
 export const READINESS = {
@@ -162,6 +163,7 @@ export function summariseChecks(report: ReadinessReport): string {
   const areOthersOptional =
     holds < checks.length &&
     required.length > 0 &&
+    !checks.some(isFailedBackup) &&
     required.every((check) => fresh.includes(check) && check.outcome === 'pass');
   const say = (count: number, one: string, many: string): void => {
     if (count > 0) parts.push(count === 1 ? `one ${one}` : `${count} ${many}`);

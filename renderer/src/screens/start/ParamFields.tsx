@@ -31,9 +31,13 @@ interface QuestionProps {
 function Question({ question, set, onType, onSet }: QuestionProps) {
   const { dialogs } = useEngine();
   // Null where a person has replaced it before. A template is the engine's to fill: typed back, it would stay as it is.
-  const [own] = useState(set !== undefined ? null : isFilledAtStart(question) ? '' : (question.value ?? ''));
+  const proposed = isFilledAtStart(question) ? '' : (question.value ?? '');
+  const [own, setOwn] = useState(set !== undefined ? null : proposed);
   const [label] = useState(VALUES.label(question));
-  const [text, setText] = useState(set ?? own ?? '');
+  const [typed, setText] = useState(set);
+  // An untouched field follows the engine, as the address of the health check does when the host changes.
+  if (typed === undefined && set === undefined && own !== proposed) setOwn(proposed);
+  const text = typed ?? own ?? '';
   const [isEdited, setEdited] = useState(false);
   const type = (value: string): void => {
     setText(value);

@@ -4,7 +4,7 @@ import type { PlaceFinding } from '../../../../electron/contract/place-tests.ts'
 import { isReadyToRun } from '../../../../electron/contract/vocabulary.ts';
 import { CheckField, TextField } from '../../components/Fields.tsx';
 import { Flag, Notice, StatusWord } from '../../components/StatusLabels.tsx';
-import { READINESS_LABELS, SIGNATURE_LABELS } from '../../components/texts.ts';
+import { FAILED_BACKUP_LABEL, READINESS_LABELS, SIGNATURE_LABELS } from '../../components/texts.ts';
 import type { StartDraft } from './start-draft.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { WARNINGS } from './texts.ts';
@@ -30,7 +30,9 @@ export function StartWarnings({
         {failure !== null && isReadyToRun(readiness) ? (
           <Flag tone="red">{failure === 'login' ? WARNINGS.noAnswer : WARNINGS.notEmpty}</Flag>
         ) : (
-          <StatusWord state={READINESS_LABELS[readiness]} />
+          <StatusWord
+            state={isReadyToRun(readiness) && doubt !== null ? FAILED_BACKUP_LABEL : READINESS_LABELS[readiness]}
+          />
         )}
         {doubt !== null && <span>{escapeInvisible(doubt)}</span>}
         <StatusWord state={SIGNATURE_LABELS[signature.state]}>

@@ -5,6 +5,7 @@ import {
   type OfferedCopy,
   LATE_COPY,
   secondsLostWith,
+  whyLossUnknown,
   STANDING_WORDS,
 } from '../../../../electron/contract/copies.ts';
 import { roundedDuration } from '../../../../electron/contract/outage-words.ts';
@@ -89,7 +90,7 @@ export const COPIES = {
   made: ({ made_at }: OfferedCopy, now: number) => formatDayTime(made_at, now),
   lost: (copy: OfferedCopy, since: number) => {
     const lost = secondsLostWith(copy, since);
-    return lost === null ? LATE_COPY.short : `loses ${atLeast([copy])}${roundedDuration(lost)}`;
+    return lost === null ? whyLossUnknown(copy, since).short : `loses ${atLeast([copy])}${roundedDuration(lost)}`;
   },
   late: `${LATE_COPY.warning} ${LATE_COPY.advice}`,
   standing: ({ standing }: OfferedCopy) => STANDING_WORDS[standing],

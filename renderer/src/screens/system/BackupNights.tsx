@@ -21,7 +21,9 @@ function Backup({ backup, allowed_s }: { backup: BackupHistory; allowed_s: numbe
   const now = useNow();
   const { title, at, nights, proven_copy_at } = backup;
   const newest = nights.findLast(({ state }) => state === 'proven')?.proof ?? null;
-  const word = <StatusWord state={provenCopyLabel(proven_copy_at, allowed_s, now)} />;
+  const word = (
+    <StatusWord state={provenCopyLabel(proven_copy_at, backup.has_wal_archive === true ? null : allowed_s, now)} />
+  );
   return (
     <div className="backup-row">
       <b className="cut" title={escapeInvisible(`${title}: ${at}`)}>

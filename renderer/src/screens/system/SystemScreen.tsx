@@ -21,6 +21,7 @@ import { SYSTEM } from './texts.ts';
 import './system.css';
 import { ValuesDialog } from '../readiness/ReadinessDialogs.tsx';
 import { MarkUpButton } from '../home/MarkUpButton.tsx';
+import { AcceptChanges } from '../prove/AcceptChanges.tsx';
 
 export function SystemScreen({ route: { runbook }, home }: ScreenProps<'system'>) {
   const books = useQuery('runbook.list', {});
@@ -71,6 +72,7 @@ function System({ system, first, runbooks, row }: SystemProps) {
   const [view, report] = [query.result, readiness.report];
   const failed = view === null ? null : lastFailedProof(view.backups);
   const name = escapeInvisible(systemName(system));
+  const acceptId = row?.ransomware?.accept_id;
   const reload = (): void => {
     query.reload();
     readiness.query.reload();
@@ -82,6 +84,7 @@ function System({ system, first, runbooks, row }: SystemProps) {
       </p>
       <PageHead title={row === undefined ? name : SYSTEM.headline(name, row)} detail={SYSTEM.detail(row)}>
         {failed !== null && <Button to={{ screen: 'proof', id: failed }}>{SYSTEM.seeFailure}</Button>}
+        {acceptId != null && <AcceptChanges id={acceptId} name="" isRansomware onAccepted={reload} />}
         {row !== undefined && <MarkUpButton row={row} />}
         {row !== undefined && <RecoverButton row={row} titles={runbooks} />}
         {report !== null && <CheckAllButton readiness={readiness} report={report} />}

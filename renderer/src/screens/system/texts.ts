@@ -6,6 +6,7 @@ import { capitalize, formatAgo, formatDuration, pluralize } from '../../../../el
 import type { StatusLabel } from '../../components/texts.ts';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatDayTime, formatMinutes, formatShortDay } from '../../wording.ts';
+import { RANSOMWARE } from '../../../../electron/contract/comparison.ts';
 
 export const PAPER = {
   title: PAPER_ALONE,
@@ -31,7 +32,8 @@ export const SYSTEM = {
   notFound: { title: 'This system cannot be shown', detail: 'Its runbook was removed, or it has an error.' },
   allRunbooks: 'Show all runbooks',
   seeFailure: 'See what failed',
-  headline: (name: string, { recoverable, answer, lost_s }: SystemRow): string => {
+  headline: (name: string, { recoverable, answer, lost_s, ransomware }: SystemRow): string => {
+    if (ransomware !== undefined && recoverable !== 'down') return `${RANSOMWARE} in the backups of ${name}`;
     if (recoverable === 'down') return `${name} is ${answer.replace('Down', 'down')}`;
     if (recoverable === 'no') return `${name} could not be recovered as planned`;
     if (recoverable === 'unknown') return `Nobody knows whether ${name} could be recovered now`;
@@ -41,7 +43,10 @@ export const SYSTEM = {
   },
   detail: (row: SystemRow | undefined): string => {
     if (row === undefined) return 'This is an example, and it is kept out of your systems.';
-    const takes = row.takes_s === null ? '' : ` The last recovery took ${formatDuration(row.takes_s)}.`;
+    const takes =
+      row.takes_s === null || row.ransomware !== undefined
+        ? ''
+        : ` The last recovery took ${formatDuration(row.takes_s)}.`;
     return `${escapeInvisible(row.because)}${takes}`;
   },
 };

@@ -162,10 +162,31 @@ describe('the state of a runbook', () => {
     );
   });
 
+  it('is not ready if every backup has failed or one shows signs of ransomware, even as a warning', () => {
+    const passed = {
+      kind: 'backup',
+      severity: 'blocker',
+      outcome: 'pass',
+      expired: false,
+      checked_at: '',
+      evidence: {},
+    } as const;
+    const failed = (fault: string) =>
+      ({ ...passed, severity: 'warning', outcome: 'fail', evidence: { fault } }) as const;
+    const mixtures = [
+      [passed, failed('damaged')],
+      [{ ...passed, kind: 'tool' }, failed('damaged')],
+      [passed, failed('ransomware')],
+    ];
+    expect(mixtures.map(readinessStateOf)).toEqual(['READY', 'NOT_READY', 'NOT_READY']);
+  });
+
   it('follows the rule of the specification for every mixture', () => {
     const one = fc.record({
       severity: fc.constantFrom('blocker', 'warning'),
       outcome: fc.constantFrom<CheckOutcome>('pass', 'warn', 'fail', 'unknown', 'overridden'),
+      kind: fc.constant('tool'),
+      evidence: fc.constant({}),
       expired: fc.boolean(),
       checked_at: fc.constantFrom('2026-03-01T03:00:00.000Z', null),
     });

@@ -68,6 +68,7 @@ import { createRun, keepReadiness } from './create-run.ts';
 import { judgeStart, startsUnisolatedServer } from './judge-start.ts';
 import { closeOwnOutage, type Entering, enterOutage } from './outage-of-run.ts';
 import { terminalName } from '../../../../contract/run/unplanned.ts';
+import { isFailedBackup } from '../../../../contract/failed-backup.ts';
 
 export type RunUpdate =
   | { kind: 'event'; run: string; event: JournalEvent }
@@ -112,10 +113,11 @@ export class RunManager {
         ? findOutageToJoin(this.#deps.journal, { runbook, outage_at: undefined }, this.#incidentStates())
         : undefined;
     const expected = attempt(() => this.expectedRecoveryMs(request.id, request.mode));
-    const doubt = report?.checks.find(
-      ({ severity, outcome, expired }) =>
-        severity === 'blocker' && (outcome === 'fail' || outcome === 'unknown' || expired),
-    );
+    const doubt =
+      report?.checks.find(
+        ({ severity, outcome, expired }) =>
+          severity === 'blocker' && (outcome === 'fail' || outcome === 'unknown' || expired),
+      ) ?? report?.checks.find(isFailedBackup);
     return {
       ...prepareStart(this.#sources(), request, state),
       copies: offers.map(toSlot),

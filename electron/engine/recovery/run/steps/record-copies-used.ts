@@ -10,7 +10,7 @@ import { listEffectiveCopies } from '../rules/stale-copies.ts';
 
 export async function recordCopiesUsed(context: RunContext): Promise<void> {
   const { runState } = context;
-  for (const { slot, name, source, made_at, size, newest_at } of listEffectiveCopies(runState)) {
+  for (const { slot, name, source, made_at, size, newest_at, has_wal_archive } of listEffectiveCopies(runState)) {
     const users = listRunValues(runState).find(({ path }) => path === slot)?.users ?? [];
     const steps = runState.order.filter(({ plan }) => users.includes(plan.path) && plan.block.kind === 'run');
     const last = steps.findLast(({ offPath }) => !offPath);
@@ -28,7 +28,8 @@ export async function recordCopiesUsed(context: RunContext): Promise<void> {
     const backup = slot.slice(slot.lastIndexOf('/') + 1).replaceAll('_', '-');
     const loss = measureLoss(runState, Date.parse(newest_at ?? made_at));
     const measured: RunEventBody[] =
-      runState.plan.snapshot.root.runbook.front.targets?.rpo_from === undefined
+      runState.plan.snapshot.root.runbook.front.targets?.rpo_from === undefined &&
+      (newest_at !== null || !has_wal_archive)
         ? [{ type: 'rpo.measured', data: { step, ...loss, newest_of: newest_at === null ? 'copy' : 'row' } }]
         : [];
     await context.record(() => [

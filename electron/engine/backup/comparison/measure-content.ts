@@ -1,0 +1,76 @@
+/** Estimates from a sample of the files how many are encrypted, and counts ransom notes. Pure. */
+import { type SampledFile, SMALLEST_SAMPLED } from '../core/file-sample.ts';
+import { isBlank, looksLikeNoise } from '../core/looks-like-noise.ts';
+import type { RestoredFile } from '../core/restored-files.ts';
+import {
+  groupOfFile,
+  hasCipherSuffix,
+  hasRansomSuffix,
+  isDocumentName,
+  RANSOM_NOTES,
+  READMES,
+} from '../names/file-groups.ts';
+import type { ContentCounts, FileCounts } from './counts.ts';
+
+/** The bounds are three standard errors wide, so that a different sample of the same files raises no alarm. */
+const STANDARD_ERRORS = 3;
+
+const THREAT =
+  /\byour\b[^.]{0,60}\b(?:files|data|documents|network|servers?|databases?)\b[^.]{0,60}\b(?:encrypted|locked|stolen)\b/iu;
+const DEMAND = /bitcoin|\bbtc\b|monero|\.onion\b|\btor browser|\bdecryptor\b|\bpay\b/iu;
+const CONTACT = /\w@[\w-]+\.\w|\bransom\b/iu;
+
+/** A manual on decrypting backups has such a name too, so the text decides. */
+function isRansomNote({ name, head }: SampledFile): boolean {
+  const group = groupOfFile(name);
+  if (group !== RANSOM_NOTES && group !== READMES) return false;
+  // Dropping the zero bytes makes UTF-16 readable.
+  const text = head.toString('latin1').replaceAll('\0', '');
+  const [hasThreat, hasDemand] = [THREAT.test(text), DEMAND.test(text)];
+  if (group === READMES || /ransomware/iu.test(name + text)) return hasThreat && hasDemand;
+  return hasDemand || (hasThreat && (CONTACT.test(text) || /\b(?:been|were)\b/iu.test(text)));
+}
+
+export function measureContent(
+  files: readonly RestoredFile[],
+  sample: readonly SampledFile[],
+): Pick<FileCounts, 'sampled' | 'noise' | 'blank' | 'content'> {
+  const sized = sample.filter(({ head }) => head.length >= SMALLEST_SAMPLED);
+  const noise = new Set(sized.filter(({ head }) => looksLikeNoise(head)));
+  const sampledOf = Map.groupBy(sized, ({ name }) => groupOfFile(name));
+  const groups = [...Map.groupBy(files, ({ name }) => groupOfFile(name))].map(([name, all]) => {
+    const sampled = sampledOf.get(name) ?? [];
+    const share = (test: (file: SampledFile) => boolean): number => sampled.filter(test).length / (sampled.length || 1);
+    return {
+      name,
+      files: all.length,
+      large: all.reduce((count, { size }) => count + Number(size >= SMALLEST_SAMPLED), 0),
+      sampled: sampled.length,
+      noise: share((file) => noise.has(file)),
+      blank: share(({ head }) => isBlank(head)),
+    };
+  });
+  const large = groups.reduce((sum, group) => sum + group.large, 0);
+  const weighted = (sort: 'noise' | 'blank'): number =>
+    Math.round((sized.length * groups.reduce((sum, group) => sum + group[sort] * group.large, 0)) / (large || 1));
+  const documents = sized.filter(({ name }) => isDocumentName(name));
+  const content: ContentCounts = {
+    groups: groups.map((group) => ({ name: group.name, files: group.files, ...boundsOfNoise(group) })),
+    renamed: files.reduce((count, { name }) => count + Number(isRenamed(name)), 0),
+    locked: [...noise].filter(({ name }) => hasRansomSuffix(name)).length,
+    notes: sample.filter(isRansomNote).length,
+    documents: documents.length,
+    unreadable: documents.filter((file) => noise.has(file)).length,
+  };
+  return { sampled: sized.length, noise: weighted('noise'), blank: weighted('blank'), content };
+}
+
+const isRenamed = (name: string): boolean => hasRansomSuffix(name) || hasCipherSuffix(name);
+
+function boundsOfNoise({ large, sampled, noise }: { large: number; sampled: number; noise: number }) {
+  if (sampled === 0) return { leastNoise: 0, mostNoise: 0 };
+  const error = Math.sqrt(((noise * (1 - noise)) / sampled) * Math.max(0, 1 - sampled / large));
+  const bound = (sign: number): number =>
+    Math.round(large * Math.min(1, Math.max(0, noise + sign * STANDARD_ERRORS * error)));
+  return { leastNoise: bound(-1), mostNoise: bound(1) };
+}

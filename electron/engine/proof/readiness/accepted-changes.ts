@@ -1,0 +1,31 @@
+/** A recorded result after an operator has accepted the changes that its comparison found. Pure. */
+import { z } from 'zod';
+import { BackupFault, ProbeResult } from '../../../contract/readiness.ts';
+import type { JournalEvent } from '../../record/journal/journal.ts';
+
+export const CHANGES_ACCEPTED = 'proof.accepted';
+
+const WithoutChanges = z.object({ outcome: ProbeResult.shape.outcome, fault: BackupFault.optional() });
+
+/** @returns null if the event is about another comparison */
+export function afterAccepting(
+  { evidence }: Pick<ProbeResult, 'evidence'>,
+  { data, actor }: JournalEvent,
+): ProbeResult | null {
+  const {
+    comparison,
+    if_accepted: verdict,
+    changes: _changes,
+    fault: _fault,
+    last_clean_at: _clean,
+    ...rest
+  } = evidence;
+  if (comparison === undefined || comparison !== data['id']) return null;
+  const { outcome, fault } = WithoutChanges.parse(verdict);
+  const more = outcome === 'pass' ? '' : ' The test had other findings too. Test the backup again to see them.';
+  return {
+    outcome,
+    summary: `${actor} accepted the changes in this backup.${more}`,
+    evidence: fault === undefined ? rest : { ...rest, fault },
+  };
+}
