@@ -16,7 +16,7 @@ import { type BackupNode, closedNode, type PartNode } from '../tree/node.ts';
 import { hasOwnKey, specsOfRepository } from './open-repository.ts';
 
 /** Nested archives, counting the backup itself. */
-export const DEEPEST = 6;
+const DEEPEST = 6;
 /** Per backup, at any depth. */
 const MOST_PARTS = 100;
 
@@ -28,6 +28,13 @@ export interface PartOpener {
   open(spec: BackupSpec, part: FoundPart): Promise<BackupNode>;
 }
 
+/** A part whose format is known, and that can be opened. */
+export interface IdentifiedPart extends Omit<PartNode, 'node'> {
+  spec: BackupSpec;
+  layers: IdentifiedCopy['layers'];
+  cipher: IdentifiedCopy['cipher'];
+}
+
 /** Parts are opened one at a time, so that the disk needs space for only one. */
 export async function openParts(
   files: RestoredFiles,
@@ -36,18 +43,51 @@ export async function openParts(
   context: BackupContext,
 ): Promise<PartNode[]> {
   const opened: PartNode[] = [];
-  for (const found of await findParts(files, layouts)) {
-    const parts = await openPart(found, opener, context).catch((thrown: unknown) => [
-      closedPart(found, findingOf(thrown, context.signal)),
-    ]);
-    context.signal.throwIfAborted();
-    opened.push(...parts.map((part) => ({ ...part, name: context.redactor.text(part.name) })));
-  }
+  for await (const part of identifyParts(files, layouts, opener, context))
+    opened.push(
+      'node' in part
+        ? part
+        : await openPart(part, opener).catch((thrown: unknown) => ({
+            ...closedPart(part.found, findingOf(thrown, context.signal)),
+            name: part.name,
+          })),
+    );
   return opened;
 }
 
+/** Yields a closed node for each part that cannot be opened. */
+export async function* identifyParts(
+  files: RestoredFiles,
+  layouts: readonly FoundLayout[],
+  limits: Pick<PartOpener, 'depth' | 'opened'>,
+  context: BackupContext,
+): AsyncGenerator<IdentifiedPart | PartNode> {
+  for (const found of await findParts(files, layouts)) {
+    const parts = await identifyPart(found, limits, context).catch((thrown: unknown) => [
+      closedPart(found, findingOf(thrown, context.signal)),
+    ]);
+    for (const part of parts) yield { ...part, name: context.redactor.text(part.name) };
+    context.signal.throwIfAborted();
+  }
+}
+
+async function openPart(part: IdentifiedPart, opener: PartOpener): Promise<PartNode> {
+  const { found, name, title, looksLikeDatabase, spec } = part;
+  const node = await opener.open(spec, found);
+  // Only the restore of a Duplicity chain shows that the key is wrong.
+  const isLocked =
+    'repository' in FORMATS[spec.engine] && node.state === 'opened' && firstFailed(node.levels)?.fault === 'wrong-key';
+  return isLocked
+    ? { ...closedPart(found, hasOwnKey(), title), name }
+    : { found, name, title, looksLikeDatabase, node };
+}
+
 /** @returns none for a file that is no backup after all, and several for a repository with several backups */
-async function openPart(found: FoundPart, opener: PartOpener, context: BackupContext): Promise<PartNode[]> {
+async function identifyPart(
+  found: FoundPart,
+  opener: Pick<PartOpener, 'depth' | 'opened'>,
+  context: BackupContext,
+): Promise<(IdentifiedPart | PartNode)[]> {
   if (found.layout?.isLocked === true) {
     const { name } = found.layout.application;
     const why = `${name} has encrypted it in its own way. To prove it, download the backup from ${name} without encryption.`;
@@ -56,7 +96,7 @@ async function openPart(found: FoundPart, opener: PartOpener, context: BackupCon
   // The key of the backup is tried on its parts too.
   const secret = context.passwordSecret ?? BACKUP_SECRET;
   const kind = await identifyCopy(found, THIS_LAPTOP, context, secret);
-  const { engine, title, cipher } = kind;
+  const { engine, title, layers, cipher } = kind;
   if (!isReported(found, kind)) return [];
   if (opener.depth >= DEEPEST)
     return [closedPart(found, unknown('too-deep', `Blackstart opens at most ${DEEPEST} archives inside each other.`))];
@@ -73,16 +113,10 @@ async function openPart(found: FoundPart, opener: PartOpener, context: BackupCon
       : [{ ...specFor(source, engine), level: 'restored', cipher: cipher && { secret, answer: cipher } }];
   const looksLikeDatabase = format.content.isFiles !== true;
   if (!Array.isArray(specs)) return [closedPart(found, specs, title, looksLikeDatabase)];
-  const parts: PartNode[] = [];
-  for (const spec of specs) {
+  return specs.map((spec) => {
     const name = forPeople(specs.length === 1 ? found.name : `${found.name} (${spec.stanza ?? ''})`);
-    const node = await opener.open(spec, found);
-    // Only the restore of a Duplicity chain shows that the key is wrong.
-    const isLocked =
-      'repository' in format && node.state === 'opened' && firstFailed(node.levels)?.fault === 'wrong-key';
-    parts.push(isLocked ? closedPart(found, hasOwnKey(), title) : { found, name, title, looksLikeDatabase, node });
-  }
-  return parts;
+    return { found, name, title, looksLikeDatabase, spec, layers, cipher };
+  });
 }
 
 /** Deep in the tree, a name alone is not enough: the bytes must show a format or a fault. */

@@ -1,70 +1,46 @@
 /** Which of the backups inside a backup a restore has to open. */
 import { EngineError } from '../../../contract/errors.ts';
-import { findingOf } from '../core/finding-of.ts';
-import type { BackupContext } from '../core/context.ts';
-import type { RestoredFiles } from '../core/restored-files.ts';
+import { findLayouts } from '../applications/find-layouts.ts';
 import { FILES } from '../contents/content.ts';
 import { forPeople } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
-import { identifyCopy, resultOfUnopened } from '../copies/identify-copy.ts';
-import { FORMATS } from '../formats/formats.ts';
-import { findParts, type FoundPart } from '../parts/find-parts.ts';
-import { DEEPEST } from '../open/open-parts.ts';
-import { BACKUP_SECRET, type BackupSpec } from '../core/spec.ts';
-import { THIS_LAPTOP } from '../copies/this-laptop.ts';
-import { matchesPath, tableAskedOf } from '../names/selection.ts';
-import type { Level, RestoreOrder } from './staged.ts';
-import { findLayouts } from '../applications/find-layouts.ts';
 import { hasServersOwnName } from '../contents/servers-own.ts';
-import { unknown, type Verdict } from '../core/outcome.ts';
+import type { BackupContext } from '../core/context.ts';
+import { unknown } from '../core/outcome.ts';
+import type { RestoredFiles } from '../core/restored-files.ts';
+import { FORMATS } from '../formats/formats.ts';
+import { matchesPath, tableAskedOf } from '../names/selection.ts';
+import { type IdentifiedPart, identifyParts } from '../open/open-parts.ts';
+import { closedNode, type PartNode } from '../tree/node.ts';
+import type { Level, RestoreOrder } from './staged.ts';
 
-/** With `finding` if it cannot be opened. */
-export type InnerBackup = Pick<FoundPart, 'name' | 'isOwn'> &
-  ({ spec: BackupSpec; level: Level } | { finding: Verdict });
+/** With `node` if it cannot be opened. */
+export type InnerBackup = IdentifiedPart | PartNode;
 
-/** @param way to the backup that holds them */
-export async function identifyParts(
+const REPOSITORY = 'It is a repository, which was not opened. Restore it into a folder, then restore from there.';
+
+/** @param way to the backup that contains them */
+export async function listParts(
   files: RestoredFiles,
   way: readonly Level[],
   context: BackupContext,
 ): Promise<InnerBackup[]> {
   const parts: InnerBackup[] = [];
   const layouts = await findLayouts(files, way.at(-1)?.name ?? '', context.signal);
-  for (const found of way.length >= DEEPEST ? [] : await findParts(files, layouts)) {
-    const { name, isOwn } = found;
-    const part = await identifyPart(found, context).catch((thrown: unknown) => ({
-      finding: findingOf(thrown, context.signal),
-    }));
-    context.signal.throwIfAborted();
-    if (part !== null && (isOwn || 'spec' in part)) parts.push({ name, isOwn, ...part });
+  // Only a few of the parts are opened, so their number is not limited.
+  const limits = { depth: way.length, opened: { count: -Infinity } };
+  for await (const part of identifyParts(files, layouts, limits, context)) {
+    const { found, name, title, looksLikeDatabase } = part;
+    if ('spec' in part && !('repository' in FORMATS[part.spec.engine])) parts.push(part);
+    else if (found.isOwn) {
+      const node = 'node' in part ? part.node : closedNode(unknown('unsupported', REPOSITORY));
+      parts.push({ found, name, title, looksLikeDatabase, node });
+    }
   }
   return parts;
 }
 
-async function identifyPart(
-  found: FoundPart,
-  context: BackupContext,
-): Promise<{ spec: BackupSpec; level: Level } | { finding: Verdict } | null> {
-  if (found.layout?.isLocked === true)
-    return { finding: unknown('unsupported', 'Its application has encrypted it in its own way.') };
-  const secret = context.passwordSecret ?? BACKUP_SECRET;
-  const kind = await identifyCopy(found, THIS_LAPTOP, context, secret);
-  const { engine, layers, cipher } = kind;
-  if (kind.needs !== undefined) return { finding: unknown('secret-missing', 'It has a key of its own.') };
-  if (engine === null)
-    return found.named === null ? null : { finding: resultOfUnopened(kind, { ...found, name: null }) };
-  if ('repository' in FORMATS[engine])
-    return {
-      finding: unknown(
-        'unsupported',
-        'It is a repository, which was not opened. Once it lies in a folder, restore from there.',
-      ),
-    };
-  return {
-    spec: { kind: 'backup', engine, at: found.at, level: 'restored', cipher: cipher && { secret, answer: cipher } },
-    level: { engine, name: found.name, isFolder: found.folder !== undefined, layers, cipher, evidence: {} },
-  };
-}
+export const contentOf = (part: InnerBackup) => ('spec' in part ? FORMATS[part.spec.engine].content : null);
 
 /** Whether `--only` names this dump, and not a table in it. */
 export const isWholePart = ({ only }: RestoreOrder, part: string): boolean =>
@@ -76,24 +52,23 @@ export const isWholePart = ({ only }: RestoreOrder, part: string): boolean =>
  */
 export function chooseParts(all: readonly InnerBackup[], above: string, order: RestoreOrder): InnerBackup[][] {
   const { target, only, database } = order;
-  const named = all.filter(({ name }) => isWholePart(order, `${above}${name}`));
+  const named = all.filter(({ found }) => isWholePart(order, `${above}${found.name}`));
   const parts = named.length > 0 ? named : all;
-  const contentOf = (part: InnerBackup) => ('level' in part ? FORMATS[part.level.engine].content : null);
   let databases = parts.filter((part) => {
     const dialect = contentOf(part)?.dialect;
     if (dialect === undefined || (target.kind !== 'folder' && target.dialect !== dialect)) return false;
-    return only === null || named.length > 0 || tableAskedOf(only, `${above}${part.name}`) !== null;
+    return only === null || named.length > 0 || tableAskedOf(only, `${above}${part.found.name}`) !== null;
   });
   const prefer = (isBetter: (part: InnerBackup) => boolean): void => {
     if (databases.some(isBetter)) databases = databases.filter(isBetter);
   };
   if (database !== undefined) prefer(({ name }) => name.includes(database));
   if (only === null || named.length > 0) {
-    prefer(({ isOwn }) => isOwn);
+    prefer(({ found }) => found.isOwn);
     prefer(({ name }) => !hasServersOwnName(name));
     if (databases.length > 1) throw severalDatabases(databases.map(({ name }) => `${above}${name}`));
   }
-  const closed = parts.filter((part) => 'finding' in part);
+  const closed = parts.filter((part) => 'node' in part);
   return [[...databases, ...closed], parts.filter((part) => contentOf(part) === FILES)];
 }
 

@@ -5,7 +5,7 @@ import { countOf, formatBytes } from '../../../contract/wording.ts';
 import { summarizeTables } from '../contents/content.ts';
 import { FORMATS } from '../formats/formats.ts';
 import type { Delivery } from './deliver.ts';
-import type { LevelFinding, Staging } from './stage-backup.ts';
+import { judgeStaging, type LevelFinding, type Staging } from './stage-backup.ts';
 import { partOf, type RestoreOrder, type Staged } from './staged.ts';
 
 export type RestoreResult = Omit<BackupRestore, 'id' | 'name' | 'copy' | 'to' | 'only' | 'commands'>;
@@ -34,11 +34,12 @@ export function explainNothingStaged(findings: readonly LevelFinding[], { only, 
 }
 
 export function concludeRestore(
-  { staged, findings }: Staging,
+  staging: Staging,
   delivery: Delivery,
   { target }: RestoreOrder,
   files: BackupRestore['files'],
 ): RestoreResult {
+  const [{ staged }, findings] = [staging, judgeStaging(staging)];
   if (delivery.written === 'nothing') return nothingWritten('unknown', delivery.fault ?? '', delivery.notes);
   const tables = staged.flatMap((one) => (one.kind === 'database' ? one.tables : []));
   const counted = summarizeTables(tables, { group: 'table', item: 'row' });

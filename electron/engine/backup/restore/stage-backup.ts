@@ -8,33 +8,41 @@ import type { RestoredFiles } from '../core/restored-files.ts';
 import { FILES } from '../contents/content.ts';
 import { moveTree } from '../contents/copy-tree.ts';
 import { forPeople } from '../contents/count-tables.ts';
-import { prefixFault } from '../core/fault.ts';
 import { FORMATS } from '../formats/formats.ts';
-import { chooseParts, identifyParts, type InnerBackup, isWholePart } from './choose-parts.ts';
+import { chooseParts, contentOf, type InnerBackup, isWholePart, listParts } from './choose-parts.ts';
 import { matchesPath, tableAskedOf } from '../names/selection.ts';
 import { stageDatabase } from './stage-database.ts';
 import { stageOwnedDump } from './stage-owned-dump.ts';
 import { type Level, partOf, plainName, type RestoreOrder, type Staged, type StagedContent } from './staged.ts';
 import { writePlainCopy } from './write-plain.ts';
-import { RestoreFailed } from '../core/restored.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import type { Verdict } from '../core/outcome.ts';
 import type { OpenCopy } from '../core/reading.ts';
 import { judgeNode } from '../judge/judge-node.ts';
-import { findGapsInFiles } from '../parts/gaps-in-files.ts';
-import { type ReadRequest, readCopy } from '../read/read-copy.ts';
-import type { NodeContent } from '../tree/node.ts';
+import { openForRestore } from '../open/open-for-restore.ts';
+import type { BackupNode } from '../tree/node.ts';
 
-/** What was found on the way, of the copy itself (`part` is empty) or of a part. */
+/** The verdict on the backup itself (`part` is empty) or on a part. */
 export interface LevelFinding extends Verdict {
   part: string;
 }
 
 export interface Staging {
   staged: Staged[];
-  findings: LevelFinding[];
+  /** The nodes of the tree that the restore reached, each with its path in the backup. */
+  nodes: { part: string; node: BackupNode }[];
   /** Archives inside it that were not opened. */
   archivesLeft: number;
+}
+
+const judge = (node: BackupNode): Verdict => judgeNode(node, { isCheck: true });
+
+/** Each node is judged separately, because a damaged dump does not make the files around it unusable. */
+export function judgeStaging({ nodes }: Staging): LevelFinding[] {
+  return nodes.map(({ part, node }) => {
+    const { outcome, summary, evidence } = judge(node);
+    return { outcome, summary, evidence, part: forPeople(part) };
+  });
 }
 
 interface Work extends Staging {
@@ -43,18 +51,6 @@ interface Work extends Staging {
   /** Reading turns every error into a finding. One that a person has to answer is kept here, and thrown afterwards. */
   refusal: EngineError | null;
 }
-
-/** A restore asks no queries, and opens only the parts that it needs. */
-const NOT_EXAMINED = {
-  name: '',
-  counts: { error: 'not counted' },
-  answers: [],
-  leftOut: [],
-  cut: null,
-  key: null,
-  parts: [],
-  ms: 0,
-};
 
 /** One level that is being read. */
 interface LevelInWork {
@@ -73,10 +69,10 @@ export async function stageBackup(
 ): Promise<Staging> {
   const passwordSecret = spec.cipher?.secret ?? given.passwordSecret;
   const context = { ...given, passwordSecret, keepsFiles: order.target.kind === 'folder' };
-  const work: Work = { order, context, staged: [], findings: [], archivesLeft: 0, refusal: null };
+  const work: Work = { order, context, staged: [], nodes: [], archivesLeft: 0, refusal: null };
   await stageLevel(work, spec, [level], level);
   if (work.refusal !== null) throw work.refusal;
-  return { staged: work.staged, findings: work.findings, archivesLeft: work.archivesLeft };
+  return { staged: work.staged, nodes: work.nodes, archivesLeft: work.archivesLeft };
 }
 
 async function stageLevel(work: Work, spec: BackupSpec, way: readonly Level[], level: Level): Promise<void> {
@@ -91,7 +87,8 @@ async function stageLevel(work: Work, spec: BackupSpec, way: readonly Level[], l
   // The database is chosen here, so the temporary server keeps the names that the backup gives.
   const wanted = isCopied && format.isRestoredFirst !== true ? 'listed' : 'restored';
   const asked: BackupSpec = { ...spec, database: undefined, level: wanted };
-  const found = await read(work, { spec: asked, context: { ...context, dataFolderTo } }, way, async (copy) => {
+  const request = { spec: asked, context: { ...context, dataFolderTo }, isPart: way.length > 1 };
+  const node = await openForRestore(request, async (copy) => {
     const { path, restored } = copy;
     if (path !== null) level.isFolder = isFolder(path);
     if (restored?.files !== undefined) await keepRefusal(work, stageFiles(inWork, restored.files));
@@ -100,36 +97,10 @@ async function stageLevel(work: Work, spec: BackupSpec, way: readonly Level[], l
   });
   if (dataFolderTo !== undefined && isFolder(dataFolderTo) && format.isRestoredFirst === true)
     keep({ kind: 'plain', file: null }, dataFolderTo);
+  work.nodes.push({ part: partOf(way), node });
+  const found = judge(node);
   level.evidence = found.evidence;
   if (found.outcome === 'fail' || context.signal.aborted) work.staged.length = before;
-}
-
-async function read(
-  work: Work,
-  { spec, context }: Pick<ReadRequest, 'spec' | 'context'>,
-  way: readonly Level[],
-  stage: (copy: OpenCopy) => Promise<void> = async () => {},
-): Promise<Verdict> {
-  let content: NodeContent | null = null;
-  const node = await readCopy({
-    spec,
-    context,
-    isPart: way.length > 1,
-    async use(copy, reading) {
-      const { restored } = copy;
-      const gaps = restored?.files === undefined ? [] : await findGapsInFiles(restored.files, context);
-      if (restored !== null) content = { ...NOT_EXAMINED, gaps, unproven: restored.unproven };
-      await stage(copy).catch((thrown: unknown) => {
-        if (!(thrown instanceof RestoreFailed)) throw thrown;
-        reading.fail('restored', 'restore', prefixFault('it cannot be restored', thrown));
-      });
-    },
-  });
-  const { outcome, summary, evidence } = judgeNode(node.state === 'opened' ? { ...node, content } : node, {
-    isCheck: true,
-  });
-  work.findings.push({ outcome, summary, evidence, part: forPeople(partOf(way)) });
-  return { outcome, summary, evidence };
 }
 
 /** A database goes into a folder as the file that stock programs load. A server's data folder is copied during its recovery. */
@@ -174,20 +145,17 @@ async function stageFiles({ work, way, folder, keep }: LevelInWork, files: Resto
   const { order, context } = work;
   const above = way.length > 1 ? `${partOf(way)}/` : '';
   const isWanted = (path: string): boolean => order.only === null || matchesPath(order.only, `${above}${path}`);
-  const parts = await identifyParts(files, way, context);
+  const parts = await listParts(files, way, context);
   order.step?.wanted.see(files.list, above);
-  work.archivesLeft += parts.filter(
-    (part) => !('level' in part) || FORMATS[part.level.engine].content === FILES,
-  ).length;
+  work.archivesLeft += parts.filter((part) => (contentOf(part) ?? FILES) === FILES).length;
   if (way.length > 1) work.archivesLeft -= 1;
-  const noteClosed = (part: InnerBackup): void => {
-    if ('finding' in part) work.findings.push({ ...part.finding, part: forPeople(`${above}${part.name}`) });
-  };
+  const note = ({ found }: InnerBackup, node: BackupNode): void =>
+    void work.nodes.push({ part: `${above}${found.name}`, node });
   if (order.target.kind === 'folder') {
     // A dump among the files can be damaged although the archive around it is sound.
-    for (const part of parts.filter(({ name, isOwn }) => isOwn && isWanted(name)))
-      if ('spec' in part) await read(work, { spec: { ...part.spec, level: 'listed' }, context }, [...way, part.level]);
-      else noteClosed(part);
+    for (const part of parts.filter(({ found }) => found.isOwn && isWanted(found.name)))
+      if ('node' in part) note(part, part.node);
+      else note(part, await openForRestore({ spec: { ...part.spec, level: 'listed' }, context, isPart: true }));
     const isAny = order.step !== undefined && files.list.some(({ name }) => isWanted(name));
     const owners = isAny ? await files.owners?.() : undefined;
     const paths = moveTree(await files.onDisk(files.list.map(({ name }) => name)), folder, isWanted);
@@ -195,9 +163,15 @@ async function stageFiles({ work, way, folder, keep }: LevelInWork, files: Resto
   }
   const before = work.staged.length;
   for (const group of chooseParts(parts, above, order)) {
-    for (const part of group)
-      if ('spec' in part) await stageLevel(work, part.spec, [...way, part.level], part.level);
-      else noteClosed(part);
+    for (const part of group) {
+      if ('node' in part) note(part, part.node);
+      else {
+        const { spec, found, layers, cipher } = part;
+        const isFolder = found.folder !== undefined;
+        const level = { engine: spec.engine, name: found.name, isFolder, layers, cipher, evidence: {} };
+        await stageLevel(work, spec, [...way, level], level);
+      }
+    }
     if (work.staged.length > before) return;
   }
 }

@@ -22,7 +22,7 @@ import { type Delivery, deliverToFile, deliverToFolder, deliverToServer } from '
 import { describeWay } from '../../backup/restore/describe-way.ts';
 import { requireFreePath, type RestoreTarget, UNFINISHED } from '../../backup/restore/restore-target.ts';
 import { tableAskedOf } from '../../backup/names/selection.ts';
-import { stageBackup } from '../../backup/restore/stage-backup.ts';
+import { judgeStaging, stageBackup } from '../../backup/restore/stage-backup.ts';
 import { type Level, levelOfCopy, partOf, type RestoreOrder, type Staged } from '../../backup/restore/staged.ts';
 import { type ServerLogin, TargetServer } from '../../backup/restore/target-server.ts';
 import { withStoredCredentials } from '../../backup/sources/s3/stored-credentials.ts';
@@ -109,9 +109,10 @@ export async function restoreToTarget(
   return withStagingFolder(target, given, async (scratchDir) => {
     const context = { ...given, scratchDir, hidesData: true, progress: progress.report };
     const staging = await withStoredCredentials(spec, context, (withKeys) => stageBackup(spec, level, order, withKeys));
-    const { staged, findings } = staging;
+    const { staged } = staging;
     if (given.signal.aborted) return { ...nothingWritten('unknown', 'The restore was stopped.'), commands: [] };
-    if (staged.length === 0) return { ...explainNothingStaged(findings, order), commands: describe([level], null) };
+    if (staged.length === 0)
+      return { ...explainNothingStaged(judgeStaging(staging), order), commands: describe([level], null) };
     const found = target.kind === 'folder' ? staged.flatMap(({ folder }) => listFiles(folder)) : null;
     const files = found && { count: found.length, bytes: found.reduce((sum, { size }) => sum + size, 0) };
     progress.report(`writing into ${target.at}`);

@@ -17,7 +17,7 @@ import { severalDatabases } from '../choose-parts.ts';
 import { describeFinding, explainNothingStaged } from '../conclude-restore.ts';
 import { describeWay } from '../describe-way.ts';
 import type { RestoreTarget } from '../restore-target.ts';
-import { type LevelFinding, stageBackup, type Staging } from '../stage-backup.ts';
+import { judgeStaging, type LevelFinding, stageBackup } from '../stage-backup.ts';
 import { levelOfCopy, partOf, type RestoreOrder, type Staged } from '../staged.ts';
 import { prepareDatabase } from './prepare-database.ts';
 import { prepareFiles } from './prepare-files.ts';
@@ -59,7 +59,8 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
       stageBackup(spec, level, asked, withKeys),
     );
     context.signal.throwIfAborted();
-    const staged = chooseStaged(staging, asked);
+    const findings = judgeStaging(staging);
+    const staged = chooseStaged(staging.staged, findings, asked);
     if ('outcome' in staged) return staged;
     const missing = findMissing(staged, order, staging.archivesLeft > 0 ? null : wanted);
     if (missing !== null)
@@ -68,7 +69,7 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
       staged.kind === 'database' && target.kind !== 'folder'
         ? await prepareDatabase(staged, { order, dialect: target.dialect }, context)
         : await prepareFiles(staged, order, context.scratchDir, context.signal);
-    return describeInput(input, choice, { staged, findings: staging.findings, at: spec.at }, context.clock.now());
+    return describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now());
   } finally {
     await removeRestoredFolder(scratchDir);
   }
@@ -82,7 +83,11 @@ function findMismatch({ engine }: BackupSpec, target: RestoreTarget): Verdict | 
 }
 
 /** Unlike the command, the step replaces what is there. So it takes nothing out of a copy that is damaged in what it needs. */
-function chooseStaged({ staged, findings }: Staging, order: RestoreOrder): Staged | Verdict {
+function chooseStaged(
+  staged: readonly Staged[],
+  findings: readonly LevelFinding[],
+  order: RestoreOrder,
+): Staged | Verdict {
   const [first, ...more] = staged;
   const worst = (first === undefined ? ['fail', 'unknown'] : ['fail']).flatMap((outcome) =>
     findings.filter((one) => one.outcome === outcome),

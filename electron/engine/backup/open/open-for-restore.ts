@@ -1,0 +1,38 @@
+/** Opens one backup for a restore. Nothing is counted or queried, and the caller opens only the parts that it needs. */
+import { toSentence } from '../../../contract/wording.ts';
+import { prefixFault } from '../core/fault.ts';
+import { firstFailed } from '../core/ladder.ts';
+import { unknown, withBlame } from '../core/outcome.ts';
+import type { OpenCopy } from '../core/reading.ts';
+import { type RestoredContent, RestoreFailed } from '../core/restored.ts';
+import { findGapsInFiles } from '../parts/gaps-in-files.ts';
+import { readCopy, type ReadRequest } from '../read/read-copy.ts';
+import type { BackupNode } from '../tree/node.ts';
+
+/** @param extract takes the data out while the backup is open. If it throws RestoreFailed, the backup has failed */
+export async function openForRestore(
+  request: Pick<ReadRequest, 'spec' | 'context' | 'isPart'>,
+  extract: (copy: OpenCopy) => Promise<void> = async () => {},
+): Promise<BackupNode> {
+  const found: { gaps: string[]; unproven?: RestoredContent['unproven'] } = { gaps: [] };
+  const node = await readCopy({
+    ...request,
+    async use(copy, reading) {
+      const { files, unproven } = copy.restored ?? {};
+      found.unproven = unproven;
+      if (files !== undefined) found.gaps = await findGapsInFiles(files, request.context);
+      await extract(copy).catch((thrown: unknown) => {
+        if (!(thrown instanceof RestoreFailed)) throw thrown;
+        reading.fail('restored', 'restore', prefixFault('it cannot be restored', thrown));
+      });
+    },
+  });
+  if (node.state !== 'opened' || node.levels.restored === undefined || firstFailed(node.levels) !== undefined)
+    return node;
+  const { gaps, unproven } = found;
+  if (unproven !== undefined)
+    return { ...node, interruption: withBlame(unknown(unproven.reason, unproven.message, unproven.facts)) };
+  if (gaps.length === 0) return node;
+  const warning = [node.levels.restored.warning ?? [], gaps].flat().map(toSentence).join(' ');
+  return { ...node, levels: { ...node.levels, restored: { ...node.levels.restored, warning } } };
+}
