@@ -51,6 +51,17 @@ describe('a snapshot of Redis', () => {
     await expect.poll(async () => (await proveAs(bench, 'redis', 'expired.rdb')).summary).toContain('1 expired key');
   });
 
+  it('gets a warning when a message follows it, and fails when another snapshot does', async () => {
+    const followedBy = (more: (bytes: Buffer) => Buffer) =>
+      proveAs(
+        bench,
+        'redis',
+        changed('sound.rdb', (bytes) => Buffer.concat([bytes, more(bytes)])),
+      );
+    expect(await followedBy(() => Buffer.from('Done.\n'))).toMatchObject({ outcome: 'warn', rows: { db0: 2 } });
+    expect(await followedBy((bytes) => bytes)).toMatchObject({ outcome: 'fail' });
+  });
+
   it('fails without a server when it is cut or changed, and is unknown when it is sound', async () => {
     for (const change of [(bytes: Buffer) => bytes.subarray(0, -12), replacing('burning', 'burnout')])
       expect((await proveAs(bench, 'redis', changed('sound.rdb', change), NO_PROGRAMS)).outcome).toBe('fail');

@@ -21,7 +21,8 @@ const CRC_BYTES = 8;
 const CRC_POLYNOMIAL = 0x95ac9329ac4bc9b5n;
 /** `redis-cli --rdb -` leaves the 40 digits with which the server ends a transfer. */
 const END = /\xff.{8}([0-9a-f]{40})?$/su;
-const END_BYTES = 49;
+/** The server stops reading at the checksum, so it ignores a message that a script appended. */
+const TAIL_BYTES = 4096;
 
 const KEYS = keyContent({ group: 'database', item: 'key' });
 /** A server drops the keys whose time is over as it loads them. They were sound when the snapshot was made. */
@@ -55,12 +56,25 @@ export const redis: FileFormat = {
         'unsupported',
         'This is the beginning of an append-only file of Redis, and Blackstart cannot read the changes since. Make a snapshot with "redis-cli --rdb dump.rdb", and prove that.',
       );
-    const end = END.exec(readText(path, Math.max(0, size - END_BYTES), END_BYTES));
-    if (end === null) return notListed(faultCutOff('the snapshot is cut off: its end mark is missing'), 'end mark');
+    const tail = readText(path, Math.max(0, size - TAIL_BYTES), TAIL_BYTES);
+    const end = END.exec(tail);
+    const extra = await findBytesAfterChecksum(path, size - tail.length, tail, context);
+    if (extra === null && end === null)
+      return notListed(faultCutOff('the snapshot is cut off: its end mark is missing'), 'end mark');
+    const warning = `The snapshot is complete, but the file ends with ${countOf(extra ?? 0, 'unexpected byte', 'unexpected bytes')}, which Redis ignores. Check that the backup job does not append to the file`;
+    if (MARK.test(tail.slice(tail.length - (extra ?? 0))))
+      return notListed(faultDamaged('the file contains two snapshots, and Redis reads only the first one'), 'end mark');
+    const isExact = extra === null || extra === (end?.[1]?.length ?? 0);
     const made = numberIn(head, 'ctime');
     return {
-      listed: levelProven('header and end mark', 'it begins and ends as a snapshot does'),
-      intact: await checkCrc(path, size - CRC_BYTES - (end[1]?.length ?? 0), context),
+      listed: {
+        ...levelProven('header and end mark', 'it begins and ends as a snapshot does'),
+        ...(isExact ? {} : { warning }),
+      },
+      intact:
+        extra === null
+          ? judgeWithoutMatch(end?.[0] ?? '')
+          : levelProven('CRC-64', 'the checksum at its end is correct'),
       ...(made === null ? {} : { madeAt: { at: made * 1000, by: 'the snapshot' } }),
     };
   },
@@ -95,14 +109,28 @@ function numberIn(head: string, name: string): number | null {
   return digits === undefined ? null : Number(digits);
 }
 
-/** @param end where the checksum begins */
-async function checkCrc(path: string, end: number, context: BackupContext): Promise<LevelResult> {
-  const stated = Buffer.from(readText(path, end, CRC_BYTES), 'latin1').readBigUInt64LE();
-  if (stated === 0n) return levelUnprovable('the format', 'not tested: the server writes no checksum (rdbchecksum no)');
+/** @param start where `tail` begins in the file @returns null if no end mark in `tail` is followed by the correct checksum */
+async function findBytesAfterChecksum(
+  path: string,
+  start: number,
+  tail: string,
+  { signal }: BackupContext,
+): Promise<number | null> {
   const crc = new Crc64(CRC_POLYNOMIAL, { isInverted: false });
-  const chunks: AsyncIterable<Buffer> = createReadStream(path, { end: end - 1, signal: context.signal });
+  const chunks: AsyncIterable<Buffer> | Buffer[] =
+    start === 0 ? [] : createReadStream(path, { end: start - 1, signal });
   for await (const chunk of chunks) crc.update(chunk);
-  return crc.value() === stated
-    ? levelProven('CRC-64', 'the checksum at its end is correct')
+  const bytes = Buffer.from(tail, 'latin1');
+  for (let end = 1; end + CRC_BYTES <= bytes.length; end += 1) {
+    crc.update(bytes.subarray(end - 1, end));
+    if (bytes[end - 1] === 0xff && crc.value() === bytes.readBigUInt64LE(end)) return bytes.length - end - CRC_BYTES;
+  }
+  return null;
+}
+
+/** @param end the end mark and what follows it */
+function judgeWithoutMatch(end: string): LevelResult {
+  return end.slice(1, 1 + CRC_BYTES) === '\0'.repeat(CRC_BYTES)
+    ? levelUnprovable('the format', 'not tested: the server writes no checksum (rdbchecksum no)')
     : levelFailed('CRC-64', faultDamaged('the snapshot is damaged: it does not match the checksum at its end'));
 }
