@@ -159,14 +159,15 @@ describe('data files of PostgreSQL', () => {
     expect(found.summary).toContain(parcelsFile);
   });
 
-  it('without a manifest warn of an emptied table, and of an index with a page of zeros, which its checksums do not show', async () => {
+  it('without a manifest warn of an emptied table, and fail for an index with a page of zeros, which its checksums do not show', async () => {
     const copy = copyOf('plain');
     rmSync(join(copy, 'backup_manifest'));
-    replace(join(copy, indexFile), (bytes) => bytes.fill(0, 8192, 2 * 8192));
     replace(join(copy, routesFile), () => Buffer.alloc(0));
+    const emptied = await bench.probe({ ...probe, at: copy, level: 'restored' });
+    expect(emptied).toMatchObject({ outcome: 'warn', summary: expect.stringContaining('routes in depot') });
+    replace(join(copy, indexFile), (bytes) => bytes.fill(0, 8192, 2 * 8192));
     const found = await bench.probe({ ...probe, at: copy, level: 'restored' });
-    expect(found.outcome).toBe('warn');
-    expect(found.summary).toContain('routes in depot, public.parcels_pkey in depot');
+    expect(found).toMatchObject({ outcome: 'fail', summary: expect.stringMatching(/parcels_pkey in depot.*REINDEX/u) });
   });
 
   it('of a running server, inside an archive, come back with a warning', async () => {

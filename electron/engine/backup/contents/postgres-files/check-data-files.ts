@@ -54,7 +54,7 @@ interface Findings {
 
 /**
  * Every table and B-tree index of every database, with amcheck where this laptop has it.
- * @throws RestoreFailed for a table that cannot be read; what amcheck finds otherwise is a warning
+ * @throws RestoreFailed for a corrupt table or index; one that cannot be checked is a warning
  */
 export async function checkRelations(
   context: BackupContext,
@@ -73,7 +73,7 @@ export async function checkRelations(
     warning:
       doubtful.length === 0
         ? null
-        : `these tables or indexes are damaged: ${doubtful.slice(0, 3).join(', ')}${more}. Run pg_amcheck on the server, and take a new backup`,
+        : `these tables or indexes are empty files or could not be checked, and may be damaged: ${doubtful.slice(0, 3).join(', ')}${more}. Run pg_amcheck on the server, and take a new backup`,
   };
 }
 
@@ -132,10 +132,16 @@ async function findDamage(
     const lacking = postgresLaptopFault(answer.message);
     if (lacking?.reason === 'extension-missing') return;
     if (lacking !== null) throw lacking;
-    if (!first.isIndex && isDatabaseError(answer.cause) && DAMAGE.has(answer.cause.code ?? ''))
-      throw new RestoreFailed(`the table ${first.name} is damaged, and cannot be read`);
+    if (!isDatabaseError(answer.cause) || !DAMAGE.has(answer.cause.code ?? '')) {
+      findings.doubtful.push(first.name);
+      return;
+    }
   }
-  findings.doubtful.push(first.name);
+  throw new RestoreFailed(
+    first.isIndex
+      ? `the index ${first.name} is corrupt, so queries on the restored server would return wrong results. Run pg_amcheck and REINDEX on the source, and take a new backup. To recover from this one, start its data folder and run REINDEX`
+      : `the table ${first.name} is damaged. Run pg_amcheck on the source, and take a new backup`,
+  );
 }
 
 const lines = (text: string): string[] => (text === '' ? [] : text.split('\n'));
