@@ -112,11 +112,14 @@ describe('a very long statement', () => {
   }
 
   // A copy of all for each chunk would move 130 GB.
-  it.each([
-    ["SELECT '", "'; SELECT 1;", [2 ** 27 + 9, 8]],
-    ['-- ', '\nSELECT 1;', [8]],
-  ])('is read in time that grows with its length: %s', { timeout: 20_000 }, (beginning, end, lengths) => {
-    expect(pushLong(beginning, 2048, end)).toEqual(lengths);
+  it('is read in time that grows with its length', { timeout: 20_000 }, () => {
+    expect(pushLong("INSERT '", 2048, "'; SELECT 1;")).toEqual([2 ** 27 + 9, 8]);
+  });
+
+  it.each(["SELECT '", '-- '])('that is no INSERT has a named limit: %s', (beginning) => {
+    expect(pushLong(beginning, 1000, "';\nSELECT 1;").at(-1)).toBe(8);
+    expect(() => pushLong(beginning, 1100, '')).toThrow(expect.objectContaining({ reason: 'too-large' }));
+    expect(() => pushLong(`${beginning}\0`, 1100, '')).toThrow(expect.objectContaining({ fault: 'damaged' }));
   });
 
   it('leaves the statements before it as they were', () => {
@@ -128,7 +131,7 @@ describe('a very long statement', () => {
     const splitter = new SqlSplitter();
     splitter.push(Buffer.from('\n'));
     const gigabyte = Buffer.alloc(2 ** 30 + 1);
-    gigabyte.write("SELECT '");
+    gigabyte.write("INSERT '");
     splitter.push(gigabyte);
     expect(() => splitter.push(CHUNK)).toThrow('the statement in line 2 is longer than 1 GB');
   });

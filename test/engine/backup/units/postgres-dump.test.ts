@@ -81,8 +81,10 @@ describe('a dump of a whole application', () => {
     for (const name of ['a.sql', 'a.tar']) {
       expect(await listed(name)).toBe('pass');
       const bytes = readFileSync(at(name));
+      // pg_restore does not need the script at the end of a tar archive.
+      const needed = name === 'a.tar' ? bytes.lastIndexOf('blobs') : bytes.length;
       for (let part = 1; part < 12; part += 1) {
-        writeFileSync(at('cut'), bytes.subarray(0, Math.floor((bytes.length * part) / 12)));
+        writeFileSync(at('cut'), bytes.subarray(0, Math.floor((needed * part) / 12)));
         expect(await listed('cut')).toBe('fail');
       }
     }
@@ -120,7 +122,8 @@ describe('what a dump says of itself', () => {
     expect(await listed(`${text}\\unrestrict lamp\n`)).toMatchObject({ outcome: 'pass' });
     const bare = `${text}\\unrestrict lamp\n`.replaceAll(/^--.*\n/gmu, '');
     expect(await listed(bare)).toMatchObject({ outcome: 'pass', evidence: { level: 'listed' } });
-    for (const end of ['', '\\', '\\unrest', '\\unrestrict la'])
+    expect(await listed(text)).toMatchObject({ outcome: 'pass' });
+    for (const end of ['\\', '\\unrest', '\\unrestrict la'])
       expect((await listed(text + end)).evidence['fault']).toBe('cut-off');
   });
 

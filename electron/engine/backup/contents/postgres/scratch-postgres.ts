@@ -92,6 +92,7 @@ export async function startScratchPostgres(host: ScratchHost, options: ScratchOp
       autovacuum: 'off',
       max_wal_size: '4GB',
       maintenance_work_mem: '256MB',
+      log_min_error_statement: 'panic', // a logged statement can hold a gigabyte of rows
       ...(image?.extensions.includes('timescaledb') === true ? TIMESCALE_SETTINGS : {}),
     };
     const server = await startPostgresServer(host, cluster, { withinMs: START_MS, alone, sandbox, settings });

@@ -5,6 +5,7 @@ import { MYSQL_8_OR_NEWER, type MysqlServer, parseServerVersion } from '../../co
 import { INDEX_ON_EXPRESSION } from '../../contents/mariadb/adapt-dump.ts';
 import { type CompressionFacts, readCompressed } from '../../layers/read-compressed.ts';
 import { AdminerExport } from '../adminer-export.ts';
+import { EncodingCheck } from '../encoding-check.ts';
 import { XORM_FIRST_LINE } from '../xorm-text.ts';
 
 /** One run of the program; several may stand in a file one after the other. */
@@ -22,6 +23,7 @@ export type MysqlReading = MysqlText & CompressionFacts;
 export interface MysqlText {
   parts: DumpPart[];
   adminer: AdminerExport;
+  encoding: EncodingCheck;
   isOfXorm: boolean;
   /** Those that it was taken from, as far as it shows. */
   servers: MysqlServer[];
@@ -86,6 +88,7 @@ export class MysqlNotes {
   #charset: string | null = null;
   #hasMysqlCollation = false;
   readonly #adminer = new AdminerExport();
+  readonly #encoding = new EncodingCheck();
   readonly #servers: string[] = [];
   readonly #used = new Set<string>();
   readonly #created = new Set<string>();
@@ -95,6 +98,7 @@ export class MysqlNotes {
   readonly #keptSettings = new Set<string>();
 
   take(chunk: Buffer): void {
+    this.#encoding.take(chunk);
     for (let at = 0; at < chunk.length;) {
       const end = chunk.indexOf(0x0a, at);
       const stop = end < 0 ? chunk.length : end;
@@ -114,6 +118,7 @@ export class MysqlNotes {
     return {
       parts: this.#parts,
       adminer: this.#adminer,
+      encoding: this.#encoding,
       isOfXorm: this.#isOfXorm,
       indexesOnExpressions: this.#indexesOnExpressions,
       filteredTables: this.#filteredTables,

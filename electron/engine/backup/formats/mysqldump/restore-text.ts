@@ -60,6 +60,7 @@ export async function restoreMysqlText(
     const mysql = text.servers.find((one) => one.kind === 'MySQL' && isStandIn(scratch.server, one));
     const warnings = [
       ...(mysql === undefined ? [] : findRefusedByMysql(printed)),
+      ...text.encoding.warnings(),
       ...(await findMariaDbGaps(scratch, text.charset)),
     ];
     const server = serverSeries(scratch.server);

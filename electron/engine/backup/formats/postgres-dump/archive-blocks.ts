@@ -11,7 +11,7 @@ import type { ArchiveBytes } from './archive-bytes.ts';
 import type { ArchiveEntry } from './archive-contents.ts';
 import type { ArchiveHead, BlockCompression } from './archive-head.ts';
 import { secondDump } from './archive-tail.ts';
-import { DumpDamaged } from './dump-item.ts';
+import { DataLost, DumpDamaged } from './dump-item.ts';
 import { unpackBlock } from './unpack-block.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
@@ -84,12 +84,12 @@ export async function* folderBlocks(
     !/[/\\\0]/u.test(name) && !opened.has(name) && attempt(() => statSync(join(folder, name)).isFile()) === true;
   const open = async function* (name: string, of: string, isCopy = false): AsyncGenerator<Buffer> {
     const found = ENDINGS.find(([ending]) => isOwnFile(`${name}${ending}`));
-    if (found === undefined) throw new DumpDamaged(`the dump is incomplete: its file ${name} with ${of} is missing`);
+    if (found === undefined) throw new DataLost(`the dump is incomplete: its file ${name} with ${of} is missing`);
     const [ending, compression] = found;
     const path = join(folder, `${name}${ending}`);
     opened.add(`${name}${ending}`);
     if (endsEarly(path, compression, isCopy))
-      throw new DumpDamaged(`the dump is cut off: its file ${name}${ending} with ${of} has no end`, 'cut-off');
+      throw new DataLost(`the dump is cut off: its file ${name}${ending} with ${of} has no end`, 'cut-off');
     yield* unpackBlock(buffersOf(createReadStream(path, { highWaterMark: 256 * 1024 })), compression, of, context);
   };
   for (const entry of entries) {
@@ -99,7 +99,7 @@ export async function* folderBlocks(
       continue;
     }
     const list = head.version < 16 ? 'blobs.toc' : entry.file;
-    if (!isOwnFile(list)) throw new DumpDamaged(`the dump is incomplete: its file ${list} is missing`);
+    if (!isOwnFile(list)) throw new DataLost(`the dump is incomplete: its file ${list} is missing`);
     for (const { oid, file } of readObjectList(await readFile(join(folder, list), 'utf8')))
       yield { entry, oid, data: open(file, `the large object ${oid}`) };
   }
@@ -118,18 +118,18 @@ function endsEarly(path: string, compression: BlockCompression | 'gzip', isCopy:
 /** Source of the format: pg_backup_tar.c. Its data are never compressed. @param content of the whole tar, of which `toc.dat` comes first */
 export async function* tarBlocks(...parts: Parameters<typeof readTar>): AsyncGenerator<ArchiveBlock> {
   for await (const { data, ...block } of tellTarDamage(readTar(...parts)))
-    yield { ...block, data: tellTarDamage(data) };
+    yield { ...block, data: tellTarDamage(data, DataLost) };
 }
 
 /** The errors of tar-stream have neither a class nor a code. */
-async function* tellTarDamage<T>(read: AsyncIterable<T>): AsyncGenerator<T> {
+async function* tellTarDamage<T>(read: AsyncIterable<T>, Damage = DumpDamaged): AsyncGenerator<T> {
   try {
     yield* read;
   } catch (thrown) {
     if (!(thrown instanceof Error) || thrown.constructor !== Error || 'code' in thrown) throw thrown;
     throw /end of data/iu.test(thrown.message)
-      ? new DumpDamaged('the dump is cut off: it ends in the middle of a file', 'cut-off')
-      : new DumpDamaged('the dump cannot be read to its end: the tar around its files is damaged');
+      ? new Damage('the dump is cut off: it ends in the middle of a file', 'cut-off')
+      : new Damage('the dump cannot be read to its end: the tar around its files is damaged');
   }
 }
 
@@ -188,7 +188,7 @@ function readObjectList(text: string): { oid: number; file: string }[] {
     .map((line) => {
       const match = /^(\d+) (blob_\d+\.dat)$/u.exec(line);
       if (match?.[1] === undefined || match[2] === undefined)
-        throw new DumpDamaged('the list of large objects is damaged');
+        throw new DataLost('the list of large objects is damaged');
       return { oid: Number(match[1]), file: match[2] };
     });
 }

@@ -1,7 +1,8 @@
 /** The table of contents of an archive of pg_dump. Source of the format: pg_backup_archiver.c, ReadToc. */
 import type { ArchiveBytes } from './archive-bytes.ts';
 import type { ArchiveHead } from './archive-head.ts';
-import { DumpDamaged } from './dump-item.ts';
+import { DataLost, DumpDamaged } from './dump-item.ts';
+import { refuseLongStatement } from './statement.ts';
 
 export interface ArchiveEntry {
   id: number;
@@ -32,6 +33,7 @@ export async function readArchiveContents(bytes: ArchiveBytes, head: ArchiveHead
   if (count < 0 || count > MOST_ENTRIES) throw new DumpDamaged('the table of contents is damaged');
   const entries: ArchiveEntry[] = [];
   for (let index = 0; index < count; index += 1) entries.push(await readEntry(bytes, head));
+  for (const { sql, type, name } of entries) refuseLongStatement(sql, `the ${type.toLowerCase()} ${name}`);
   return entries;
 }
 
@@ -60,9 +62,7 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
   requireFittingType(type, hasDumper);
   // pg_restore would leave the table empty without a word
   if (type === 'TABLE DATA' && copy.length > 0 && !hasData)
-    throw new DumpDamaged(
-      `the table of contents is damaged: it does not say where the data of ${name ?? 'a table'} are`,
-    );
+    throw new DataLost(`the table of contents is damaged: it does not say where the data of ${name ?? 'a table'} are`);
   return {
     id,
     type,
@@ -81,7 +81,7 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
 /** Without this, one damaged byte in the entry of the large objects would hide them all. */
 function requireFittingType(type: string, hasDumper: boolean): void {
   const isFitting = hasDumper ? ['TABLE DATA', 'BLOBS', 'BLOB COMMENTS'].includes(type) : type !== 'BLOBS';
-  if (!isFitting) throw new DumpDamaged('the table of contents is damaged: the type of an entry does not fit its data');
+  if (!isFitting) throw new DataLost('the table of contents is damaged: the type of an entry does not fit its data');
 }
 
 /** Where its data lie is not needed, since all is read in order; 3 says that there are none. */

@@ -1,7 +1,6 @@
 /** The header of an archive of pg_dump. Source of the format: pg_backup_archiver.c, ReadHead. */
 import type { ArchiveBytes } from './archive-bytes.ts';
-import { DumpDamaged } from './dump-item.ts';
-import { InconclusiveError } from '../../core/outcome.ts';
+import { DumpDamaged, UnknownLayout } from './dump-item.ts';
 
 export type BlockCompression = 'none' | 'zlib' | 'lz4' | 'zstd';
 
@@ -24,19 +23,17 @@ export const OLDEST_ARCHIVE_MINOR = 10;
 export const NEWEST_ARCHIVE_MINOR = 16;
 const COMPRESSIONS = ['none', 'zlib', 'lz4', 'zstd'] as const;
 
-/** @param layout of another version than the archive states @returns null when it is no archive of pg_dump @throws InconclusiveError for a version that is not read here */
+/** @param layout of another version than the archive states @returns null when it is no archive of pg_dump @throws UnknownLayout for a version that is not read here */
 export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Promise<ArchiveHead | null> {
   if ((await bytes.peek(5)).toString('latin1') !== 'PGDMP') return null;
   await bytes.take(5);
   const [major, stated] = [await bytes.takeByte(), await bytes.takeByte()];
   if (major !== 1 || stated > NEWEST_ARCHIVE_MINOR)
-    throw new InconclusiveError(
-      'unsupported',
+    throw new UnknownLayout(
       `This version of Blackstart cannot read dumps of such a new pg_dump (archive version ${major}.${stated}). Use a newer version of Blackstart, or restore the dump with its own pg_restore.`,
     );
   if (stated < OLDEST_ARCHIVE_MINOR)
-    throw new InconclusiveError(
-      'unsupported',
+    throw new UnknownLayout(
       `Blackstart cannot read dumps from before 2005 (archive version ${major}.${stated}). Restore it with pg_restore.`,
     );
   const version = layout ?? stated;

@@ -1,14 +1,12 @@
 /** What follows the last data block of an archive in custom format. pg_restore never reads it. */
 import type { ArchiveBytes } from './archive-bytes.ts';
 import type { ArchiveEntry } from './archive-contents.ts';
-import { DumpDamaged } from './dump-item.ts';
+import { DataLost } from './dump-item.ts';
 
 const HEADER = Buffer.from('PGDMP\u0001', 'latin1');
 
-export const secondDump = (): DumpDamaged =>
-  new DumpDamaged(
-    'the file contains two dumps, and pg_restore reads only the first one: keep each in a file of its own',
-  );
+export const secondDump = (): DataLost =>
+  new DataLost('the file contains two dumps, and pg_restore reads only the first one: keep each in a file of its own');
 
 /**
  * pg_dump finally seeks back and rewrites the table of contents with the data offsets. If the file is in append mode, that

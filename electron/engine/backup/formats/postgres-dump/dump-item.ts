@@ -1,5 +1,7 @@
 /** What every kind of PostgreSQL dump comes to when it is read: one order of things for the restore. */
 import { FaultError } from '../../core/fault.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+
 export type DumpItem =
   /** The version of the server that the dump was made of, as it states it. */
   | { type: 'written-by'; major: number }
@@ -40,4 +42,14 @@ export function majorVersion(text: string): number | null {
 /** The dump itself is at fault; `message` goes on a sentence about it. */
 export class DumpDamaged extends FaultError {
   override readonly name = 'DumpDamaged';
+}
+
+/** Damage that pg_restore can skip without an error while it loses data, so its success would prove nothing. */
+export class DataLost extends DumpDamaged {}
+
+/** The archive has a version or a layout that this reader does not know. */
+export class UnknownLayout extends InconclusiveError {
+  constructor(message: string) {
+    super('unsupported', message);
+  }
 }

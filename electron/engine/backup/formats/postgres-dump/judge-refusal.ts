@@ -2,7 +2,9 @@
 import type { DatabaseError } from 'pg';
 import { installPostgresAdvice, postgresAdvice, postgresImageAdvice } from '../../servers/install-advice.ts';
 import { postgresMessageWithoutValues } from '../../core/without-values.ts';
+import { adviseOnRefusal } from './refusal-causes.ts';
 import { STAND_IN_CALLED } from './stand-ins.ts';
+import { formatDumpPosition } from './statement.ts';
 import { NOT_SUPPORTED } from './statement-rules.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { RestoreFailed } from '../../core/restored.ts';
@@ -72,10 +74,9 @@ export function explainRefusal(refusal: StatementRefusal): InconclusiveError | R
       `The PostgreSQL ${server} of this laptop lacks a feature that the dump needs (${place}: ${message}). Another build may have it. ${installPostgresAdvice(server)} Then check again.`,
       { postgres: server },
     );
-  return new RestoreFailed(`PostgreSQL refuses ${place}: ${message}`);
+  const advice = adviseOnRefusal(fault, refusal.head);
+  return new RestoreFailed(`PostgreSQL refuses ${place}: ${message}${advice === null ? '' : `. ${advice}`}`);
 }
-
-export const formatDumpPosition = (at: string | number): string => (typeof at === 'number' ? `line ${at}` : at);
 
 function noRoom(code: string, message: string): InconclusiveError {
   if (code === '53200')

@@ -1,4 +1,4 @@
-/** Extensions that a dump creates and this laptop lacks. What needs them is left out, and everything else is restored. */
+/** Extensions that a dump needs and this laptop lacks. What needs them is left out, and everything else is restored. */
 import type { DatabaseError } from 'pg';
 import { pluralize } from '../../../../contract/wording.ts';
 import { postgresImageAdvice } from '../../servers/install-advice.ts';
@@ -15,12 +15,14 @@ export class MissingExtensions {
   readonly #databases = new Set<string>();
   readonly #tables: string[] = [];
   #statements = 0;
+  #areAllInDump = true;
 
   get isEmpty(): boolean {
     return this.#names.size === 0;
   }
 
-  add(name: string, database: string): void {
+  add(name: string, database: string, { isInDump = true } = {}): void {
+    this.#areAllInDump &&= isInDump;
     this.#names.add(name);
     this.#databases.add(database);
   }
@@ -49,7 +51,7 @@ export class MissingExtensions {
     const missing = `${image === undefined ? 'This laptop' : `The image ${image}`} lacks the PostgreSQL ${this.#names.size === 1 ? 'extension' : 'extensions'} ${listSome([...this.#names])}`;
     if (this.#tables.length > 0) {
       const tables = `${pluralize(this.#tables.length, 'table', 'tables')} (${listSome(this.#tables)})`;
-      const message = `${missing}, so ${tables} could not be restored. All other tables were restored.${image === undefined ? ' Install what is missing and check again.' : ''}${postgresImageAdvice(major)}`;
+      const message = `${missing}, so ${tables} could not be restored. All other tables were restored.${this.#areAllInDump ? '' : ' The dump does not create the extension either, as with pg_dump --schema: run CREATE EXTENSION before a restore.'}${image === undefined ? ' Install what is missing and check again.' : ''}${postgresImageAdvice(major)}`;
       return {
         warnings: [],
         unproven: { reason: 'extension-missing', message, isPartial: true, facts: { extension } },

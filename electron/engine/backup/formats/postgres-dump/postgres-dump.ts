@@ -1,24 +1,21 @@
-/** Dumps of pg_dump and pg_dumpall in every format, read here and restored over PostgreSQL's protocol: no psql, no pg_restore. */
+/** Dumps of pg_dump and pg_dumpall in every format. They are read here and restored over PostgreSQL's protocol, without psql. */
 import { createReadStream, openSync, statSync } from 'node:fs';
-import { stat } from 'node:fs/promises';
-import { pluralize } from '../../../../contract/wording.ts';
-import { listFiles, readAt, withFile } from '../../../base/files/file-access.ts';
+import { readAt, withFile } from '../../../base/files/file-access.ts';
 import { postgresLaptopFault, serverEnded } from '../../core/laptop-faults.ts';
-import type { PostgresImage } from '../../servers/added-images.ts';
 import { findImagesForDump } from '../../contents/postgres/find-postgres.ts';
 import { chooseImage } from './choose-image.ts';
-import { TIMESCALE_NOTE } from './timescale-restore.ts';
-import { findPostgresGaps } from '../../contents/postgres/find-gaps.ts';
-import { restoreJobs, startScratchPostgres, type ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
+import { judgeUsable } from './judge-usable.ts';
+import { DUMP_ROLE } from './scratch-cluster.ts';
+import { startScratchPostgres, type ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
 import { ConnectionLost, isDatabaseError } from '../../contents/postgres/sql-session.ts';
-import { DumpDamaged, majorVersion, readToEnd, type DumpItems } from './dump-item.ts';
+import { DumpDamaged, majorVersion, readToEnd } from './dump-item.ts';
+import { type DumpOpener, HEAD_BYTES, jobsFor, type OpenedDump, openOrFail } from './open-dump.ts';
+import { withDump } from './pg-restore-fallback.ts';
 import { peekable } from './peekable.ts';
 import { openArchive, type Archive } from './read-archive.ts';
-import { readSqlDump } from './read-sql.ts';
 import { reportTables } from './report-tables.ts';
 import { restoreDump, type RestoredDump } from './restore-dump.ts';
-import { faultInBeginning } from './sql-beginning.ts';
-import { SqlDumpNotes } from './sql-dump-notes.ts';
+import type { SqlDumpNotes } from './sql-dump-notes.ts';
 import { STAND_IN_CALLED } from './stand-ins.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { ContentFault } from '../../layers/content-fault.ts';
@@ -33,7 +30,6 @@ import {
 } from '../../layers/read-compressed.ts';
 import { faultCutOff, faultDamaged, faultEmpty, faultQuotingFile, type FoundFault } from '../../core/fault.ts';
 import { listedXormText } from '../xorm-text.ts';
-import { forPeople } from '../../contents/count-tables.ts';
 import { POSTGRES_TABLES } from '../../contents/content.ts';
 import { Readable } from 'node:stream';
 import { ArchiveBytes } from './archive-bytes.ts';
@@ -50,18 +46,6 @@ export type DumpScope = 'database' | 'cluster';
 
 /** The server's superuser has a name of its own, since dumps bring theirs. */
 const SUPERUSER = 'blackstart_scratch';
-const DUMP_ROLE = 'postgres';
-
-/** Enough for what programs print before a dump begins. */
-const HEAD_BYTES = 64 * 1024;
-
-/** Below it, further sessions cost more than they save. */
-const PARALLEL_FROM_BYTES = 4 * 1024 * 1024;
-
-type Opened =
-  | { archive: Archive; wrapped: CompressionFacts }
-  | { items: DumpItems; notes: SqlDumpNotes; wrapped: CompressionFacts }
-  | FoundFault;
 
 const TAR_HEADER_BYTES = 512;
 
@@ -72,7 +56,7 @@ const formatOf = (scope: DumpScope): Omit<FileFormat, 'marks' | 'stockCommands'>
   origin: originBy(/^-- (?:Dumped from database version|Adminer\S* \S+ PostgreSQL) (\d[\w.-]*)/mu),
   inspect: (path, context) => inspectDump(path, scope, context),
   writeWithOwners: (path, wanted, file, context) =>
-    writeOwnedDump({ path, open: () => openAny(path, context) }, wanted, file, context),
+    withDump(path, context, (open) => writeOwnedDump({ path, open }, wanted, file, context)),
   restore: (path, context, options) => restoreAnyDump(path, scope, context, options),
 });
 
@@ -156,7 +140,7 @@ async function previewText(path: string, context: BackupContext): Promise<Backup
 export async function inspectDump(path: string, of: DumpScope, context: BackupContext): Promise<BackupInspection> {
   const found = await readOrDescribeFault(async () => {
     try {
-      return await inspectOpened(await openAny(path, context), of);
+      return await withDump(path, context, async (open) => inspectOpened(await open(), of));
     } catch (thrown) {
       if (thrown instanceof DumpDamaged) return thrown;
       throw thrown;
@@ -165,10 +149,9 @@ export async function inspectDump(path: string, of: DumpScope, context: BackupCo
   return 'fault' in found ? notListed(found) : found;
 }
 
-async function inspectOpened(opened: Opened, of: DumpScope): Promise<BackupInspection | FoundFault> {
+async function inspectOpened(opened: OpenedDump | FoundFault, of: DumpScope): Promise<BackupInspection | FoundFault> {
   if ('fault' in opened) return opened;
-  const items = 'archive' in opened ? opened.archive.items : opened.items;
-  await readToEnd(items);
+  await readToEnd(opened.items);
   if ('archive' in opened) return inspectArchive(opened.archive, opened.wrapped);
   const fault = faultOf(opened.notes, of);
   if (fault !== null) return fault;
@@ -251,42 +234,24 @@ function intactByBlocks(compression: Archive['head']['compression'], format: Arc
   return levelUnprovable('the format', `${why}, so a changed byte would not be noticed; give \`sums\` or \`sha256\``);
 }
 
-function jobsFor(path: string): number {
-  const found = statSync(path);
-  const size = found.isDirectory() ? listFiles(path).reduce((sum, file) => sum + file.size, 0) : found.size;
-  return size < PARALLEL_FROM_BYTES ? 1 : Math.max(2, restoreJobs());
-}
-
-/** Whatever the name of the engine: what the file begins with tells what it is. */
-async function openAny(path: string, context: BackupContext): Promise<Opened> {
-  const isFolder = (await stat(path)).isDirectory();
-  if (isFolder) {
-    const archive = await openArchive(path, null, context, jobsFor(path));
-    return archive === null
-      ? faultDamaged('the folder is not a dump of pg_dump: it has no table of contents (toc.dat)')
-      : { archive, wrapped: { wrapping: 'none', checksummed: false } };
-  }
-  const wrapped = await openContent(path, context); // whether all is checksummed is known at its end
-  const { head, all } = await peekable(wrapped.content, HEAD_BYTES);
-  if (head.toString('latin1', 0, 5) === 'PGDMP' || head.toString('latin1', 257, 262) === 'ustar') {
-    const archive = await openArchive(path, all, context, wrapped.wrapping === 'none' ? jobsFor(path) : 1);
-    if (archive !== null) return { archive, wrapped };
-  }
-  const fault = faultInBeginning(head);
-  if (fault !== null) return fault;
-  const notes = new SqlDumpNotes();
-  return { items: readSqlDump(all, notes), notes, wrapped };
-}
-
-async function openItems(path: string, context: BackupContext): Promise<DumpItems> {
-  const opened = await openAny(path, context);
-  if ('fault' in opened) throw new RestoreFailed(opened.detail, opened.fault);
-  return 'archive' in opened ? opened.archive.items : opened.items;
-}
-
 /** @throws RestoreFailed when the backup is to blame, InconclusiveError when this laptop is */
 export async function restoreAnyDump(
   path: string,
+  of: DumpScope,
+  context: BackupContext,
+  options: RestoreOptions,
+): Promise<RestoredBackup> {
+  try {
+    return await withDump(path, context, (open) => restoreOpened({ open, jobs: jobsFor(path) }, of, context, options));
+  } catch (thrown) {
+    if (!(thrown instanceof ContentFault || thrown instanceof DumpDamaged)) throw thrown;
+    const { detail, fault } = thrown instanceof ContentFault ? describeContentFault(thrown, 'dump') : thrown;
+    throw new RestoreFailed(detail, fault);
+  }
+}
+
+async function restoreOpened(
+  { open, jobs }: { open: DumpOpener; jobs: number },
   of: DumpScope,
   context: BackupContext,
   { database, dumpedFrom }: RestoreOptions,
@@ -294,7 +259,11 @@ export async function restoreAnyDump(
   const own = of === 'cluster' ? SUPERUSER : (database ?? 'restored');
   context.progress('starting a scratch server');
   const major = dumpedFrom?.series == null ? undefined : Number(dumpedFrom.series);
-  const image = await chooseImage(findImagesForDump(context, major), () => openItems(path, context), of === 'database');
+  const image = await chooseImage(
+    findImagesForDump(context, major),
+    async () => (await openOrFail(open)).items,
+    of === 'database',
+  );
   const scratch = await startScratchPostgres(context, {
     user: SUPERUSER,
     database: own,
@@ -305,13 +274,12 @@ export async function restoreAnyDump(
   });
   try {
     context.progress('restoring into a scratch server');
-    const opened = await openAny(path, context);
-    if ('fault' in opened) throw new RestoreFailed(opened.detail, opened.fault);
+    const opened = await openOrFail(open);
     const restored = await restoreDump(
-      reportTables('archive' in opened ? opened.archive.items : opened.items, context.tracker),
+      reportTables(opened.items, context.tracker),
       scratch,
       context.signal,
-      jobsFor(path),
+      jobs,
       'notes' in opened,
     );
     const fault = 'notes' in opened ? faultOf(opened.notes, of) : null;
@@ -331,30 +299,15 @@ export async function restoreAnyDump(
         findMissing: (name) => findStandIns(scratch, name, restored),
       }),
       detail: `into a scratch PostgreSQL ${scratch.programs.major}${image === undefined ? '' : ` in the image ${image.image}`}${leftOut}`,
-      ...(await judgeUsable(scratch, restored, major, image, warningsOf(opened))),
+      ...(await judgeUsable(scratch, opened, restored, major, image)),
     };
   } catch (thrown) {
     const log = scratch.log();
     await scratch.stop();
     context.signal.throwIfAborted();
-    const found =
-      thrown instanceof ContentFault
-        ? describeContentFault(thrown, 'dump')
-        : thrown instanceof DumpDamaged
-          ? thrown
-          : null;
-    if (found !== null) throw new RestoreFailed(found.detail, found.fault);
     if (thrown instanceof ConnectionLost) throw postgresLaptopFault(log) ?? serverEnded(thrown.message);
     throw thrown;
   }
-}
-
-function warningsOf(opened: Exclude<Opened, FoundFault>): string[] {
-  const extra = 'archive' in opened ? (opened.archive.extraBytes ?? 0) : 0;
-  if (extra === 0) return [];
-  return [
-    `The dump is complete, but the file ends with ${pluralize(extra, 'unexpected byte', 'unexpected bytes')}, which pg_restore ignores. Check that the backup job neither appends to the file nor truncates it`,
-  ];
 }
 
 /** A scratch server runs nothing foreign and reaches nothing outside, so it may hold less than the dump. */
@@ -367,32 +320,6 @@ async function findStandIns(
   const sql = `SELECT 'functions in an untrusted language' FROM pg_proc WHERE prosrc LIKE '%${STAND_IN_CALLED}%'
     UNION SELECT 'its foreign tables' FROM pg_foreign_data_wrapper`;
   return restored.leftOut[0] ?? ((await scratch.query(sql, database)).split('\n')[0] || null);
-}
-
-/** What a person should know although the restore has ended without a fault. */
-async function judgeUsable(
-  scratch: ScratchPostgres,
-  { filled, missingExtensions, missingLocale, hidesRows, hasTimescale }: RestoredDump,
-  major: number | undefined,
-  image: PostgresImage | undefined,
-  ofFile: readonly string[],
-): Promise<Pick<RestoredBackup, 'warning' | 'note' | 'unproven'>> {
-  const { warnings, ...unproven } = missingExtensions.judge(major ?? scratch.programs.major, image?.image);
-  warnings.push(...ofFile);
-  for (const database of filled) {
-    const gaps = await findPostgresGaps((sql) => scratch.query(sql, database, DUMP_ROLE), { hidesRows });
-    warnings.push(...gaps.map((gap) => (filled.length > 1 ? `Database ${forPeople(database)}: ${gap}` : gap)));
-  }
-  const notes = hasTimescale ? [TIMESCALE_NOTE] : [];
-  if (missingLocale !== null)
-    notes.push(
-      `This laptop lacks the locale ${forPeople(missingLocale)}, so text was sorted by its bytes. A restore with psql needs a server that has this locale.`,
-    );
-  return {
-    ...unproven,
-    ...(warnings.length === 0 ? {} : { warning: warnings.join('. ') }),
-    ...(notes.length === 0 ? {} : { note: notes.join(' ') }),
-  };
 }
 
 /** The dump of one database has no list of databases. */

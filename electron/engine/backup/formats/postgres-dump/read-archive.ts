@@ -9,10 +9,9 @@ import { customBlocks, folderBlocks, tarBlocks, type ArchiveBlock } from './arch
 import { readArchiveContents, type ArchiveEntry } from './archive-contents.ts';
 import { NEWEST_ARCHIVE_MINOR, OLDEST_ARCHIVE_MINOR, readArchiveHead, type ArchiveHead } from './archive-head.ts';
 import { readArchiveTail } from './archive-tail.ts';
-import { DumpDamaged, majorVersion, type DumpItem, type DumpItems } from './dump-item.ts';
+import { DumpDamaged, majorVersion, UnknownLayout, type DumpItem, type DumpItems } from './dump-item.ts';
 import { SharedTables } from './shared-tables.ts';
 import { SqlSplitter } from './split-sql.ts';
-import { InconclusiveError } from '../../core/outcome.ts';
 
 export interface Archive {
   format: 'custom' | 'directory' | 'tar';
@@ -127,7 +126,7 @@ async function readContentsFile(chunks: AsyncIterable<Buffer>): Promise<Contents
   return readContents(new ArchiveBytes(chunks));
 }
 
-/** @throws InconclusiveError when the archive is whole, but laid out as another version than it states: who knows which pg_restore takes it */
+/** @throws UnknownLayout when the archive is whole, but laid out as another version than it states: who knows which pg_restore takes it */
 async function readContents(bytes: ArchiveBytes): Promise<Contents | null> {
   try {
     const head = await readArchiveHead(bytes);
@@ -144,8 +143,7 @@ async function readContents(bytes: ArchiveBytes): Promise<Contents | null> {
       layout -= 1, next = next.again()
     ) {
       if (await isLaidOutAs(next, layout))
-        throw new InconclusiveError(
-          'unsupported',
+        throw new UnknownLayout(
           'The dump names a version that does not fit its table of contents. Restore it with the pg_restore of the PostgreSQL that wrote it.',
         );
     }

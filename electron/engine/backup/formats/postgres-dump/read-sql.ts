@@ -16,6 +16,7 @@ export async function* readSqlDump(
   let isFirst = true;
   for await (const chunk of content) {
     if (isFirst) notes.isOfXorm = XORM_FIRST_LINE.test(chunk.toString('latin1', 0, 100));
+    notes.encoding.take(chunk);
     // Windows puts a mark before text
     yield toItems(splitter.push(isFirst && chunk.subarray(0, 3).equals(MARK) ? chunk.subarray(3) : chunk), notes);
     isFirst = false;

@@ -22,6 +22,9 @@ export interface RestoredDump {
   missingLocale: string | null;
   /** Whether it says that row security was on while it was made. */
   hidesRows: boolean;
+  /** Each without its last full stop. */
+  warnings: readonly string[];
+  notes: readonly string[];
 }
 
 type Statement = Extract<DumpItem, { type: 'statement' }>;
@@ -104,9 +107,12 @@ class DumpRestore {
     await this.#finishParallelWork();
     if (this.#cluster.session.isInTransaction)
       throw new RestoreFailed('the dump is cut off: it begins a transaction and never ends it', 'cut-off');
-    const { filled, leftOut, missingExtensions, hidesRows, timescale } = this.#runner;
+    const { filled, leftOut, missingExtensions, hidesRows, timescale, outside, programs } = this.#runner;
     await timescale.end({ hasAllTables: missingExtensions.isEmpty });
+    const { warnings, notes } = await outside.end();
     return {
+      warnings: [...(await programs.end()), ...warnings],
+      notes,
       filled: [...filled],
       leftOut,
       missingExtensions,
@@ -152,6 +158,7 @@ class DumpRestore {
   }
 
   async #startCopy(copy: Extract<DumpItem, { type: 'copy' }>): Promise<void> {
+    await this.#runner.programs.beforeRows(1);
     const spool = (await this.#spooled?.begin(copy)) ?? null;
     if (spool !== null) {
       this.#rows = { to: 'spool', spool };
@@ -166,6 +173,7 @@ class DumpRestore {
   async #startLoading(readers: readonly DumpItems[]): Promise<void> {
     // other sessions would not see its tables; readers that never start take none
     if (this.#cluster.session.isInTransaction) return;
+    await this.#runner.programs.beforeRows(0);
     const sessions = await this.#cluster.openMoreSessions(readers.length);
     this.#loading = Promise.all(
       readers.flatMap((reader) => sessions.splice(0, 1).map((session) => loadTables(reader, session, this.#runner))),
@@ -208,6 +216,7 @@ class DumpRestore {
     if (batch.length === 0) return;
     await this.#finishParallelWork();
     [this.#batch, this.#batchBytes] = [[], 0];
+    await this.#runner.programs.beforeRows(batch.length);
     if (batch.length > 1 && !this.#cluster.session.isInTransaction) {
       const { fault } = await this.#cluster.session.run(Buffer.concat(batch.flatMap(({ sql }) => [sql, SEPARATOR])));
       if (fault === null) return;

@@ -4,9 +4,11 @@
  */
 import type { DatabaseError } from 'pg';
 import { sqlText } from '../../../../contract/quoting.ts';
-import { explainRefusal, formatDumpPosition } from './judge-refusal.ts';
+import { explainRefusal } from './judge-refusal.ts';
 import { MissingExtensions } from './missing-extensions.ts';
 import { extensionCreatedBy, isOwnerChange, rolesNamedBy, tablespacesNamedBy } from './named-objects.ts';
+import { OutsideObjects } from './outside-objects.ts';
+import { ProgramWatch } from './program-watch.ts';
 import type { ScratchCluster } from './scratch-cluster.ts';
 import type { SqlWord } from './sql-words.ts';
 import {
@@ -18,11 +20,11 @@ import {
   standInFunction,
   standInWrapper,
 } from './stand-ins.ts';
-import { readStatement, type Statement } from './statement.ts';
+import { formatDumpPosition, readStatement, type Statement } from './statement.ts';
 import { isDuplicate, isIgnorable, isLeftOut, isMissing, mayHaveAllRights, nameOfLeftOut } from './statement-rules.ts';
 import { TimescaleRestore } from './timescale-restore.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
-import { RestoreFailed } from '../../core/restored.ts';
+import type { RestoreFailed } from '../../core/restored.ts';
 
 export class StatementRunner {
   writtenBy: number | null = null;
@@ -31,6 +33,8 @@ export class StatementRunner {
   readonly leftOut: string[] = [];
   readonly missingExtensions = new MissingExtensions();
   readonly timescale: TimescaleRestore;
+  readonly outside: OutsideObjects;
+  readonly programs: ProgramWatch;
   /** Databases in which something was made. */
   readonly filled = new Set<string>();
   readonly #cluster: ScratchCluster;
@@ -39,6 +43,8 @@ export class StatementRunner {
   constructor(cluster: ScratchCluster) {
     this.#cluster = cluster;
     this.timescale = new TimescaleRestore(cluster);
+    this.outside = new OutsideObjects(cluster, this.missingExtensions);
+    this.programs = new ProgramWatch(cluster);
   }
 
   async run(sql: Buffer, at: string | number): Promise<void> {
@@ -52,6 +58,7 @@ export class StatementRunner {
     }
     if (/^(?:create|alter|set|drop) /u.test(head))
       for (const name of tablespacesNamedBy(words)) await this.#cluster.ensureTablespace(name);
+    await this.programs.beforeStatement(statement);
     await this.#execute(statement);
   }
 
@@ -116,8 +123,8 @@ export class StatementRunner {
     if (head.startsWith('set client_encoding ')) await this.#fitEncoding(words.at(-1)?.value.toUpperCase() ?? '');
     if (head === 'set row_security = on') this.hidesRows = true;
     const fault = await this.#attempt(sql);
-    if (fault !== null) await this.#handleRefusal(fault, statement);
-    else if (/^create (?:(?:unlogged|foreign|materialized) )*(?:table|view|type|domain|sequence) /u.test(head))
+    if (fault !== null && !(await this.#handleRefusal(fault, statement))) return;
+    if (/^create (?:(?:unlogged|foreign|materialized) )*(?:table|view|type|domain|sequence) /u.test(head))
       this.filled.add(this.#cluster.session.database);
   }
 
@@ -139,23 +146,31 @@ export class StatementRunner {
     return fault;
   }
 
-  /** Ignores what is harmless, provides what is missing, and judges the rest. */
-  async #handleRefusal(fault: DatabaseError, statement: Statement): Promise<void> {
+  /** Ignores what is harmless, provides what is missing, and judges the rest. @returns whether the statement has run after all */
+  async #handleRefusal(fault: DatabaseError, statement: Statement): Promise<boolean> {
     const { head, at, words } = statement;
-    if (isIgnorable(fault, statement)) return;
+    this.programs.noteFault(fault);
+    if (isIgnorable(fault, statement)) return false;
     if (head.startsWith('refresh materialized view') && needsOtherServers(fault)) {
       const view = words.slice(3).map(({ value }) => value);
       this.leftOut.push(`the rows of the materialized view ${view.join('')}, which come from elsewhere`);
-      return;
+      return false;
     }
-    if (head.startsWith('create collation')) return this.#replaceCollation(words, fault, at);
+    if (head.startsWith('create collation')) {
+      await this.#replaceCollation(words, fault, at);
+      return false;
+    }
     const remaining = await this.#retry(fault, statement);
-    if (remaining === null || this.#leaveOut(remaining, statement)) return;
+    if (remaining === null || this.#leaveOut(remaining, statement)) return remaining === null;
     throw this.#judge(remaining, head, at, await this.#findLeftOut(remaining, statement));
   }
 
   /** @returns what is refused still */
   async #retry(fault: DatabaseError, statement: Statement): Promise<DatabaseError | null> {
+    if (await this.outside.provide(fault, statement)) {
+      const next = await this.#attempt(statement.sql);
+      return next === null ? null : this.#retry(next, statement);
+    }
     if (await this.#provideMissing(fault, statement)) return this.#attempt(statement.sql);
     const isForbidden = fault.code === '42501';
     return isForbidden && mayHaveAllRights(statement)

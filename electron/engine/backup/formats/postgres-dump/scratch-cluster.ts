@@ -9,7 +9,8 @@ import { SqlSession, type SqlResult } from '../../contents/postgres/sql-session.
 import { EngineError } from '../../../../contract/errors.ts';
 
 /** As most dumps call the role that owns things. */
-const ROLE = 'postgres';
+export const DUMP_ROLE = 'postgres';
+const MOST_RELOAD_POLLS = 2500;
 const THERE_ALREADY = new Set(['42710', '42P04', '42P06']);
 
 export class ScratchCluster {
@@ -44,11 +45,11 @@ export class ScratchCluster {
       { ...server, database: 'postgres', settings: ['search_path=pg_catalog'] },
       signal,
     );
-    orThrow(await admin.run(`CREATE ROLE ${ROLE} LOGIN BYPASSRLS`));
+    orThrow(await admin.run(`CREATE ROLE ${DUMP_ROLE} LOGIN BYPASSRLS`));
     const major = Math.floor(Number((await admin.run('SHOW server_version_num')).text) / 10_000);
     const cluster = new ScratchCluster(server, major, signal, { admin, dump: admin });
     await cluster.#prepare(server.database);
-    cluster.#session = await SqlSession.open({ ...server, user: ROLE, database: server.database }, signal);
+    cluster.#session = await SqlSession.open({ ...server, user: DUMP_ROLE, database: server.database }, signal);
     return cluster;
   }
 
@@ -61,7 +62,7 @@ export class ScratchCluster {
   async connect(database: string): Promise<void> {
     await this.#session.close();
     await this.#prepare(database);
-    this.#session = await SqlSession.open({ ...this.server, user: ROLE, database }, this.#signal);
+    this.#session = await SqlSession.open({ ...this.server, user: DUMP_ROLE, database }, this.#signal);
   }
 
   /** Further sessions with the settings that the dump has made in its own. */
@@ -73,7 +74,7 @@ export class ScratchCluster {
     orThrow(settings);
     while (this.#more.length < count) {
       const session = await SqlSession.open(
-        { ...this.server, user: ROLE, database: this.#session.database },
+        { ...this.server, user: DUMP_ROLE, database: this.#session.database },
         this.#signal,
       );
       this.#more.push(session);
@@ -90,11 +91,11 @@ export class ScratchCluster {
   async runWithAllRights(sql: Buffer | string): Promise<SqlResult> {
     const isInside = this.#session.isInTransaction;
     if (isInside) await this.#session.run('COMMIT');
-    orThrow(await this.#admin.run(`ALTER ROLE ${ROLE} SUPERUSER`));
+    orThrow(await this.#admin.run(`ALTER ROLE ${DUMP_ROLE} SUPERUSER`));
     try {
       return await this.#session.runSingle(sql);
     } finally {
-      orThrow(await this.#admin.run(`ALTER ROLE ${ROLE} NOSUPERUSER`));
+      orThrow(await this.#admin.run(`ALTER ROLE ${DUMP_ROLE} NOSUPERUSER`));
       if (isInside) await this.#session.run('BEGIN');
     }
   }
@@ -103,6 +104,17 @@ export class ScratchCluster {
   async setInDatabase(assignment: string): Promise<void> {
     orThrow(await this.runWithAllRights(`SET ${assignment}`));
     orThrow(await this.#admin.run(`ALTER DATABASE ${sqlName(this.#session.database)} SET ${assignment}`));
+  }
+
+  /** For all sessions. The dump cannot reset it, and its transaction stays open. */
+  async switchOnServer(name: string, value: 'on' | 'off'): Promise<void> {
+    orThrow(await this.#admin.run(`ALTER SYSTEM SET ${name} = ${value}`));
+    orThrow(await this.#admin.run('SELECT pg_reload_conf()'));
+    // The reload reaches each session by a signal.
+    for (let tries = 0; tries < MOST_RELOAD_POLLS; tries += 1) {
+      if ((await this.#session.run(`SHOW ${name}`)).text === value) return;
+      await this.#admin.run('SELECT pg_sleep(0.002)');
+    }
   }
 
   /** @param role as the dump writes it, quoted where it must be */
@@ -161,7 +173,7 @@ export class ScratchCluster {
     const admin = await this.#openAdmin(this.#session.database);
     try {
       const functions = `SELECT p.oid::regprocedure AS called FROM pg_proc p JOIN pg_depend d ON d.objid = p.oid AND d.classid = 'pg_proc'::regclass AND d.deptype = 'e' JOIN pg_extension e ON e.oid = d.refobjid AND d.refclassid = 'pg_extension'::regclass WHERE e.extname = ${sqlText(name)}`;
-      const calls = `FOR f IN ${functions} LOOP EXECUTE format('ALTER FUNCTION %s OWNER TO CURRENT_USER', f.called); EXECUTE format('REVOKE ALL ON FUNCTION %s FROM PUBLIC, ${ROLE}', f.called); END LOOP`;
+      const calls = `FOR f IN ${functions} LOOP EXECUTE format('ALTER FUNCTION %s OWNER TO CURRENT_USER', f.called); EXECUTE format('REVOKE ALL ON FUNCTION %s FROM PUBLIC, ${DUMP_ROLE}', f.called); END LOOP`;
       orThrow(await admin.run(`DO $blackstart$ DECLARE f record; BEGIN ${calls}; END $blackstart$`));
     } finally {
       await admin.close();
@@ -176,7 +188,7 @@ export class ScratchCluster {
   async openForQueries(): Promise<void> {
     // older servers know only some of these; then the role reads what it owns
     for (const role of ['pg_read_all_data', 'pg_read_all_settings', 'pg_read_all_stats'])
-      await this.#admin.run(`GRANT ${role} TO ${ROLE}`);
+      await this.#admin.run(`GRANT ${role} TO ${DUMP_ROLE}`);
   }
 
   #openAdmin(database: string): Promise<SqlSession> {
@@ -193,8 +205,8 @@ export class ScratchCluster {
     if (this.#prepared.has(database)) return;
     const admin = await this.#openAdmin(database);
     try {
-      await admin.run(`ALTER DATABASE ${sqlName(database)} OWNER TO ${ROLE}`);
-      await admin.run(`ALTER SCHEMA public OWNER TO ${ROLE}`);
+      await admin.run(`ALTER DATABASE ${sqlName(database)} OWNER TO ${DUMP_ROLE}`);
+      await admin.run(`ALTER SCHEMA public OWNER TO ${DUMP_ROLE}`);
     } finally {
       await admin.close();
     }

@@ -6,6 +6,7 @@
  */
 import { DumpDamaged } from './dump-item.ts';
 import { GrowingBytes } from './growing-bytes.ts';
+import { refuseLongStatement } from './statement.ts';
 
 export type SqlPiece =
   | { type: 'statement'; sql: Buffer; line: number }
@@ -88,7 +89,7 @@ export class SqlSplitter {
   #read(chunk: Buffer, final: boolean): SqlPiece[] {
     const from = this.#start >= 0 ? this.#start : this.#at;
     this.#countLines(from);
-    this.#refuseLonger(this.#bytes.length - from, this.#line);
+    this.#refuseLonger(this.#bytes.subarray(from), this.#line);
     this.#bytes = this.#growing.join(this.#bytes.subarray(from), chunk);
     this.#at -= from;
     this.#counted -= from; // a command inside a statement has counted beyond its start
@@ -105,8 +106,9 @@ export class SqlSplitter {
     return this.#pieces;
   }
 
-  #refuseLonger(bytes: number, line: number): void {
-    if (bytes > LONGEST_STATEMENT)
+  #refuseLonger(sql: Buffer, line: number): void {
+    refuseLongStatement(sql, line);
+    if (sql.length > LONGEST_STATEMENT)
       throw new DumpDamaged(
         `the statement in line ${line} is longer than 1 GB, which is the most that PostgreSQL takes. Make the dump without --inserts, or with fewer rows in a statement`,
       );
@@ -379,7 +381,7 @@ export class SqlSplitter {
 
   #emit(sql: Buffer): void {
     const line = this.#lineAt(this.#start);
-    this.#refuseLonger(sql.length, line);
+    this.#refuseLonger(sql, line);
     const first = sql[0] ?? 0;
     if ((first === 0x43 || first === 0x63) && COPY_IN.test(sql.toString('latin1', 0, 100_000))) {
       this.#pieces.push({ type: 'copy', sql, line });

@@ -1,5 +1,6 @@
 /** What the text of a dump says of itself, in comments between its statements: who wrote it, of what, when, and whether to its end. */
 import { AdminerExport } from '../adminer-export.ts';
+import { EncodingCheck } from '../encoding-check.ts';
 import { majorVersion } from './dump-item.ts';
 import type { SqlPiece } from './split-sql.ts';
 
@@ -33,16 +34,20 @@ export class SqlDumpNotes {
   hasDatabase = false;
   /** Whether the last line of pg_dump holds the key of its first, which tells the end of a dump without comments too. */
   hasLastKey = false;
+  /** The completion marker is there, and only the line `\unrestrict` after it is missing. psql accepts that. */
+  lacksLastKey = false;
   /** Of the server that was dumped. */
   writtenBy: number | null = null;
   madeAt: number | null = null;
   readonly adminer = new AdminerExport();
+  readonly encoding = new EncodingCheck();
   isOfXorm = false;
   /** Whether the last statement lacks its semicolon. */
   endsInside = false;
   readonly #open: { writer: Writer; line: number }[] = [];
   /** pg_dump forbids psql's commands at its beginning with a key, and allows them with the same key in its last line. */
   #restrictedBy: string | null = null;
+  #hasBrokenKey = false;
   #rowsOf: { line: number; hasColumns: boolean } | null = null;
   #tail: Buffer = Buffer.alloc(0);
 
@@ -79,7 +84,9 @@ export class SqlDumpNotes {
     this.cutOff ??= this.adminer.cutOff;
     if (this.isOfXorm && this.endsInside) this.cutOff ??= 'it ends in the middle of a statement';
     if (open !== undefined) this.cutOff ??= `the line with which ${open.writer} ends a dump is missing`;
-    if (this.#restrictedBy !== null) this.cutOff ??= 'its last line, \\unrestrict, is missing or not whole';
+    if (this.#restrictedBy === null) return;
+    this.lacksLastKey = this.dumps.length > 0 && !this.#hasBrokenKey;
+    if (!this.lacksLastKey) this.cutOff ??= 'its last line, \\unrestrict, is missing or not whole';
   }
 
   #readCommand(text: string, line: number): void {
@@ -90,7 +97,10 @@ export class SqlDumpNotes {
     } else if (word === '\\unrestrict') {
       this.hasLastKey = key === this.#restrictedBy;
       if (this.hasLastKey) this.#restrictedBy = null;
-    } else if (!HARMLESS.test(text) && !this.#isEndOfCutFile(text)) {
+      else this.#hasBrokenKey = true;
+    } else if (this.#isEndOfCutFile(text)) {
+      this.#hasBrokenKey = true;
+    } else if (!HARMLESS.test(text)) {
       this.command ??= { line, text: text.slice(0, 60) };
     }
   }

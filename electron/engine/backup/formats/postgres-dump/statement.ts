@@ -1,4 +1,6 @@
 /** One statement of a dump, read as far as a restore has to know it. */
+import { InconclusiveError } from '../../core/outcome.ts';
+import { DumpDamaged } from './dump-item.ts';
 import { readSqlWords, type SqlWord } from './sql-words.ts';
 
 export interface Statement {
@@ -17,6 +19,22 @@ const HEAD_WORDS = 12;
 const HEAD_OF_ROWS_BYTES = 1000;
 
 export const isInsert = (sql: Buffer): boolean => /^insert\s/iu.test(sql.toString('latin1', 0, 8));
+
+export const formatDumpPosition = (at: string | number): string => (typeof at === 'number' ? `line ${at}` : at);
+
+/** Statements other than INSERT are parsed as strings, which takes several times their size in memory. */
+const LONGEST_PARSED_MIB = 64;
+
+/** @param sql a statement or a comment, or as much of it as has been read */
+export function refuseLongStatement(sql: Buffer, at: string | number): void {
+  if (sql.length <= LONGEST_PARSED_MIB * 1024 * 1024 || isInsert(sql)) return;
+  const place = formatDumpPosition(at);
+  if (sql.includes(0)) throw new DumpDamaged(`the dump is damaged: the statement in ${place} contains NUL bytes`);
+  throw new InconclusiveError(
+    'too-large',
+    `The statement in ${place} is longer than ${LONGEST_PARSED_MIB} MiB, the limit for statements other than INSERT. pg_dump does not normally write such a statement. Inspect the dump, and restore it with psql on a separate server.`,
+  );
+}
 
 export function readStatement(sql: Buffer, at: string | number): Statement {
   const text = sql.toString('latin1', 0, isInsert(sql) ? HEAD_OF_ROWS_BYTES : sql.length);

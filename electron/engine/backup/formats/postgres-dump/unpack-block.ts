@@ -8,12 +8,12 @@ import { ContentFault } from '../../layers/content-fault.ts';
 import { unpackByProgram } from '../../layers/unpack-by-program.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { BlockCompression } from './archive-head.ts';
-import { DumpDamaged } from './dump-item.ts';
+import { DataLost } from './dump-item.ts';
 
 /** Each piece is a call to another thread; with the usual 16 KiB the calls cost more than the unpacking. */
 const PIECES = { chunkSize: 512 * 1024 };
 
-/** @param of what the data belong to, for the message @throws DumpDamaged when they cannot be unpacked to their end */
+/** @param of what the data belong to, for the message @throws DataLost when they cannot be unpacked to their end */
 export async function* unpackBlock(
   chunks: AsyncIterable<Buffer>,
   compression: BlockCompression | 'gzip',
@@ -63,8 +63,8 @@ async function* throughStream(chunks: AsyncIterable<Buffer>, stream: Duplex): As
 function asDamage(thrown: unknown, of: string): unknown {
   const code = errorCode(thrown);
   if (code === 'Z_BUF_ERROR' || (thrown instanceof ContentFault && thrown.kind === 'cut-off'))
-    return new DumpDamaged(`the dump cannot be read to its end: ${of} ends in the middle`, 'cut-off');
+    return new DataLost(`the dump cannot be read to its end: ${of} ends in the middle`, 'cut-off');
   if (code.startsWith('Z_') || code.startsWith('ZSTD_') || thrown instanceof ContentFault)
-    return new DumpDamaged(`the dump cannot be read to its end: ${of} is damaged`);
+    return new DataLost(`the dump cannot be read to its end: ${of} is damaged`);
   return thrown;
 }

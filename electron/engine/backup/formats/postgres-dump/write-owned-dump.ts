@@ -6,11 +6,11 @@ import { PG_RESTORE } from '../../../runbooks/format/system/restore/load-command
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine, requireProgram, runProgram } from '../../core/run-program.ts';
 import { POSTGRES_CLIENT } from '../../contents/postgres/postgres-client.ts';
-import type { FoundFault } from '../../core/fault.ts';
 import type { OwnedDump } from '../format.ts';
 import { readCompressed } from '../../layers/read-compressed.ts';
 import { type DumpItem, type DumpItems, readToEnd } from './dump-item.ts';
 import { DumpRoles } from './dump-roles.ts';
+import { type DumpOpener, openOrFail } from './open-dump.ts';
 import type { Archive } from './read-archive.ts';
 import { SqlSplitter } from './split-sql.ts';
 import { isInsert, readStatement } from './statement.ts';
@@ -19,7 +19,7 @@ import { RestoreFailed } from '../../core/restored.ts';
 
 interface Dump {
   path: string;
-  open(): Promise<{ archive: Archive } | { items: DumpItems } | FoundFault>;
+  open: DumpOpener;
 }
 
 /** They act on the server or on a database by its name. An older server lacks the one setting, and another machine the tablespaces. */
@@ -40,24 +40,18 @@ export async function writeOwnedDump(
   file: string,
   context: BackupContext,
 ): Promise<OwnedDump | null> {
-  const opened = await open(dump);
+  const opened = await openOrFail(dump.open);
   if ('archive' in opened) return writeArchive(opened.archive, dump.path, file, context);
   const sections = await readSections(opened.items);
   const filled = [...sections].filter(([, { hasTables }]) => hasTables).map(([name]) => name);
   if (filled.length === 0) throw new RestoreFailed('it has no table', 'empty');
   const name = wanted.find((one) => filled.includes(one)) ?? (filled.length === 1 ? filled[0] : undefined);
   const roles = name === undefined ? undefined : sections.get(name);
-  const again = roles === undefined ? null : await open(dump);
+  const again = roles === undefined ? null : await openOrFail(dump.open);
   if (name === undefined || roles === undefined || again === null || 'archive' in again) return null;
   await pipeline(textOf(again.items, name), createWriteStream(file, { mode: 0o600 }), { signal: context.signal });
   const logins = sections.get(FIRST_SECTION)?.logins ?? new Map<string, string>();
   return { form: 'sql', database: name === FIRST_SECTION ? null : name, ...roles.describe(logins) };
-}
-
-async function open(dump: Dump): Promise<{ archive: Archive } | { items: DumpItems }> {
-  const opened = await dump.open();
-  if ('fault' in opened) throw new RestoreFailed(opened.detail, opened.fault);
-  return opened;
 }
 
 /** A folder cannot go through a pipe, so pg_restore makes SQL of it here. */

@@ -1,0 +1,51 @@
+/** The warnings and notes about a PostgreSQL dump that was restored without an error. */
+import { pluralize } from '../../../../contract/wording.ts';
+import { forPeople } from '../../contents/count-tables.ts';
+import { findPostgresGaps } from '../../contents/postgres/find-gaps.ts';
+import type { ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
+import type { RestoredBackup } from '../../core/restored.ts';
+import type { PostgresImage } from '../../servers/added-images.ts';
+import type { OpenedDump } from './open-dump.ts';
+import type { RestoredDump } from './restore-dump.ts';
+import { DUMP_ROLE } from './scratch-cluster.ts';
+import { TIMESCALE_NOTE } from './timescale-restore.ts';
+
+export async function judgeUsable(
+  scratch: ScratchPostgres,
+  opened: OpenedDump,
+  { filled, missingExtensions, missingLocale, hidesRows, hasTimescale, ...found }: RestoredDump,
+  major: number | undefined,
+  image: PostgresImage | undefined,
+): Promise<Pick<RestoredBackup, 'warning' | 'note' | 'unproven'>> {
+  const { warnings, ...unproven } = missingExtensions.judge(major ?? scratch.programs.major, image?.image);
+  warnings.unshift(...found.warnings, ...findFileWarnings(opened));
+  for (const database of filled) {
+    const gaps = await findPostgresGaps((sql) => scratch.query(sql, database, DUMP_ROLE), { hidesRows });
+    warnings.push(...gaps.map((gap) => (filled.length > 1 ? `Database ${forPeople(database)}: ${gap}` : gap)));
+  }
+  const notes = [...found.notes, ...(hasTimescale ? [TIMESCALE_NOTE] : [])];
+  if (missingLocale !== null)
+    notes.push(
+      `This laptop lacks the locale ${forPeople(missingLocale)}, so text was sorted by its bytes. A restore with psql needs a server that has this locale.`,
+    );
+  return {
+    ...unproven,
+    ...(warnings.length === 0 ? {} : { warning: warnings.join('. ') }),
+    ...(notes.length === 0 ? {} : { note: notes.join(' ') }),
+  };
+}
+
+function findFileWarnings(opened: OpenedDump): string[] {
+  if (opened.warning !== undefined) return [opened.warning];
+  const advice = 'Check that the backup job neither appends to the file nor truncates it';
+  if ('notes' in opened) {
+    const { lacksLastKey, encoding } = opened.notes;
+    const lastLine = `The dump is complete, but its last line, \\unrestrict, is missing. ${advice}`;
+    return [...(lacksLastKey ? [lastLine] : []), ...encoding.warnings()];
+  }
+  const { extraBytes = 0 } = opened.archive;
+  const extra = pluralize(extraBytes, 'unexpected byte', 'unexpected bytes');
+  return extraBytes === 0
+    ? []
+    : [`The dump is complete, but the file ends with ${extra}, which pg_restore ignores. ${advice}`];
+}

@@ -1,0 +1,107 @@
+/** Provides objects that a dump uses but does not create, because `pg_dump --schema` and `--table` leave them out. */
+import type { DatabaseError } from 'pg';
+import { sqlName } from '../../../../contract/quoting.ts';
+import { listSome } from '../../contents/list-some.ts';
+import type { MissingExtensions } from './missing-extensions.ts';
+import type { ScratchCluster } from './scratch-cluster.ts';
+import type { Statement } from './statement.ts';
+import { isMissing } from './statement-rules.ts';
+
+/** The types, operator classes and functions of each extension that table and index definitions commonly name. */
+const EXTENSION_OBJECTS: Readonly<Record<string, RegExp>> = {
+  postgis: /^(?:geometry|geography|box[23]d|st_\w+|\w+_(?:geometry|geography)_ops\w*)$/u,
+  vector: /^(?:vector|halfvec|sparsevec)(?:_\w+_ops)?$/u,
+  pg_trgm: /^(?:g(?:in|ist)_trgm_ops|similarity)$/u,
+  hstore: /^(?:hstore|\w+_hstore_ops)$/u,
+  citext: /^citext(?:_pattern_ops)?$/u,
+  ltree: /^(?:ltree|lquery|gist_ltree_ops)$/u,
+  cube: /^cube$/u,
+  earthdistance: /^(?:earth|ll_to_earth|earth_distance)$/u,
+  unaccent: /^unaccent$/u,
+  'uuid-ossp': /^uuid_generate_v\w+$/u,
+  pgcrypto: /^(?:gen_random_(?:uuid|bytes)|gen_salt|crypt|digest|pgp_(?:sym|pub)_\w+)$/u,
+};
+/** These add default operator classes, which a statement does not name. */
+const EXTENSION_OF_INDEX_METHOD = new Map([
+  ['gist', 'btree_gist'],
+  ['gin', 'btree_gin'],
+]);
+
+/** Discourse dumps only the schema public. Its restore creates these trigger functions first, and finds its extensions installed. */
+const DISCOURSE_TRIGGER = /^CREATE TRIGGER .* EXECUTE \w+ (discourse_functions\.raise_\w+_readonly)\(\)$/su;
+const DISCOURSE_TABLES = ['topics', 'post_actions', 'uploads'];
+
+export class OutsideObjects {
+  readonly #cluster: ScratchCluster;
+  readonly #missing: MissingExtensions;
+  readonly #extensions = new Set<string>();
+  #hasDiscourseFunctions = false;
+
+  constructor(cluster: ScratchCluster, missing: MissingExtensions) {
+    this.#cluster = cluster;
+    this.#missing = missing;
+  }
+
+  /** @returns whether something was created that the statement may have lacked */
+  async provide(fault: DatabaseError, statement: Statement): Promise<boolean> {
+    if (!isMissing(fault) || !/^(?:create|alter table) /u.test(statement.head)) return false;
+    const trigger = DISCOURSE_TRIGGER.exec(statement.text)?.[1];
+    if (trigger !== undefined) return this.#createDiscourseFunction(trigger);
+    const { database } = this.#cluster.session;
+    if (this.#missing.causeOf(fault, database) !== null) return false;
+    const needed = findNeededExtension(fault, statement);
+    if (needed === null || this.#extensions.has(needed.name)) return false;
+    this.#extensions.add(needed.name);
+    await this.#createSchema(needed.schema);
+    const { fault: refusal } = await this.#cluster.runWithAllRights(
+      Buffer.from(`CREATE EXTENSION IF NOT EXISTS ${sqlName(needed.name)} SCHEMA ${needed.schema} CASCADE`, 'latin1'),
+    );
+    if (refusal !== null) this.#missing.add(needed.name, database, { isInDump: false });
+    return refusal === null;
+  }
+
+  async end(): Promise<{ warnings: string[]; notes: string[] }> {
+    if (this.#extensions.size === 0 && !this.#hasDiscourseFunctions) return { warnings: [], notes: [] };
+    const tables = DISCOURSE_TABLES.map((name) => `pg_catalog.to_regclass('public.${name}') IS NOT NULL`);
+    const isDiscourse =
+      this.#hasDiscourseFunctions || (await this.#cluster.session.run(`SELECT ${tables.join(' AND ')}`)).text === 't';
+    if (isDiscourse) {
+      const note = `Discourse's restore provides extensions and trigger functions that its dump leaves out, and so did this test. Restore the backup with Discourse, not with psql alone.`;
+      return { warnings: [], notes: [note] };
+    }
+    const warning = `The dump uses extensions that it does not create: ${listSome([...this.#extensions])}. Run CREATE EXTENSION before a restore, or add --extension='*' to pg_dump --schema`;
+    return { warnings: [warning], notes: [] };
+  }
+
+  async #createDiscourseFunction(name: string): Promise<boolean> {
+    await this.#createSchema('discourse_functions');
+    const body = "BEGIN RAISE EXCEPTION 'Discourse: this column or table is read-only'; END";
+    const { fault } = await this.#cluster.runWithAllRights(
+      `CREATE FUNCTION ${name}() RETURNS trigger LANGUAGE plpgsql AS $$ ${body} $$`,
+    );
+    this.#hasDiscourseFunctions ||= fault === null;
+    return fault === null;
+  }
+
+  async #createSchema(name: string): Promise<void> {
+    await this.#cluster.runWithAllRights(Buffer.from(`CREATE SCHEMA IF NOT EXISTS ${name}`, 'latin1'));
+  }
+}
+
+/** The server's message names the missing object, or its schema. Other names in the statement may be the dump's own. */
+function findNeededExtension(
+  { code, message, routine }: DatabaseError,
+  { words }: Statement,
+): { name: string; schema: string } | null {
+  const mentioned = new Set(message.split(/\W+/u));
+  for (const [place, { value }] of words.entries()) {
+    const [schema, dot] = [words[place - 2], words[place - 1]];
+    if (schema === undefined || dot?.value !== '.' || schema.kind === 'sign' || schema.kind === 'text') continue;
+    if (code === '42P01' || !mentioned.has(code === '3F000' ? schema.value : value)) continue;
+    const name = Object.entries(EXTENSION_OBJECTS).find(([, objects]) => objects.test(value))?.[0];
+    if (name !== undefined) return { name, schema: schema.raw };
+  }
+  const method = words[words.findIndex(({ kind, value }) => kind === 'word' && value === 'using') + 1];
+  const name = routine === 'ResolveOpClass' ? EXTENSION_OF_INDEX_METHOD.get(method?.value ?? '') : undefined;
+  return name === undefined || !mentioned.has('default') ? null : { name, schema: 'public' };
+}

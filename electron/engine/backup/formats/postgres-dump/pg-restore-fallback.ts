@@ -1,0 +1,119 @@
+/**
+ * pg_restore has the last word on an archive that our reader rejects. It never connects to a server: it converts the archive to
+ * SQL, which is then checked and loaded with the same restrictions as a plain dump.
+ */
+import { statSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
+import { POSTGRES_CLIENT } from '../../contents/postgres/postgres-client.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { withUnpackedFile } from '../../layers/read-compressed.ts';
+import { DataLost, DumpDamaged, UnknownLayout } from './dump-item.ts';
+import { type DumpOpener, openDump } from './open-dump.ts';
+import { readSqlDump } from './read-sql.ts';
+import { type SqlPiece, SqlSplitter } from './split-sql.ts';
+import { SqlDumpNotes } from './sql-dump-notes.ts';
+
+/** pg_restore loops forever on some truncated tar archives. */
+const SILENCE_MS = 15_000;
+
+type PgRestore = (option: string) => AsyncGenerator<Buffer>;
+
+/** Runs `work` with our reader. If that rejects an archive that pg_restore reads completely, runs it again with pg_restore. */
+export async function withDump<T>(
+  path: string,
+  context: BackupContext,
+  work: (open: DumpOpener) => Promise<T>,
+): Promise<T> {
+  try {
+    return await work(() => openDump(path, context));
+  } catch (objection) {
+    const isDamage = objection instanceof DumpDamaged && !(objection instanceof DataLost);
+    if (!isDamage && !(objection instanceof UnknownLayout)) throw objection;
+    const program = POSTGRES_CLIENT.find('pg_restore', context.env);
+    const isFolder = statSync(path).isDirectory();
+    if (program === null || (isFolder && (await mayLeaveFolder(path)))) throw objection;
+    const retry: Parameters<typeof withUnpackedFile<T>>[2] = async ({ path: archive, ...wrapped }) => {
+      const pgRestore: PgRestore = (option) => readOutput(program, [option, '--', archive], context);
+      if (!(await isComplete(pgRestore))) throw objection;
+      const warning = isDamage ? { warning: describeOverruled(objection) } : {};
+      return work(async () => {
+        const notes = new SqlDumpNotes();
+        return { items: readSqlDump(pgRestore('--file=-'), notes), notes, wrapped, ...warning };
+      });
+    };
+    return isFolder ? retry({ path, wrapping: 'none', checksummed: false }) : withUnpackedFile(path, context, retry);
+  }
+}
+
+const describeOverruled = ({ detail }: DumpDamaged): string =>
+  `pg_restore restores the dump completely, but the file is not as pg_dump writes it (${detail}). Check the backup job and the storage`;
+
+/** pg_restore opens whatever file name the table of contents gives. */
+async function mayLeaveFolder(folder: string): Promise<boolean> {
+  const contents = await readFile(join(folder, 'toc.dat'));
+  return contents.includes('../') || contents.includes('..\\');
+}
+
+/** A warning counts as a failure, because pg_restore only warns when it cannot decompress the data. */
+async function* readOutput(program: string, args: readonly string[], context: BackupContext): AsyncGenerator<Buffer> {
+  const noInput = { next: async () => null };
+  const silent = new AbortController();
+  const host = { ...context, signal: AbortSignal.any([context.signal, silent.signal]) };
+  const output = pipeThroughProgram(noInput, program, args, { cwd: context.scratchDir, env: { LC_ALL: 'C' }, host });
+  const failure = new DumpDamaged('pg_restore cannot read the dump');
+  try {
+    for (;;) {
+      const timer = setTimeout(() => silent.abort(failure), SILENCE_MS);
+      const next = await output.next().finally(() => clearTimeout(timer));
+      if (next.done !== true) yield next.value;
+      else if (next.value.exitCode === 0 && next.value.words === '') return;
+      else throw failure;
+    }
+  } finally {
+    await output.return({ exitCode: null, words: '' });
+  }
+}
+
+/** The exit status is not enough: pg_restore ignores missing large objects, and rows that end early. */
+async function isComplete(pgRestore: PgRestore): Promise<boolean> {
+  try {
+    const list = await text(Readable.from(pgRestore('--list')));
+    const [splitter, notes, data] = [new SqlSplitter(), new SqlDumpNotes(), new ScriptData()];
+    for await (const chunk of pgRestore('--file=-'))
+      for (const piece of splitter.push(chunk)) {
+        notes.take(piece);
+        data.take(piece);
+      }
+    notes.end();
+    const hasEnded = notes.dumps.length === 1 && notes.cutOff === null && !splitter.isOpen;
+    return hasEnded && notes.command === null && data.satisfies(list);
+  } catch (thrown) {
+    if (thrown instanceof DumpDamaged) return false;
+    throw thrown;
+  }
+}
+
+/** The tables and large objects whose data a script contains. Rows without their end marker swallow the next table's heading. */
+class ScriptData {
+  #tables = 0;
+  readonly #unwrittenObjects = new Set<string>();
+
+  take(piece: SqlPiece): void {
+    if (piece.type === 'comment' && /^-- Data for Name: .*; Type: TABLE DATA; /u.test(piece.text)) this.#tables += 1;
+    if (piece.type !== 'statement') return;
+    const [, call, oid = ''] =
+      /^SELECT pg_catalog\.lo_(create|open)\('(\d+)'/u.exec(piece.sql.toString('latin1', 0, 60)) ?? [];
+    if (call === 'create') this.#unwrittenObjects.add(oid);
+    if (call === 'open') this.#unwrittenObjects.delete(oid);
+  }
+
+  /** @param list the output of `pg_restore --list` */
+  satisfies(list: string): boolean {
+    const listed = list.match(/^\d+; \d+ \d+ TABLE DATA /gmu)?.length ?? 0;
+    return this.#tables === listed && this.#unwrittenObjects.size === 0;
+  }
+}

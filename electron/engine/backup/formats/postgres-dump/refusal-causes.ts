@@ -1,0 +1,73 @@
+/** The usual cause of an error that PostgreSQL reports while it loads a dump, and the remedy. */
+import type { DatabaseError } from 'pg';
+
+interface Cause {
+  /** SQLSTATE. */
+  code: RegExp;
+  /** The first words of the statement. */
+  head?: RegExp;
+  /** The server's context line, which names the function that was running. */
+  where?: RegExp;
+  /** Sentences without the last full stop. */
+  advice: string;
+}
+
+const UNDEFINED_OBJECT = /^(?:42704|42883|42P01)$/u;
+
+/** The first match counts. */
+const CAUSES: readonly Cause[] = [
+  {
+    code: UNDEFINED_OBJECT,
+    where: /SQL function "(?:ll_to_earth|earth_\w+|latitude|longitude)"/u,
+    advice:
+      'A restore runs with an empty search_path, in which earthdistance 1.1 cannot find its own types. The rows are intact. Restore into a current PostgreSQL 16 or later, or set search_path to "public, pg_catalog" in the set_config line at the top of the SQL',
+  },
+  {
+    code: UNDEFINED_OBJECT,
+    where: /SQL function /u,
+    advice:
+      'A function that an index, a constraint or a view calls uses a name without its schema, and a restore runs with an empty search_path. On the source, run ALTER FUNCTION … SET search_path, and dump again. To load this dump, set search_path in the set_config line at the top of the SQL',
+  },
+  {
+    code: /^23505$/u,
+    head: /^(?:create unique index|alter table) /u,
+    advice:
+      'The table has duplicate rows, so this unique index is probably corrupt on the source, often after an operating system upgrade changed the collation. Delete the duplicates there, run REINDEX, and dump again. To recover from this dump, load it without stopping on errors, then delete the duplicates and create the index',
+  },
+  {
+    code: /^23505$/u,
+    advice: 'The file loads the same rows twice. Check that the backup job does not append to an older dump',
+  },
+  {
+    code: /^23503$/u,
+    advice:
+      'Rows refer to rows that the dump does not contain. Either the job excludes table data (--exclude-table-data), or the source has orphaned rows from writes with triggers disabled. Fix that, and dump again',
+  },
+  {
+    code: /^23514$/u,
+    advice:
+      'The source probably has rows that no longer pass this constraint, because it depends on the time, on other tables or on a function that was changed. Fix the rows or mark the constraint NOT VALID there, and dump again',
+  },
+  {
+    code: /^(?:22021|22P05)$/u,
+    advice:
+      'The text is not in the encoding that the dump declares. Either a program recoded the file, or the source has invalid text. Let pg_dump write the file itself (--file)',
+  },
+  {
+    code: /^22(?:P04|P02|007|008)$/u,
+    head: /^copy /u,
+    advice:
+      'pg_dump does not write such a row, so the file was changed or has other output mixed in. Let pg_dump write the file itself (--file), without 2>&1 or docker exec -t',
+  },
+  {
+    code: /^42P07$/u,
+    advice: 'The file creates the same object twice. Check that the backup job does not append to an older dump',
+  },
+];
+
+export function adviseOnRefusal({ code = '', where = '' }: DatabaseError, head: string): string | null {
+  const found = CAUSES.find(
+    (cause) => cause.code.test(code) && cause.head?.test(head) !== false && cause.where?.test(where) !== false,
+  );
+  return found?.advice ?? null;
+}
