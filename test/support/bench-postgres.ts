@@ -5,8 +5,8 @@ import { runAsAccount, serverAccount } from '../../electron/engine/backup/conten
 import { findPostgres } from '../../electron/engine/backup/contents/postgres/find-postgres.ts';
 import { makeScratchFolder } from '../../electron/engine/backup/contents/postgres/scratch-folder.ts';
 import { startPostgresServer } from '../../electron/engine/backup/contents/postgres/server.ts';
-import { say } from './bench-figures.ts';
-import { runShell } from './bench-proof.ts';
+import { benchSize, makeBenchFolder, say } from './bench-figures.ts';
+import { compareWithPeer, measureProof, runShell, sayAtMost } from './bench-proof.ts';
 import { makeBench } from './probe.ts';
 
 const DEFAULTS = { fsync: 'on', synchronous_commit: 'on', full_page_writes: 'on' };
@@ -61,4 +61,21 @@ export function dumpSixTables({ shell }: PeerServer, rowsEach: number): number {
     tables.join(''),
   );
   return 6 * rowsEach;
+}
+
+/** Times `prove` on the dump of `dumpSixTables` against `zcat | psql` into a running server. */
+export async function compareSixTables(
+  name: string,
+  { rowsEach, mark }: { rowsEach: number; mark: number },
+): Promise<void> {
+  const folder = makeBenchFolder(name);
+  await withPeerServer(folder, async (server) => {
+    const rows = `${dumpSixTables(server, benchSize(rowsEach)).toLocaleString('en')} rows`;
+    const peer = {
+      name: 'zcat | psql',
+      run: () => server.shell('createdb copy && zcat shop.sql.gz | psql -Xq -v ON_ERROR_STOP=1 copy'),
+      tidy: () => server.shell('dropdb copy'),
+    };
+    sayAtMost(mark, await compareWithPeer(peer, () => measureProof(folder, 'shop.sql.gz', rows)));
+  });
 }
