@@ -15,6 +15,11 @@ runs:
       if: runner.os == 'Linux'
       shell: bash
       run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+    - name: Install micromamba (current database servers and backup programs)
+      if: runner.os == 'Linux' && inputs.packages == 'all'
+      uses: mamba-org/setup-micromamba@v2
+      with:
+        init-shell: none
     - name: Install the system's packages
       if: runner.os == 'Linux'
       shell: bash

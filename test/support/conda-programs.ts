@@ -1,0 +1,58 @@
+/** Real programs from conda-forge. Each is downloaded once, into a folder that the accounts of scratch servers can read. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { homedir, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe } from 'vitest';
+import { findProgramPath } from '../../electron/engine/base/tool/find-program.ts';
+import { withLock } from '../../scripts/lock.mjs';
+import { commandFolder, type CommandFolder } from './command-folder.ts';
+
+export const DOWNLOAD_MS = 600_000;
+const CACHE = join(tmpdir(), 'bs-test-programs');
+const PATH = process.env['PATH'] ?? '';
+const isAvailable = process.platform === 'linux' && findProgramPath('micromamba', { PATH }) !== null;
+const NETWORK = Object.entries(process.env).flatMap(([name, value = '']) =>
+  /^(?:CONDA|MAMBA|SSL_)|_proxy$|CA_BUNDLE$/iu.test(name) ? [[name, value] as const] : [],
+);
+
+/** Without micromamba the suite is skipped, and its name says why. With CI set it runs anyway, and fails. */
+export function describeWithConda(name: string, suite: () => void): void {
+  const isSkipped = !isAvailable && process.env['CI'] === undefined;
+  describe.skipIf(isSkipped)(isSkipped ? `${name} (needs Linux and micromamba)` : name, suite);
+}
+
+/** @param packages each with its version, such as `restic=0.18` @returns a PATH on which their programs come first */
+export function installPrograms(...packages: string[]): Promise<string> {
+  return withCacheEntry(packages.join('+'), async (prefix, isFilled) => {
+    if (!isFilled) execFileSync('micromamba', ['create', '-qy', '-p', prefix, '-c', 'conda-forge', ...packages]);
+    return `${join(prefix, 'bin')}:${PATH}`;
+  });
+}
+
+/** @param server as `kit add` takes it, such as `postgres@18` @returns a command folder whose data folder has that server */
+export function folderWithServer(server: string): Promise<CommandFolder> {
+  return withCacheEntry(server, async (packages, isFilled) => {
+    const place = commandFolder({ ...Object.fromEntries(NETWORK), HOME: homedir() });
+    const add = (option: string) => place.run('kit', 'add', server, option, packages);
+    // The cached packages no longer match after the pins have changed.
+    const cached = isFilled ? await add('--from') : null;
+    const added = cached?.status === 0 ? cached : await add('--save');
+    if (added.status === 0) return place;
+    place.remove();
+    throw new Error(`kit add ${server} failed: ${added.stderr}`);
+  });
+}
+
+function withCacheEntry<T>(key: string, work: (folder: string, isFilled: boolean) => Promise<T>): Promise<T> {
+  const name = key.replace(/[^\w.]/gu, '-');
+  const [folder, stamp] = [join(CACHE, name), join(CACHE, `${name}.done`)];
+  return withLock(name, async () => {
+    mkdirSync(CACHE, { recursive: true });
+    const isFilled = existsSync(stamp) && existsSync(folder);
+    if (!isFilled) rmSync(folder, { recursive: true, force: true });
+    const result = await work(folder, isFilled);
+    writeFileSync(stamp, '');
+    return result;
+  });
+}
