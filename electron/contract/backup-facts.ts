@@ -82,6 +82,8 @@ const RESTORE = {
   resumed_at: Count,
   /** The files were read and counted, but not written. The restore is not timed in that case. */
   streamed: z.boolean(),
+  /** Whether every temporary database server was cut off from the network. Absent if none was started. */
+  server_isolated: z.boolean(),
   restored_bytes: Count,
   /** The disk space of the restored files, in blocks of 4 KiB. */
   files_bytes: Count,

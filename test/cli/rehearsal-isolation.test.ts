@@ -8,6 +8,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { NOT_ISOLATED } from '../../electron/contract/isolation.ts';
 import { KeptRunbook } from '../../electron/contract/proposed-check.ts';
+import { blackstart } from '../integration/command-line.ts';
 import { sitAt } from '../support/at-terminal.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 import { startSource } from '../support/postgres.ts';
@@ -140,7 +141,7 @@ it.runIf(isLongRun)(
   180_000,
 );
 
-it('asks at a terminal before a rehearsal without isolation, and Enter declines', async () => {
+it.runIf(isLongRun)('asks at a terminal before a rehearsal without isolation, and Enter declines', async () => {
   const cli = laptop({ hasSandbox: false });
   const place = { env: cli.env, cwd: cli.folder };
   const saving = sitAt(['prove', cli.write('shop.sql', DUMP), '--save', '--data-dir', cli.data], place);
@@ -152,4 +153,26 @@ it('asks at a terminal before a rehearsal without isolation, and Enter declines'
   const running = sitAt(['run', 'shop-restore', '--mode', 'rehearsal', '--data-dir', cli.data], place);
   await running.at('Rehearse without isolation? [y/N]', '');
   expect(await running.end()).toMatchObject({ status: 5, shown: expect.stringContaining('Nothing was started.') });
+});
+
+it.runIf(process.getuid?.() === 0)('says so when the server of a restore test had the network', async () => {
+  const cli = laptop({ hasSandbox: true });
+  const [dump, refusing] = [cli.write('shop.sql', DUMP), cli.write('refusing', '#!/bin/sh\nexit 1\n')];
+  chmodSync(refusing, 0o755);
+  execFileSync('tar', ['-cf', 'site.tar', 'shop.sql', 'secret'], { cwd: cli.folder });
+  expect((await cli.run('prove', dump, '--json')).json()).toMatchObject({
+    proofs: [{ evidence: { server_isolated: true } }],
+  });
+  const withoutNamespaces = [
+    'unshare',
+    '--mount',
+    'sh',
+    '-c',
+    'mount --bind "$0" /usr/bin/unshare && exec "$@"',
+    refusing,
+  ];
+  const place = { env: cli.env, cwd: cli.folder, as: (argv: readonly string[]) => [...withoutNamespaces, ...argv] };
+  const result = await blackstart(['prove', 'site.tar', '--page', 'page.html', '--data-dir', cli.data], place);
+  expect(result).toMatchObject({ status: 0, stdout: expect.stringContaining(NOT_ISOLATED.restoreTest) });
+  expect(readFileSync(join(cli.folder, 'page.html'), 'utf8')).toContain(NOT_ISOLATED.restoreTest);
 });

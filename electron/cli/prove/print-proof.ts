@@ -7,6 +7,7 @@ import {
   findNewestEntry,
   titleOfGroup,
 } from '../../contract/prove.ts';
+import { NOT_ISOLATED } from '../../contract/isolation.ts';
 import {
   formatEstimate,
   formatAgo,
@@ -114,6 +115,8 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
     terminal.line(
       `  The files were read as a stream and not restored. To time a restore, add --full-size and the size of the backup.`,
     );
+  if (factsOf(proof.evidence).server_isolated === false)
+    terminal.line(terminal.paint('amber', `  ${NOT_ISOLATED.restoreTest}`));
   terminal.line(`  Recorded as proof ${proof.id}.${took === undefined ? '' : ' The restored data is removed.'}`);
 }
 

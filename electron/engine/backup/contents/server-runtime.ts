@@ -4,6 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { ENGINE_MS, findContainerSetup } from '../servers/container-engine.ts';
 import type { AddedImage } from '../servers/added-images.ts';
+import { withoutNetwork } from './isolation.ts';
 import { runAsAccount, type SystemAccount } from './postgres/account.ts';
 import type { ScratchFolder } from './postgres/scratch-folder.ts';
 import { runProgram } from '../core/run-program.ts';
@@ -27,6 +28,9 @@ export interface ServerRuntime {
   isMappedToRoot: boolean;
   stop(): Promise<void>;
 }
+
+/** Whether a server that asks for no network gets none there. */
+export const isIsolatedIn = (runtime: ServerRuntime): boolean => runtime !== ON_LAPTOP || withoutNetwork().length > 0;
 
 export const ON_LAPTOP: ServerRuntime = {
   command: (account, argv, options) => ({

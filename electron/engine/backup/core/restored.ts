@@ -55,6 +55,8 @@ export interface RestoredBackup extends RestoredContent {
   warning?: string;
   /** Sentences on the limits of the test, or on how this laptop differs from the real server. They are not a warning. */
   note?: string;
+  /** Whether its temporary server is cut off from the network. Absent without a server. */
+  isIsolated?: boolean;
 }
 
 export class RestoreFailed extends FaultError {

@@ -36,7 +36,8 @@ export function judgeNode(node: BackupNode, wording: Wording = { isPart: true },
           isOnlyRoles: format.mayHoldDatabases === true && holdsOnlyServersOwn(content.counts.tables, content.name),
         };
   const parts = judgeParts(content.parts, judgeNode);
-  const verdict = withSeries(judgeRestored({ ...node, content }, counts, parts, wording), node, age);
+  const facts = { ...node.facts, ...parts.facts };
+  const verdict = withSeries(judgeRestored({ ...node, content, facts }, counts, parts, wording), node, age);
   const hasOwnRows = !counts.isOnlyRoles && counts.tables.some(({ rows }) => rows > 0);
   return {
     ...(wording.isCheck === true ? verdict : withCounts(verdict, counts, content.leftOut)),

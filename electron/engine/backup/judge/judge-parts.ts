@@ -1,5 +1,6 @@
 /** What the parts of a backup mean for the whole. */
 import { posix } from 'node:path';
+import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { ProofNode, ProofOutcome } from '../../../contract/proof-tree.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { BackupFault } from '../../../contract/readiness.ts';
@@ -33,6 +34,8 @@ export interface JudgedParts extends Pick<NodeVerdict, 'tables' | 'hasRows'> {
   listed: (JudgedPart & { shown: ProofNode })[];
   /** Null if they are all sound. */
   verdict: PartsVerdict | null;
+  /** Those that also hold for the whole backup. */
+  facts: Pick<BackupFacts, 'server_isolated'>;
 }
 
 export function judgeParts(parts: readonly PartNode[], judgeNode: (node: BackupNode) => NodeVerdict): JudgedParts {
@@ -43,7 +46,9 @@ export function judgeParts(parts: readonly PartNode[], judgeNode: (node: BackupN
     return shown === null ? [] : [{ ...part, shown }];
   });
   const tables = all.flatMap(tablesOf);
-  return { listed, tables, hasRows, verdict: findWorst(listed, hasRows) ?? judgeLag(all) };
+  const isolated = all.flatMap(({ result }) => result.evidence.server_isolated ?? []);
+  const facts = isolated.length === 0 ? {} : { server_isolated: !isolated.includes(false) };
+  return { listed, tables, hasRows, facts, verdict: findWorst(listed, hasRows) ?? judgeLag(all) };
 }
 
 function withResult(part: PartNode, result: NodeVerdict): JudgedPart {

@@ -231,7 +231,8 @@ async function restore(task: LocalTask, bytes: number, { dumpedFrom }: BackupIns
   if (restored instanceof RestoreFailed)
     return reading.fail('restored', 'restore', prefixFault('it cannot be restored', restored));
   try {
-    const { unproven, detail, warning, note } = restored;
+    const { unproven, detail, warning, note, isIsolated } = restored;
+    if (isIsolated !== undefined) reading.note({ server_isolated: isIsolated });
     if (note !== undefined) reading.note({ note: [reading.facts.note ?? [], note].flat().join(' ') });
     if (unproven === undefined) {
       delete reading.facts.judged;

@@ -2,6 +2,7 @@
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { type BackupProof, groupTables, findNewestEntry } from '../../../contract/prove.ts';
+import { NOT_ISOLATED } from '../../../contract/isolation.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
 import {
@@ -46,6 +47,7 @@ export function signProofPage({ journal, library }: PageSources, proof: BackupPr
   const when = `${formatUtcDateTime(proof.started_at)} to ${formatUtcDateTime(proof.ended_at)}`;
   const tone = proof.outcome === 'fail' ? 'bad' : 'care';
   const isPlainPass = proof.outcome === 'pass' && isRestoredLevel(proof.level);
+  const isUnisolated = factsOf(proof.evidence).server_isolated === false;
   const body = [
     sheetHeader(title, `Tested by ${shorten(proof.by, 60)}, ${when}.`),
     ...(isPlainPass ? [] : [h('p.finding', { class: tone }, shorten(proof.summary, 330))]),
@@ -56,10 +58,12 @@ export function signProofPage({ journal, library }: PageSources, proof: BackupPr
     ...tablesSection(proof),
     ...timeSection(proof, target),
     backupSection(proof),
+    ...(isUnisolated ? [h('p', NOT_ISOLATED.restoreTest)] : []),
   ];
   const hasFewRows = proof.checks.length === 0 || proof.checks.length + proof.tables.length < MOST_CHECKS;
   const hasRoom =
     isPlainPass &&
+    !isUnisolated &&
     proof.choice.by !== 'auditor' &&
     hasFewRows &&
     treeSection(proof).length + comparisonSection(proof).length === 0;

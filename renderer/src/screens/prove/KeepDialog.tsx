@@ -120,6 +120,12 @@ export function KeepDialog({ view, checks, onClose }: { view: ProofView; checks:
       onClose={onClose}
     >
       <p className="t2">{system === '' ? KEEP.what : KEEP.whatIsAdded}</p>
+      {view.is_unisolated && (
+        <>
+          <Notice tone="amber">{NOT_ISOLATED.beforeRehearsal}</Notice>
+          <CheckField label={KEEP.rehearseWithoutIsolation} {...field('rehearse')} />
+        </>
+      )}
       {options.length > 1 && (
         <SelectField
           label={KEEP.system}
@@ -145,8 +151,7 @@ export function KeepDialog({ view, checks, onClose }: { view: ProofView; checks:
         />
       ))}
       {system === '' && <ServiceFields {...asking} />}
-      {view.is_unisolated && <Notice tone="amber">{NOT_ISOLATED.beforeRehearsal}</Notice>}
-      <CheckField label={view.is_unisolated ? KEEP.rehearseWithoutIsolation : KEEP.rehearse} {...field('rehearse')} />
+      {!view.is_unisolated && <CheckField label={KEEP.rehearse} {...field('rehearse')} />}
       <CheckField label={KEEP.secret} {...field('hasSecret')} />
       {hasSecret && (
         <>

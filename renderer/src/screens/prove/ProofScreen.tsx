@@ -1,5 +1,6 @@
 /** One proof: what came back and the checks to keep, the runbook that was kept, or why nothing is proven. */
 import { useState } from 'react';
+import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
 import type { ProofView } from '../../../../electron/contract/prove-methods.ts';
 import { type BackupProof, groupTables } from '../../../../electron/contract/prove.ts';
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
@@ -79,6 +80,7 @@ function TestFacts({ view: { proof, runbook, kept, picked_rows } }: { view: Proo
         {rate !== null && proof.evidence['full_size'] !== proof.evidence['size'] && (
           <p>{RESULT.projected(rate.projected)}</p>
         )}
+        {proof.evidence['server_isolated'] === false && <p className="tx c-amber">{NOT_ISOLATED.restoreTest}</p>}
         <p>{RESULT.removed}</p>
         <div className="row">
           {isRestored(proof) && <Button to={routeToBackup(proof)}>{RESULT.again}</Button>}

@@ -10,7 +10,7 @@ import { EngineError } from '../../../../contract/errors.ts';
 import { readAddedImage } from '../../servers/added-images.ts';
 import type { AddedServer } from '../../servers/added-servers.ts';
 import { inSandbox, type Sandbox, withoutNetwork } from '../isolation.ts';
-import { ON_LAPTOP, type RuntimeCommand, type ServerRuntime, startContainer } from '../server-runtime.ts';
+import { isIsolatedIn, ON_LAPTOP, type RuntimeCommand, type ServerRuntime, startContainer } from '../server-runtime.ts';
 import { mariaDbLaptopFault } from '../../core/laptop-faults.ts';
 import type { ToolInput, ToolOutcome } from '../../../base/tool/tool.ts';
 import { type ScratchServer, readServerLog, startScratchServer, type ScratchHost } from '../scratch-server.ts';
@@ -31,6 +31,7 @@ const QUERY_MS = 30 * 60_000;
 
 export interface ScratchMariaDb {
   server: MysqlServer;
+  isIsolated: boolean;
   /** A file for `--defaults-file`, with which a client reaches this server and reads no other settings. */
   options: string;
   /** What to start, so that this server's own program dumps a database. */
@@ -101,6 +102,7 @@ export async function startScratchMariaDb(
       options,
       dumpCommand: (args) => runtime.command(null, [flavour.programs.dumper, ...args], { env: {} }),
       server: version,
+      isIsolated: isIsolatedIn(runtime),
       feed: (text, database) =>
         client(parts, ['--binary-mode', '--batch', '--show-warnings', `--database=${database}`], { stdin: text }),
       provideDefiners: (accounts) => provideDefiners(parts, accounts),

@@ -10,7 +10,7 @@ import type { BackupContext } from '../../core/context.ts';
 import { runProgram } from '../../core/run-program.ts';
 import { readServerLog, startScratchServer, type ScratchServer } from '../scratch-server.ts';
 import { withoutNetwork } from '../isolation.ts';
-import { ON_LAPTOP, startContainer } from '../server-runtime.ts';
+import { isIsolatedIn, ON_LAPTOP, startContainer } from '../server-runtime.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
 const START_MS = 60_000;
@@ -18,6 +18,7 @@ const IN_IMAGE = { server: 'mongod', restorer: 'mongorestore' };
 
 export interface ScratchMongoDb {
   socket: string;
+  isIsolated: boolean;
   mongorestore(args: readonly string[], input?: { stdin: ToolInput }): Promise<ToolOutcome>;
   log(): string;
   stop(): Promise<void>;
@@ -79,7 +80,7 @@ export async function startScratchMongoDb(
   const client = [programs.restorer, `--uri=mongodb://${encodeURIComponent(relative(folder.base, socket))}`];
   const mongorestore: ScratchMongoDb['mongorestore'] = (args, input) =>
     runProgram(context, { ...runtime.command(null, [...client, ...args], { env }), cwd: folder.base, ...input });
-  return { socket, log, stop, mongorestore };
+  return { socket, log, stop, mongorestore, isIsolated: isIsolatedIn(runtime) };
 }
 
 function serverOptions({ dataDir }: ScratchFolder, socket: string): string[] {

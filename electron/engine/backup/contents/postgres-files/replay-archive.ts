@@ -28,7 +28,8 @@ export async function replayArchive(task: ReadTask, recovery: Recovery): Promise
     return -Infinity;
   }
   try {
-    const { detail, warning, earlyEnd, lastCommitMs } = restored;
+    const { detail, warning, earlyEnd, lastCommitMs, isIsolated } = restored;
+    if (isIsolated !== undefined) reading.note({ server_isolated: isIsolated });
     if (earlyEnd !== null && recovery.isNewest)
       reading.fail('restored', recovery.by, faultDamaged(`${earlyEnd}. Take a new backup now`));
     else {

@@ -110,6 +110,7 @@ async function recoverAndCheck(
       query: restored.query,
       databases: listed.databases,
       stop: restored.stop,
+      isIsolated: restored.isIsolated,
       exported: exportPostgres(restored, context, { database: restored.database, isNamed: true }),
       detail: `into a scratch PostgreSQL ${cluster.programs.major}, recovery ended; ${hasChecksums ? 'page checksums are correct' : 'the server kept no page checksums'}; ${checked}`,
       ...(warning === null ? {} : { warning }),

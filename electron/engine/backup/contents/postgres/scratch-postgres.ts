@@ -15,7 +15,7 @@ import { postgresLaptopFault } from '../../core/laptop-faults.ts';
 import { type ScratchServer, readServerLog, type ScratchHost } from '../scratch-server.ts';
 import { lastErrorLine, runProgram } from '../../core/run-program.ts';
 import type { Sandbox } from '../isolation.ts';
-import { ON_LAPTOP, type RuntimeCommand, startContainer } from '../server-runtime.ts';
+import { isIsolatedIn, ON_LAPTOP, type RuntimeCommand, startContainer } from '../server-runtime.ts';
 import { type SystemAccount, serverAccount, makeFolderFor } from './account.ts';
 import { type PostgresPrograms, findPostgres, findPostgresForDump } from './find-postgres.ts';
 import { makeScratchFolder, removeLeftoverScratchFolders, type ScratchFolder } from './scratch-folder.ts';
@@ -39,6 +39,8 @@ export interface ScratchPostgres {
   user: string;
   database: string;
   programs: PostgresPrograms;
+  /** Whether `alone` has an effect where it runs. */
+  isIsolated: boolean;
   /** Rows LF, columns TAB, NULL `\N`; EngineError `bad` with the server's message when the query fails. */
   query(sql: string, database?: string, user?: string): Promise<string>;
   /** The database that was made empty for the caller; null on a restored server, which brings its own. */
@@ -159,6 +161,7 @@ export function connectScratchPostgres(
   return {
     ...place,
     programs,
+    isIsolated: isIsolatedIn(runtime),
     stop: () => (stopped ??= stop()),
     clientCommand: ([program = '', ...args], env) =>
       runtime.command(null, [join(programs.folder, program), ...args], { env }),

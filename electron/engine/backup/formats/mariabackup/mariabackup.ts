@@ -100,6 +100,7 @@ export const mariabackup: FileFormat = {
         query: (sql) => server.query(sql, inside),
         databases,
         stop: () => server.stop(),
+        isIsolated: server.isIsolated,
         exported: exportMariaDb(server, context, { database: inside, isNamed: true }),
         detail: `prepared, and started in a scratch ${serverSeries(server.server)}; CHECK TABLE read ${countOf(checked, 'table', 'tables')}`,
       };

@@ -48,6 +48,7 @@ export async function restoreMongodump(
     return {
       query: (question) => queryMongo(command, question),
       stop: scratch.stop,
+      isIsolated: scratch.isIsolated,
       detail: `into a scratch MongoDB ${series}`,
     };
   } catch (thrown) {

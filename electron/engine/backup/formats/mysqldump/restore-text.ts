@@ -68,6 +68,7 @@ export async function restoreMysqlText(
       query: (sql) => scratch.query(sql, inside),
       databases,
       stop,
+      isIsolated: scratch.isIsolated,
       exported: exportMariaDb(scratch, context, { database: inside, isNamed: (await scratch.databases()).length > 1 }),
       detail: `into a scratch ${server}`,
       ...(warnings.length === 0 ? {} : { warning: warnings.join('. ') }),

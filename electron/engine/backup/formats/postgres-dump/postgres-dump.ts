@@ -293,6 +293,7 @@ async function restoreOpened(
       query: (sql) => askRestored(scratch, sql, inside),
       databases,
       stop: scratch.stop,
+      isIsolated: scratch.isIsolated,
       exported: exportPostgres(scratch, context, {
         database: inside,
         isNamed: of === 'cluster' || inside !== own || restored.filled.length > 1,

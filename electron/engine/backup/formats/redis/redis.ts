@@ -2,6 +2,7 @@
 import { createReadStream, openSync, statSync } from 'node:fs';
 import { freemem } from 'node:os';
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
+import { withoutNetwork } from '../../contents/isolation.ts';
 import { readAt, withFile } from '../../../base/files/file-access.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { Content } from '../../contents/content.ts';
@@ -94,6 +95,7 @@ export const redis: FileFormat = {
       query: async (question) => (question === 'expired' ? String(expired) : query(question)),
       stop: async () => {},
       detail: 'into a temporary server',
+      isIsolated: withoutNetwork().length > 0,
     };
   },
 };
