@@ -52,7 +52,7 @@ export function buildProgram(runAction: CommandRunner): Command {
   const program = new CliCommand('blackstart')
     .description('The offline recovery console: prove readiness, recover against the clock, keep the record.')
     .version(VERSION, '-V, --version', 'print the version')
-    .option('--json', 'print exactly one JSON document on stdout')
+    .option('--json', 'print the result as one JSON document on stdout; an error goes to stderr as JSON')
     .option('--data-dir <dir>', 'data folder of Blackstart (or set BLACKSTART_DATA)')
     .option('--device-passphrase-env <variable>', 'environment variable with the passphrase of this laptop’s key')
     .option('--device-passphrase-file <file>', 'file with the passphrase of this laptop’s key')

@@ -17,6 +17,7 @@ import { formatOwnCommand } from './own-command.ts';
 import { askNewSecret, askSecret, readNamedSecret, type SecretInputOptions } from './secret-input.ts';
 import { createTerminal, type ProcessContext, type Terminal } from './terminal.ts';
 import { parseTypedPath } from '../engine/base/files/typed-path.ts';
+import { attempt } from '../engine/base/platform/attempt.ts';
 
 const Options = z.looseObject({
   json: z.boolean().optional(),
@@ -117,7 +118,7 @@ export function openSession(io: ProcessContext, given: unknown): Session {
   };
   let isShared = false;
   const openWriter = (): DataFolder => {
-    const folder = keep(openDataFolder({ ...folderOptions, isShared }));
+    const folder = keep(openForWriting({ ...folderOptions, isShared }));
     folder.journal.lock.tryHold('moment')?.();
     return folder;
   };
@@ -149,6 +150,17 @@ export function openSession(io: ProcessContext, given: unknown): Session {
   };
 }
 
+/** A command such as `restore` works with any data folder, so an unusable one need not stop it. */
+function openForWriting(options: Parameters<typeof openDataFolder>[0]): DataFolder {
+  try {
+    return openDataFolder(options);
+  } catch (cause) {
+    if (!(cause instanceof EngineError) || cause.code !== 'disk') throw cause;
+    const hint = [cause.hint ?? [], 'To use another data folder, add --data-dir FOLDER.'].flat().join(' ');
+    throw new EngineError('disk', cause.message, { hint, cause });
+  }
+}
+
 /** The keyring first, which asks nobody on the command line; then the passphrase. */
 async function unlocked(
   folder: DataFolder,
@@ -175,7 +187,7 @@ async function unlocked(
 
 /** The file that stands where this folder, or one above it, would have to be. */
 function fileInTheWay(folder: string): string | null {
-  const state = statSync(folder, { throwIfNoEntry: false });
-  if (state !== undefined) return state.isDirectory() ? null : folder;
+  const state = attempt(() => statSync(folder));
+  if (state !== null) return state.isDirectory() ? null : folder;
   return dirname(folder) === folder ? null : fileInTheWay(dirname(folder));
 }

@@ -1,7 +1,11 @@
 /** An error during a test or a check is never a pass, and never the fault of what was examined. */
+import { dirname } from 'node:path';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
 import { InconclusiveError, unknown, type Verdict } from './outcome.ts';
+import { pathBelow } from '../../base/platform/paths.ts';
+import { ScratchDiskFull } from './laptop-faults.ts';
+import type { BackupContext } from './context.ts';
 
 export function findingOf(thrown: unknown, signal: AbortSignal): Verdict {
   if (signal.aborted) return unknown('cancelled', 'The check was cancelled.');
@@ -20,4 +24,14 @@ export function findingOf(thrown: unknown, signal: AbortSignal): Verdict {
       `The check may not read a file that it needs (${thrown instanceof Error ? thrown.message : code}). Give your account the permission, or check as root.`,
     );
   return unknown('fault', `Blackstart itself failed in this check: ${errorMessage(thrown)}.`);
+}
+
+/** A restore into a folder has its scratch folder inside the target, which may be on another disk than the data folder. */
+export function findingOfReading(thrown: unknown, { signal, dataDir, scratchDir }: BackupContext): Verdict {
+  const isFull = thrown instanceof ScratchDiskFull || ['ENOSPC', 'EDQUOT'].includes(errorCode(thrown));
+  if (!isFull || signal.aborted || pathBelow(dataDir, scratchDir) !== null) return findingOf(thrown, signal);
+  return unknown(
+    'no-space',
+    `The disk that holds ${dirname(scratchDir)} is full. Free some space there, or choose another folder.`,
+  );
 }

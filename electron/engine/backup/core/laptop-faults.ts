@@ -4,11 +4,13 @@ import { InconclusiveError } from './outcome.ts';
 const NO_SPACE = 'The disk of this laptop is full, so the restore stopped. Free some space and check again.';
 const NO_MEMORY = 'This laptop has too little memory for the restore. Close other programs and check again.';
 
-/** @param text what a program said */
+/** GNU tar reports a short write without the reason. @param text what a program said */
 export const saysDiskFull = (text: string): boolean =>
-  /No space left|dis[kc] quota exceeded|Insufficient free space/iu.test(text);
+  /No space left|dis[kc] quota exceeded|Insufficient free space|Wrote only \d+ of \d+ bytes/iu.test(text);
 
-export const diskFull = (): InconclusiveError => new InconclusiveError('no-space', NO_SPACE);
+export class ScratchDiskFull extends InconclusiveError {}
+
+export const diskFull = (): InconclusiveError => new ScratchDiskFull('no-space', NO_SPACE);
 
 export const serverEnded = (why: string): InconclusiveError =>
   new InconclusiveError(

@@ -1,15 +1,31 @@
 /** YAML of other programs: any shape is accepted, and no message quotes the file, because it may hold secrets. */
-import { isCollection, isPair, parseAllDocuments } from 'yaml';
-import { SIZE_LIMITS } from '../../../contract/limits.ts';
+import { type Document, isCollection, isPair, isScalar, parseAllDocuments, visit, type YAMLError } from 'yaml';
+import { EngineError } from '../../../contract/errors.ts';
+import { formatSizeLimit, SIZE_LIMITS } from '../../../contract/limits.ts';
 import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../contract/nesting.ts';
 import { isRecord } from '../../base/files/plain-data.ts';
-import { readTextFile } from '../../base/files/read-text-file.ts';
-import { attempt } from '../../base/platform/attempt.ts';
+import { readTextFile, TooLargeError } from '../../base/files/read-text-file.ts';
+import { attempt, errorCode } from '../../base/platform/attempt.ts';
+import { normalizeSpaces } from '../../base/files/plain-characters.ts';
+
+/** @returns its text, or why it cannot be read */
+export function readDeploymentFile(path: string): { text: string } | { fault: string } {
+  try {
+    return readTextFile(path, { largest: SIZE_LIMITS.document, pipes: /^\/(?:dev|proc)\//u.test(path) });
+  } catch (thrown) {
+    if (thrown instanceof TooLargeError)
+      return { fault: `it is too large: more than ${formatSizeLimit(SIZE_LIMITS.document)}` };
+    if (!(thrown instanceof EngineError)) throw thrown;
+    if (thrown.at?.line !== undefined)
+      return { fault: `it cannot be read as text in line ${thrown.at.line}. Save it as UTF-8` };
+    const isDenied = ['EACCES', 'EPERM'].includes(errorCode(thrown.cause));
+    return { fault: isDenied ? 'this account may not read it' : 'it cannot be read as text' };
+  }
+}
 
 export function tryReadDeploymentFile(path: string): string | null {
-  return attempt(
-    () => readTextFile(path, { largest: SIZE_LIMITS.document, pipes: /^\/(?:dev|proc)\//u.test(path) }).text,
-  );
+  const read = readDeploymentFile(path);
+  return 'text' in read ? read.text : null;
 }
 
 function valueOf(document: { toJS(options: { maxAliasCount: number }): unknown }): unknown {
@@ -22,14 +38,44 @@ function childrenOf(node: unknown): unknown[] | null {
 
 const TOO_DEEP = { documents: [], fault: `it is ${NESTED_TOO_DEEPLY}` };
 
+const withNoBreakSpace = (line: number): string => `line ${line} has a no-break space. Replace it with a plain space`;
+
+/** An indentation of no-break spaces can be valid YAML: they become part of the key, and the service would be missed. */
+function findNoBreakSpace(text: string, documents: readonly Document[]): string | null {
+  if (normalizeSpaces(text) === text) return null;
+  const starts: number[] = [];
+  for (const document of documents)
+    visit(document, {
+      Pair(_index, { key }) {
+        if (isScalar(key) && key.type === 'PLAIN' && /^[^\S ]/u.test(String(key.value)))
+          starts.push(key.range?.[0] ?? 0);
+      },
+    });
+  return starts.length === 0 ? null : withNoBreakSpace(text.slice(0, starts[0]).split('\n').length);
+}
+
+/** The parser may notice a wrong space one line before or after it. */
+function describeSyntaxError(text: string, { linePos }: YAMLError): string {
+  const reported = linePos?.[0].line ?? 1;
+  const lines = text.split('\n', reported + 1);
+  for (const number of [reported, reported + 1, reported - 1]) {
+    const line = lines[number - 1] ?? '';
+    if (/^ *\t/u.test(line)) return `line ${number} is indented with a tab. Indent it with spaces`;
+    const start = /^[\s-]*(?:[\w.-]+:\s)?/u.exec(line)?.[0] ?? '';
+    if (normalizeSpaces(start) !== start) return withNoBreakSpace(number);
+  }
+  return `line ${reported} is not valid YAML`;
+}
+
 export function parseDocuments(text: string): { documents: unknown[]; fault: string | null } {
   const parsed = attempt(() => parseAllDocuments(text, { merge: true, uniqueKeys: false, logLevel: 'silent' }));
   const errors = (parsed ?? []).flatMap((document) => document.errors);
   // The parser throws only when it runs out of stack.
   if (parsed === null || errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION')) return TOO_DEEP;
   if (parsed.some(({ contents }) => isNestedTooDeeply(contents, childrenOf))) return TOO_DEEP;
-  const [error] = errors;
-  if (error !== undefined) return { documents: [], fault: `line ${error.linePos?.[0].line ?? 1} is not valid YAML` };
+  const fault =
+    findNoBreakSpace(text, parsed) ?? (errors[0] === undefined ? null : describeSyntaxError(text, errors[0]));
+  if (fault !== null) return { documents: [], fault };
   const documents = attempt(() => parsed.map(valueOf));
   // An alias inside its own anchor makes a value without an end.
   if (documents === null || attempt(() => JSON.stringify(documents)) === null)

@@ -4,7 +4,7 @@ import { basename, dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { isFile, isFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import { entriesAt, listAt, parseDocuments, textAt, tryReadDeploymentFile, valueAt } from './foreign-yaml.ts';
+import { entriesAt, listAt, parseDocuments, readDeploymentFile, textAt, valueAt } from './foreign-yaml.ts';
 import { Inventory } from './inventory.ts';
 import { readCompose, type ComposePart } from './read-compose.ts';
 import { isCrontab, readCrontab } from './read-crontab.ts';
@@ -132,8 +132,9 @@ function filesIn(folder: string, inventory: Inventory): string[] {
 
 /** @returns why it was not read; null also for a file in a folder that is about something else */
 function sortFile(file: string, sorted: SortedFiles, isNamed: boolean): string | null {
-  const text = tryReadDeploymentFile(file);
-  if (text === null) return 'it cannot be read as text';
+  const read = readDeploymentFile(file);
+  if ('fault' in read) return read.fault;
+  const { text } = read;
   const isKustomization = /^kustomization\.ya?ml$/u.test(basename(file));
   if (!isKustomization && !/^(?:services|include):|\bapiVersion"?:|"services":/mu.test(text)) {
     if (isCrontab(text)) sorted.crontabs.push({ file, text });

@@ -10,7 +10,7 @@ import { NOT_SIGNED } from '../../runbooks/format/manifest.ts';
 import { findSystem, SYSTEM_FILE } from '../../runbooks/format/system/read-system.ts';
 import type { System } from '../../runbooks/format/system/system.ts';
 import { parentNameOf } from '../../runbooks/format/system/scene.ts';
-import { parseDocuments, textAt, tryReadDeploymentFile } from './foreign-yaml.ts';
+import { parseDocuments, readDeploymentFile, textAt } from './foreign-yaml.ts';
 import type { Inventory, ListedAsset } from './inventory.ts';
 
 export interface CoveredSystem extends System {
@@ -27,7 +27,9 @@ export function filesBeside(folder: string): string[] {
 
 /** @returns the system, or why it cannot be read; null for a file of another program that has this name */
 export function readSystemFile(file: string): CoveredSystem | string | null {
-  const text = tryReadDeploymentFile(file) ?? '';
+  const read = readDeploymentFile(file);
+  if ('fault' in read) return read.fault;
+  const { text } = read;
   if (!/^["']?blackstart["']?:/mu.test(text)) return null;
   const { documents, fault } = parseDocuments(text);
   const { system, faults } = findSystem(textAt(documents[0], 'system'), readBesideOnDisk(file));

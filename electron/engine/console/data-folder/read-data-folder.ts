@@ -1,5 +1,5 @@
 /** A data folder opened to read: any number of processes, also while another one writes. */
-import { existsSync } from 'node:fs';
+import { accessSync, constants } from 'node:fs';
 import { join } from 'node:path';
 import type { ImprovementPlan } from '../../../contract/after-action.ts';
 import type { DeviceKeyView } from '../../../contract/credentials.ts';
@@ -23,7 +23,7 @@ import { inspectDeviceKey } from '../../record/journal/inspect-device-key.ts';
 import { openJournalReader } from '../../record/journal/read-journal.ts';
 import { type OutageStatus, readOutageStatus } from '../../record/outage/outage.ts';
 import { withoutKeys, readPeople } from '../../record/people/people.ts';
-import { attempt } from '../../base/platform/attempt.ts';
+import { attempt, errorCode } from '../../base/platform/attempt.ts';
 import { removeLeftoverData } from '../../proof/prove/proof-context.ts';
 import { findProof, readProofs } from '../../proof/prove/read-proofs.ts';
 import type { BackupProofs } from '../../proof/prove/proofs.ts';
@@ -48,6 +48,7 @@ import type { KitOverview } from '../../../contract/kit.ts';
 import { planChecks } from '../../proof/readiness/plan-checks.ts';
 import { withSystemSets } from '../../escrow/register/backup-sets.ts';
 import { listSystemBackups } from './system-backups.ts';
+import { EngineError } from '../../../contract/errors.ts';
 
 export interface DataFolderReader {
   readonly dataDir: string;
@@ -86,7 +87,7 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
   const { dataDir, clock } = options;
   // Decrypted data must not stay on disk just because nobody runs a command that writes. A read-only folder is no error.
   attempt(() => removeLeftoverData(dataDir));
-  const reader = existsSync(join(dataDir, 'journal.sqlite')) ? openJournalReader(dataDir) : EMPTY_JOURNAL;
+  const reader = hasJournal(dataDir) ? openJournalReader(dataDir) : EMPTY_JOURNAL;
   const device = readDeviceVkey(dataDir);
   const credentials = createCredentials({
     dataDir,
@@ -141,6 +142,20 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
       reader.close();
     },
   };
+}
+
+/** A journal that this account may not read must not look like an empty one. */
+function hasJournal(dataDir: string): boolean {
+  try {
+    accessSync(join(dataDir, 'journal.sqlite'), constants.R_OK);
+    return true;
+  } catch (cause) {
+    if (!['EACCES', 'EPERM'].includes(errorCode(cause))) return false;
+    throw new EngineError('disk', `This account may not read the data folder ${dataDir}.`, {
+      hint: 'Run the command as the owner of the folder, or name another one with --data-dir.',
+      cause,
+    });
+  }
 }
 
 /** Replays the journal once, for all the runbooks that are asked about. */

@@ -12,7 +12,7 @@ export interface PlannedCheck {
   /** Its former ids, and the ids of the checks that it stands for because they look at the same. */
   aliases: string[];
   scope: CheckScope;
-  /** With the severity that it has here. */
+  /** With the title and the severity that it has here. */
   block: CheckBlock;
   subject: CheckSubject;
   /** Without the values that every run asks for: a result holds for a view that was not given them. */
@@ -43,13 +43,27 @@ export function planChecks(runbook: Runbook, called: readonly Runbook[] = [], gi
         id: `${scope.prefix}${block.id}`,
         aliases: allIdsOfCheck(scope.runbook, block.id).map((id) => `${scope.prefix}${id}`),
         scope,
-        block: canBlock(block, scope) ? block : { ...block, severity: 'warning' },
+        block: {
+          ...block,
+          title: fillTitle(block.title, scope.runbook, values),
+          severity: canBlock(block, scope) ? block.severity : 'warning',
+        },
         subject,
         openSubject: open === null ? subject : subjectOf(block, scope.runbook, open),
       });
     }
   }
   return { runbook, scopes, missing, checks };
+}
+
+/** A parameter whose value only a run knows is shown as `‹name›`. A pattern for a file is stored with a line break. */
+function fillTitle(title: string, { front }: Runbook, values: ValuesByName): string {
+  return title.replace(/\{\{\{\{|\{\{(\w+)(?:\|[a-z]+)*\}\}/gu, (whole, name: string | undefined) => {
+    if (name === undefined) return '{{';
+    const value = Object.hasOwn(values, name) ? values[name] : undefined;
+    if (value === undefined) return front.params?.[name] === undefined ? whole : `‹${name}›`;
+    return value.includes('\n') || value.includes('{{') ? `‹${name}›` : value;
+  });
 }
 
 function isAlwaysAsked(scope: CheckScope | undefined, name: string): boolean {

@@ -6,7 +6,7 @@
  */
 import { hash } from 'node:crypto';
 import type { LintFinding, Runbook } from '../../../contract/runbook.ts';
-import { sortAndDeduplicate } from '../../base/files/lint-finding.ts';
+import { errorAt, sortAndDeduplicate } from '../../base/files/lint-finding.ts';
 import { Assembly } from './assembly.ts';
 import type { RunbookDraft } from './draft.ts';
 import { insertIncludes, type LineOrigin, placeFinding, readBesideOnDisk } from './includes.ts';
@@ -90,6 +90,9 @@ export function parseRunbook(bytes: Uint8Array, path: string, readBeside = readB
       findings.push(...part.findings);
     }
   }
+  // A runbook that is valid on its own does not need the file. In any other, this is the likely cause, so it comes first.
+  if (system === null && lookup.faults.length === 0 && lookup.ignored !== undefined && hasError(findings))
+    findings.push(errorAt({ line: 1, column: 1 }, 'system', lookup.ignored.message, lookup.ignored.fix));
   const placed = sortAndDeduplicate(findings).map((finding) => placeFinding(finding, origins));
   const read = { findings: placed, draft, id, sha256, included, passedOver, origins };
   return draft === null || hasError(findings)

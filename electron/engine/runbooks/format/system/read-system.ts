@@ -17,12 +17,16 @@ import type { System } from './system.ts';
 export const SYSTEM_FILE = 'system.yaml';
 export const FORMER_FILE = 'former.yaml';
 
+const STATED_SYSTEM = /^["']?system["']?: *["']?([\w-]+)/mu;
+
 export interface SystemLookup {
   system: System | null;
   /** Their lines are those of `file`. */
   faults: (LintFinding & { file: string })[];
   /** Of each file that was looked for; empty for one that is not there or is not this system's. */
   digests: Record<string, string>;
+  /** Why a file was passed over that is probably meant as this system's. */
+  ignored?: Pick<LintFinding, 'message' | 'fix'> | undefined;
 }
 
 /** A folder with several systems has a `NAME.system.yaml` for each. A file of that name that is not Blackstart's is passed over. */
@@ -33,8 +37,11 @@ export function findSystem(name: unknown, readBeside: ReadBeside): SystemLookup 
     const bytes = readBeside(file);
     lookup.digests[file] = digestOf(bytes);
     const text = bytes === null ? '' : textOf(bytes);
-    const stated = /^["']?system["']?: *["']?([\w-]+)/mu.exec(text)?.[1] ?? id;
-    if (!/^["']?blackstart["']?:/mu.test(text) || stated !== id) continue;
+    const stated = STATED_SYSTEM.exec(text)?.[1] ?? id;
+    if (!/^["']?blackstart["']?:/mu.test(text) || stated !== id) {
+      if (bytes !== null) lookup.ignored ??= explainIgnored(file, text, id ?? '');
+      continue;
+    }
     const read = readYaml(SystemFile, text, file, lookup);
     if (read === null) return lookup;
     const values = paramsOf(read.value);
@@ -55,6 +62,17 @@ export function findSystem(name: unknown, readBeside: ReadBeside): SystemLookup 
     return { ...lookup, system };
   }
   return lookup;
+}
+
+function explainIgnored(file: string, text: string, id: string): SystemLookup['ignored'] {
+  const because = (reason: string, fix: string) => ({ message: `The system file ${file} ${reason}.`, fix });
+  if (text.replace(/^(?:---|[ \t]*#.*)/gmu, '').trim() === '')
+    return because('is empty', 'Restore its content, or delete the file.');
+  const stated = STATED_SYSTEM.exec(text)?.[1];
+  if (file === SYSTEM_FILE && stated?.toLowerCase() !== id) return undefined;
+  return stated === undefined || stated === id
+    ? because('is not used, because it has no line "blackstart: 1"', 'Add this line at its top: blackstart: 1')
+    : because(`is not used, because it says "system: ${stated}"`, `Write this in it: system: ${id}`);
 }
 
 function textOf(bytes: Uint8Array): string {
