@@ -3,6 +3,7 @@ import { mysqlName } from '../../../contract/quoting.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { RestoredQuery } from '../../backup/contents/count-tables.ts';
 import { POSTGRES_ROLES } from '../../backup/contents/postgres/postgres-client.ts';
+import { isWritable } from './writable-text.ts';
 
 export interface DumpLayout {
   /** The database that was counted, where the dump creates it by itself. */
@@ -21,14 +22,14 @@ export async function readDumpLayout({ engine }: BackupProof['backup'], query: R
     const database = await query('SELECT database()');
     const definers = (await rows(DEFINERS)).filter((one) => one !== 'root@localhost');
     return {
-      database: database === 'blackstart_scratch' ? null : database,
+      database: database === 'blackstart_scratch' || !isWritable(database) ? null : database,
       accounts: definers.map((one) => mysqlName(one).replace(/@(?=[^@]*$)/u, '`@`')),
     };
   }
   if (engine?.startsWith('postgres') !== true) return { database: null, accounts: [] };
   const database = await query('SELECT current_database()');
   return {
-    database: database === 'restored' || engine === 'postgres-custom' ? null : database,
+    database: database === 'restored' || engine === 'postgres-custom' || !isWritable(database) ? null : database,
     accounts: await rows(POSTGRES_ROLES.list),
   };
 }

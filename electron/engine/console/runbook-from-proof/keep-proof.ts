@@ -125,7 +125,7 @@ function planSystem(
   for (const part of parts)
     for (const backup of backups.filter(({ asked }) => isPartOf(part, asked)))
       addChosenPart(setting, backup, part, host);
-  const name = shorten(request.name.replace(/[\p{C}{}]/gu, ' '), 100) || system;
+  const name = shorten(request.name.replace(/[\p{C}\p{Default_Ignorable_Code_Point}{}]/gu, ' '), 100) || system;
   const asked = answers?.extends === false ? { answers, service: planService(plan, answers, name, host) } : null;
   const { by: owner = '', ended_at: now = '' } = tried[0]?.proof ?? {};
   return { backups, content: { ...files, name, plan, asked, owner, now: new Date(now) } };

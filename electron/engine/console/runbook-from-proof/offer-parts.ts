@@ -10,6 +10,7 @@ import { hasServersOwnName, holdsOnlyServersOwn } from '../../backup/contents/se
 import { MYSQL, POSTGRES, SQLITE } from '../../backup/contents/sql-dialects.ts';
 import { backupName, withoutDates } from '../../backup/names/series.ts';
 import { FORMATS } from '../../backup/formats/formats.ts';
+import { toWritablePattern } from './writable-text.ts';
 
 type Offer = Omit<SystemPart, 'id'>;
 
@@ -66,7 +67,8 @@ function usualPath(path: string, isFile: boolean): string {
 }
 
 /** `only` finds tomorrow's copy too. It has no way to say `[`, so any character stands for it. */
-const toOnly = (path: string): string => withoutDates(path.replace(/\/$/u, '').replace(/[*?[\]]/gu, '?'));
+const toOnly = (path: string): string =>
+  toWritablePattern(withoutDates(path.replace(/\/$/u, '').replace(/[*?[\]]/gu, '?')));
 
 function offerFiles(proof: BackupProof): Offer[] {
   const { name } = proof.backup;

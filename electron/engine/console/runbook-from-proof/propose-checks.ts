@@ -7,6 +7,7 @@ import { HOUR_MS } from '../../../contract/wording.ts';
 import { FORMATS } from '../../backup/formats/formats.ts';
 import { isPassingTable } from '../../backup/names/comes-and-goes.ts';
 import { withoutDates } from '../../backup/names/series.ts';
+import { isWritable } from './writable-text.ts';
 
 const MOST_COUNTED = 3;
 const MOST_NOT_EMPTY = 4;
@@ -19,7 +20,14 @@ export function proposeRowCount({ backup }: BackupProof, { name, rows }: Counted
   return { id: `rows:${name}`, kind: 'rows', table: name, unit, limit, found: rows, ticked: true };
 }
 
+/** A check is left out if the name of its table, column or folder cannot be written into a system file. */
 export function proposeChecks(proof: BackupProof): ProposedCheck[] {
+  return listCandidates(proof).filter((check) =>
+    toAssertions(proof, [check]).every(({ title = '', query }) => isWritable(title) && isWritable(query)),
+  );
+}
+
+function listCandidates(proof: BackupProof): ProposedCheck[] {
   const { engine } = proof.backup;
   const tables = ownTables(proof).toSorted((a, b) => b.rows - a.rows);
   if (engine === null || tables.length === 0) return [];

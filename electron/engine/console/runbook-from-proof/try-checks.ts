@@ -14,6 +14,7 @@ import { formatHours, toAssertions } from './propose-checks.ts';
 import { QueryFailed } from '../../backup/core/restored.ts';
 import type { BackupSpec } from '../../backup/core/spec.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
+import { toWritablePattern } from './writable-text.ts';
 
 export interface BackupToKeep extends Pick<ProofRequest, 'passphrase'> {
   proof: BackupProof;
@@ -45,7 +46,8 @@ export async function tryChecks(
   const assert = [...toAssertions(first, ticked), ...planted];
   const max_age = ageBelowRpo(ticked, system.rpo);
   const holds = system.holds.length === 0 ? undefined : system.holds;
-  const { source, pattern, engine } = first.backup;
+  const { source, engine } = first.backup;
+  const pattern = toWritablePattern(first.backup.pattern);
   // a given name would hide whether the dump creates its database by itself
   const database =
     engine === 'postgres-plain' && first.evidence['databases'] === undefined ? undefined : source.database;

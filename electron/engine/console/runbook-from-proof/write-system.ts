@@ -13,6 +13,7 @@ import type { SystemFiles } from './own-systems.ts';
 import { asProse } from './plan-parts.ts';
 import type { ServicePlan } from './plan-service.ts';
 import { type PlannedStep, SECTIONS, type SystemPlan } from './system-plan.ts';
+import { requireWritable } from './writable-text.ts';
 
 export interface SystemContent extends SystemFiles, Author {
   /** For people. */
@@ -131,6 +132,9 @@ function extendRunbook(content: SystemContent, beside: SystemTexts['beside']): S
 /** @throws EngineError `refused` for texts that Blackstart would not read: a limit or a name can be more than the format takes */
 export function writeSystem(content: SystemContent): SystemTexts {
   const { systemPath, formerPath, plan, existing, asked } = content;
+  if (existing === null) requireWritable('your name (--by)', content.owner);
+  for (const [section, entries] of Object.entries({ ...plan.entries, steps: plan.steps }))
+    requireWritable(`the value of ${section}`, entries);
   const systemText = existing === null ? newSystemFile(content) : withPlan(readFileSync(systemPath, 'utf8'), plan);
   const beside = new Map([[systemPath, systemText]]);
   if (existing === null && asked === null && plan.steps[0]?.kind === 'restore')
