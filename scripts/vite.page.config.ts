@@ -26,8 +26,13 @@ export default function pageConfig({ mode: name }: ConfigEnv): UserConfig {
     root: `${ROOT}renderer`,
     base: './',
     publicDir: false,
-    plugins: [react()],
-    resolve: { alias: { '@assets': `${ROOT}assets` } },
+    plugins: [react({ jsxImportSource: '@escaping' })],
+    resolve: {
+      alias: [
+        { find: '@assets', replacement: `${ROOT}assets` },
+        { find: /^@escaping\/jsx-(?:dev-)?runtime$/u, replacement: `${ROOT}renderer/src/escaping-jsx.ts` },
+      ],
+    },
     server: { host: '127.0.0.1', strictPort: false },
     build: {
       target: 'chrome146',

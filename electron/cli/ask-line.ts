@@ -23,7 +23,7 @@ export async function untilAccepted<T>({ terminal }: Session, ask: () => Promise
     } catch (thrown) {
       if (!(thrown instanceof EngineError) || !['usage', 'not-found', 'refused', 'bad'].includes(thrown.code))
         throw thrown;
-      terminal.progress(`${thrown.message}${thrown.hint === undefined ? '' : `\n  ${thrown.hint}`}`);
+      terminal.progress(thrown.message, ...(thrown.hint === undefined ? [] : [`  ${thrown.hint}`]));
     }
   }
 }

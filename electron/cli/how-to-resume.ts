@@ -25,7 +25,7 @@ export interface PausedRun {
 
 export function printHowToResume(session: Session, folder: DataFolder, { view, given, why }: PausedRun): void {
   const { io } = session;
-  const say = (text: string): void => session.terminal.progress(wrapWords(text, io.stderr.columns));
+  const say = (text: string): void => session.terminal.progress(...wrapWords(text, io.stderr.columns).split('\n'));
   const needs = listPendingInputs(view, {
     by: view.operator?.name ?? io.env['USER'] ?? io.env['USERNAME'] ?? 'operator',
     people: folder.people.list(),
@@ -36,7 +36,7 @@ export function printHowToResume(session: Session, folder: DataFolder, { view, g
     const failed = view.steps.find(({ id, state }) => id === step && state === 'failed');
     if (failed !== undefined && isShownAbove(failed)) continue;
     say(words);
-    if (failed?.said !== undefined) session.terminal.progress(indent(failed.said));
+    if (failed?.said !== undefined) session.terminal.progress(...indent(failed.said).split('\n'));
   }
   if (!needs.some(({ answers }) => answers !== null && Object.keys(answers).length > 0))
     return printCommand(session, 'To continue:', ['resume', view.id]);
@@ -48,9 +48,10 @@ export function printHowToResume(session: Session, folder: DataFolder, { view, g
     say('To do something else, write it into an answers file (do: skip, defer, done, override, goto or abort):');
   } else say('Write your answers into a file:');
   const file = writeAnswers(session, view, needs, given);
-  session.terminal.progress(`\n${file.text.trimEnd()}\n`);
+  session.terminal.progress('', ...file.text.trimEnd().split('\n'), '');
   session.terminal.progress(
-    `${file.isWritten ? 'This file was written for you:' : 'Put these lines into this file:'}\n  ${file.path}`,
+    file.isWritten ? 'This file was written for you:' : 'Put these lines into this file:',
+    `  ${file.path}`,
   );
   for (const { words, command } of needs.flatMap(({ before = [] }) => before)) {
     say(words);
@@ -66,7 +67,7 @@ function isShownAbove({ finished_at }: StepView): boolean {
 
 /** On a line of its own, so that it can be marked and pasted as a whole. */
 export function printCommand({ terminal, command }: Session, words: string, args: readonly string[]): void {
-  terminal.progress(`${words}\n  ${command(args)}`);
+  terminal.progress(words, `  ${command(args)}`);
 }
 
 function writeAnswers(

@@ -3,6 +3,7 @@ import { accessSync, constants, existsSync } from 'node:fs';
 import { basename, delimiter, dirname, join, relative } from 'node:path';
 import { findInstallation, kindOfInstallation } from '../engine/base/tool/installation.ts';
 import { attempt } from '../engine/base/platform/attempt.ts';
+import { replaceInvisible } from '../contract/escape-invisible.ts';
 
 /** Where a command was called. */
 interface CallerPlace {
@@ -10,14 +11,27 @@ interface CallerPlace {
   cwd: string;
 }
 
-/** A word for the shell of this system. */
+/** A word for the shell of this system. Invisible characters are written as bytes, so that the printed command still works. */
 export function quoteForShell(text: string): string {
-  return quoteWord(text, process.platform);
+  const word = quoteWord(text, process.platform);
+  return process.platform === 'win32' ? word : replaceInvisible(word, asShellBytes);
+}
+
+/** The same for a whole command whose words are in single quotes already. It stays on one line. */
+export function toPasteable(command: string): string {
+  return process.platform === 'win32'
+    ? command
+    : replaceInvisible(command, asShellBytes).replace(/\r?\n/gu, asShellBytes);
+}
+
+/** Ends the single quotes, and begins them again after the character. */
+function asShellBytes(character: string): string {
+  return `'$'${Buffer.from(character).toString('hex').replace(/../gu, '\\x$&')}''`;
 }
 
 /** @param launcher the program that `blackstart` names */
 export function formatOwnCommand({ env, cwd }: CallerPlace, launcher: string, args: readonly string[]): string {
-  return [...programWords(env, cwd, launcher), ...args].map(quoteForShell).join(' ');
+  return toPasteable([...programWords(env, cwd, launcher), ...args].map(quoteForShell).join(' '));
 }
 
 /** Texts name our commands as `blackstart runs`; the usage line of a help is a definition, not a command to type. */

@@ -17,6 +17,8 @@ export function printCommands(terminal: Terminal, runbook: Runbook, dataDir: str
   const names = { values: { ...builtIns, ...values }, captures: new Set<string>() };
   const shown = (text: string): string => withoutQuotingMarks(fillForDisplay(text, names));
   const command = (argv: readonly string[]): string => showArgv(argv, names).map(quoteForShell).join(' ');
+  // A script keeps its line breaks, so that it can be pasted.
+  const printScript = (text: string): void => terminal.line(...text.split('\n'));
   for (const [index, { title, block }] of runbook.steps.entries()) {
     terminal.line(terminal.paint('bold', `${index + 1}. ${shown(title)}`));
     if (block.when !== undefined) terminal.line(`   only if ${block.when}`);
@@ -25,13 +27,12 @@ export function printCommands(terminal: Terminal, runbook: Runbook, dataDir: str
     const rows = rowsOf(block);
     for (const row of rows.length === 0 ? [{ block, action: undefined }] : rows) {
       const stages = ownPrograms(row.block).map(command);
-      if (stages.length > 0) terminal.line(`   $ ${stages.join(' | ')}`);
-      else if (row.action?.by_hand !== undefined) terminal.line(`   ${shown(row.action.by_hand)}`);
+      if (stages.length > 0) printScript(`   $ ${stages.join(' | ')}`);
+      else if (row.action?.by_hand !== undefined) printScript(`   ${shown(row.action.by_hand)}`);
     }
     if ('wait_until' in block && block.wait_until !== undefined)
-      terminal.line(`   waits for: $ ${command(block.wait_until.run)}`);
+      printScript(`   waits for: $ ${command(block.wait_until.run)}`);
     for (const assertion of assertionsIn(block))
-      if ('run' in assertion && assertion.run !== undefined)
-        terminal.line(`   checks with: $ ${command(assertion.run)}`);
+      if ('run' in assertion && assertion.run !== undefined) printScript(`   checks with: $ ${command(assertion.run)}`);
   }
 }

@@ -16,7 +16,7 @@ interface FilledScenario {
 export function printScenario({ terminal, io }: Session, { plan, injects, unknown }: FilledScenario): void {
   const columns = io.stdout.isTTY ? Math.min(io.stdout.columns, WIDEST) : undefined;
   const print = (text: string, indent = ''): void =>
-    terminal.line(wrapWords(text.replace(/^(?=.)/gmu, indent), columns));
+    terminal.line(...wrapWords(text.replace(/^(?=.)/gmu, indent), columns).split('\n'));
   const printPart = (title: string, lines: readonly string[], indent = ''): void => {
     if (lines.length > 0)
       print(`${terminal.paint('dim', title)}\n${lines.join('\n').replace(/^(?=.)/gmu, '  ')}`, indent);

@@ -25,7 +25,11 @@ export function printSystems({ terminal, command }: Pick<Session, 'terminal' | '
   const alarms = systems.flatMap(({ ransomware }) => ransomware ?? []);
   if (pause !== null && alarms.length === 0)
     terminal.line(
-      `${terminal.paint('amber', pause.headline)}\n${pause.detail}\nTo test them now:\n  ${command(['prove', '--all'])}\n`,
+      terminal.paint('amber', pause.headline),
+      pause.detail,
+      'To test them now:',
+      `  ${command(['prove', '--all'])}`,
+      '',
     );
   terminal.line(terminal.paint('bold', headline));
   if (systems.length === 0 || incidents.length > 0 || alarms.length > 0) terminal.line(detail);
@@ -35,15 +39,16 @@ export function printSystems({ terminal, command }: Pick<Session, 'terminal' | '
     terminal.line(`  You would lose: ${figure(lost_s, rpo_s, 'allowed')}`);
   }
   for (const id of alarms.flatMap(({ accept_id }) => accept_id ?? []))
-    terminal.line(`\nIf the change to the files is intended:\n  ${command(['prove', '--accept', id])}`);
+    terminal.line('\nIf the change to the files is intended:', `  ${command(['prove', '--accept', id])}`);
   for (const { system } of systems.filter(({ is_left_down }) => is_left_down))
     terminal.line(
-      `\nIf ${systemName(system)} works again:\n  ${command(['incident', 'mark-up', system, '--by', 'NAME'])}`,
+      `\nIf ${systemName(system)} works again:`,
+      `  ${command(['incident', 'mark-up', system, '--by', 'NAME'])}`,
     );
   for (const { id, title } of open)
-    terminal.line(`\n“${title}” is not finished. To continue:\n  ${command(['resume', id])}`);
+    terminal.line(`\n“${title}” is not finished. To continue:`, `  ${command(['resume', id])}`);
   if (open.length === 0 && incidents.length > 0)
-    terminal.line(`\nTo close the outage:\n  ${command(['incident', 'close', '--by', 'NAME'])}`);
-  if (systems.length === 0) terminal.line(`\nTo begin:\n  ${command(['prove', 'PATH'])}`);
+    terminal.line('\nTo close the outage:', `  ${command(['incident', 'close', '--by', 'NAME'])}`);
+  if (systems.length === 0) terminal.line('\nTo begin:', `  ${command(['prove', 'PATH'])}`);
   return alarms.length === 0 ? EXIT.good : EXIT.bad;
 }

@@ -22,6 +22,7 @@ import type { Terminal } from './terminal.ts';
 import { isFinalRunStatus } from '../contract/run/final-status.ts';
 import { askToClose } from './run-in-terminal/closing.ts';
 import { listOpenWarnings } from '../engine/recovery/run/rules/open-warnings.ts';
+import { toJsonLine, toOneLine } from './printable.ts';
 
 interface RunInTerminalOptions {
   answers?: string;
@@ -142,7 +143,7 @@ function printOutcome(
 ): void {
   const view = folder.runs.view(id);
   const run: RunDocument = toRunDocument(view);
-  if (jsonLines === true) io.stdout.write(`${JSON.stringify({ type: 'run.summary', run })}\n`);
+  if (jsonLines === true) io.stdout.write(toJsonLine({ type: 'run.summary', run }));
   else if (terminal.json) terminal.document({ run });
   else if (run.finished_at !== null && view.pace !== undefined && terminal.interactive) printLines(terminal, view);
   else if (run.finished_at !== null) {
@@ -162,7 +163,7 @@ function watch(
   const seen = new Map<string, string>();
   if (jsonLines === true)
     return folder.journal.subscribe((events) => {
-      for (const event of events) io.stdout.write(`${JSON.stringify(eventLine(event))}\n`);
+      for (const event of events) io.stdout.write(toJsonLine(eventLine(event)));
     });
   const isAsked = isInteractiveSession(session);
   const progress = new LineProgress({ terminal, questions });
@@ -187,7 +188,7 @@ function watch(
     if (isAsked && hasLines(run)) progress.showChange(changed);
     else
       for (const line of changeLines(terminal, changed, { outageAt: run.created.outage_at, seen, isAsked }))
-        questions.say(line);
+        questions.say(toOneLine(line));
   });
 }
 

@@ -136,7 +136,7 @@ export function printResult(terminal: Terminal, run: RunDocument): void {
   printIsolation(terminal, run);
   for (const { step, pids, command, stop } of run.left_running ?? []) {
     terminal.line(`Left running by step ${step}: ${command} (process ${pids.join(', ')})`);
-    terminal.line(`  To stop it:\n  ${stop.map(quoteForShell).join(' ')}`);
+    terminal.line('  To stop it:', ...`  ${stop.map(quoteForShell).join(' ')}`.split('\n'));
   }
   if (run.forecast_finish !== null) terminal.line(`Expected finish: ${formatUtcDateTime(run.forecast_finish)}`);
 }

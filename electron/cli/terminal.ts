@@ -1,6 +1,7 @@
 /** What a command may say, and where: answers on stdout, everything else on stderr. */
 import type { ErrorEnvelope } from '../contract/errors.ts';
 import { withDataFolder, withOwnCommands } from './own-command.ts';
+import { toJsonLine, toPrintableLines, withColour } from './printable.ts';
 
 /** The streams and surroundings of one command; tests hand in their own. */
 export interface ProcessContext {
@@ -29,10 +30,10 @@ export interface Terminal {
   readonly interactive: boolean;
   /** The one JSON document of a `--json` command; silent without `--json`. */
   document(value: unknown): void;
-  /** A line of the answer for people; silent with `--json`. */
-  line(text?: string): void;
-  /** Progress and set-up text, always on stderr. */
-  progress(text: string): void;
+  /** The answer for people; silent with `--json`. Each argument is one line: a line break inside it is printed as a space. */
+  line(...lines: string[]): void;
+  /** The same for progress and set-up text, always on stderr. */
+  progress(...lines: string[]): void;
   paint(colour: Colour, text: string): string;
   error(envelope: ErrorEnvelope): void;
 }
@@ -40,28 +41,27 @@ export interface Terminal {
 /** @param dataDir as `--data-dir` names it */
 export function createTerminal(io: ProcessContext, json: boolean, dataDir?: string): Terminal {
   const colourful = io.stdout.isTTY && io.env['NO_COLOR'] === undefined;
-  const paint = (colour: Colour, text: string): string =>
-    colourful ? `\u001b[${CODES[colour]}m${text}\u001b[0m` : text;
-  const typeable = (text: string): string => withOwnCommands(withDataFolder(text, dataDir), io);
+  const paint = (colour: Colour, text: string): string => (colourful ? withColour(CODES[colour], text) : text);
+  const format = (lines: readonly string[]): string =>
+    withOwnCommands(withDataFolder(toPrintableLines(lines), dataDir), io);
   return {
     json,
     interactive: io.stdin.isTTY && io.stderr.isTTY,
     document: (value) => {
-      if (json) io.stdout.write(`${JSON.stringify(value)}\n`);
+      if (json) io.stdout.write(toJsonLine(value));
     },
-    line: (text = '') => {
-      if (!json) io.stdout.write(typeable(`${text}\n`));
+    line: (...lines) => {
+      if (!json) io.stdout.write(format(lines));
     },
-    progress: (text) => void io.stderr.write(typeable(`${text}\n`)),
+    progress: (...lines) => void io.stderr.write(format(lines)),
     paint,
-    error: (envelope) =>
-      void io.stderr.write(json ? `${JSON.stringify({ error: envelope })}\n` : typeable(errorText(envelope))),
+    error: (envelope) => void io.stderr.write(json ? toJsonLine({ error: envelope }) : format(errorLines(envelope))),
   };
 }
 
 /** `file:line:column: message`, then the hint on a line of its own. */
-export function errorText({ message, hint, at }: ErrorEnvelope): string {
+function errorLines({ message, hint, at }: ErrorEnvelope): string[] {
   const isNamed = at?.line === undefined && message.includes(at?.file ?? '');
   const place = isNamed ? '' : [at?.file, at?.line, at?.column].filter((part) => part !== undefined).join(':');
-  return `blackstart: ${place === '' ? '' : `${place}: `}${message}\n${hint === undefined ? '' : `  ${hint}\n`}`;
+  return [`blackstart: ${place === '' ? '' : `${place}: `}${message}`, ...(hint === undefined ? [] : [`  ${hint}`])];
 }

@@ -1,5 +1,5 @@
 /** Lines that end between words, for a terminal of so many columns; what follows keeps the indentation of its line. */
-const COLOURS = /\u001b\[[\d;]*m/gu;
+const COLOURS = /\0?\u001b\[[\d;]*m/gu;
 
 /** @param columns 0 on a terminal whose size nobody has set */
 export function wrapWords(text: string, columns = Infinity): string {

@@ -290,3 +290,19 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     expect(opened.complaints).toEqual([]);
   });
 });
+
+it('shows the invisible characters in the names of a backup and its tables as codes', async () => {
+  mkdirSync(at('odd'));
+  const database = new DatabaseSync(at('odd', `till\u202ebd\u001b-${day(0)}.db`));
+  database.exec('CREATE TABLE "sa\u202eles" (id); INSERT INTO "sa\u202eles" VALUES (1)');
+  database.close();
+  const shown = (): Promise<unknown> =>
+    page.evaluate(`document.body.innerText + [...document.querySelectorAll('[title]')].map((one) => one.title).join()`);
+  await open(at('odd'));
+  await heading('SQLite').waitFor();
+  expect(await shown()).not.toMatch(/[\u001b\u202e]/u);
+  await enterUntil(page, async () => !(await button(CHOSEN.start).isVisible()));
+  await page.getByRole('region', { name: TABLES.label }).getByText('sa‹U+202E›les').waitFor();
+  await look('odd-names');
+  expect(await shown()).not.toMatch(/[\u001b\u202e]/u);
+});

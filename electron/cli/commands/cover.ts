@@ -81,8 +81,6 @@ function restorer(session: Session, signal: AbortSignal): EvidenceHost['restore'
 }
 
 function printCoverage(terminal: Terminal, { items, unread, notes }: Coverage, file: string): void {
-  // Names come from files of others.
-  const plain = (text: string): string => text.replace(/\p{Cc}/gu, ' ');
   const isOpen = ({ state }: CoverItem): boolean => state === 'missing' || state === 'unproven';
   const sections = [
     ...GROUPS.map(({ state, title }) => ({
@@ -99,9 +97,9 @@ function printCoverage(terminal: Terminal, { items, unread, notes }: Coverage, f
     for (const { id, state, used_by, reason } of group) {
       const { sign = '', colour = 'dim' } = GROUPS.find((one) => one.state === state) ?? {};
       terminal.line(
-        `  ${terminal.paint(colour, plain(`${sign} ${id}`))}${used_by.length === 0 ? '' : plain(`  (${used_by.join(', ')})`)}`,
+        `  ${terminal.paint(colour, `${sign} ${id}`)}${used_by.length === 0 ? '' : `  (${used_by.join(', ')})`}`,
       );
-      if (reason !== '') terminal.line(`      ${plain(reason)}`);
+      if (reason !== '') terminal.line(`      ${reason}`);
     }
     terminal.line();
   }
@@ -109,8 +107,8 @@ function printCoverage(terminal: Terminal, { items, unread, notes }: Coverage, f
     const { length } = items.filter((item) => item.state === state);
     return length === 0 ? [] : `${sign} ${title}: ${length}.`;
   });
-  for (const text of unread) terminal.line(terminal.paint('amber', `Not read: ${plain(text)}`));
-  for (const text of notes) terminal.line(`Note: ${plain(text)}`);
+  for (const text of unread) terminal.line(terminal.paint('amber', `Not read: ${text}`));
+  for (const text of notes) terminal.line(`Note: ${text}`);
   terminal.line(`${pluralize(items.length, 'item', 'items')}. ${counts.join(' ')}`);
   const open = items.find(isOpen);
   if (open === undefined) return;

@@ -149,7 +149,8 @@ async function provePaths(
         system.add(null);
         results.errors.push({ path: source.at, error });
         session.terminal.line(
-          `${session.terminal.paint('amber', '? Not proven')}: ${source.at}\n  ${error.message} ${error.hint ?? ''}`,
+          `${session.terminal.paint('amber', '? Not proven')}: ${source.at}`,
+          `  ${error.message} ${error.hint ?? ''}`,
         );
       }
       if (sources.length > 1) session.terminal.line();

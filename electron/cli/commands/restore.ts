@@ -13,6 +13,7 @@ import { openBackup, sourceOf, type SourceOptions, withSourceOptions } from '../
 import { withProgressLine } from '../prove/print-proof.ts';
 import { askSecret } from '../secret-input.ts';
 import type { Session } from '../session.ts';
+import { toPasteable } from '../own-command.ts';
 
 const PASSWORD_TRIES = 3;
 
@@ -104,5 +105,5 @@ function printRestore({ terminal }: Session, restore: BackupRestore): void {
   if (commands.length === 0) return;
   terminal.line();
   terminal.line(written === 'nothing' ? 'To open it by hand:' : 'The same with stock programs:');
-  for (const command of commands) terminal.line(`  ${command}`);
+  for (const command of commands) terminal.line(`  ${toPasteable(command)}`);
 }

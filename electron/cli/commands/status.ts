@@ -25,7 +25,8 @@ export function statusCommand(): CliCommand {
       else printRun(terminal, document);
       if (isOwn && document.finished_at === null)
         terminal.line(
-          `This run is not finished. Continue in the window, or with:\n  ${typed(['resume', document.id])}`,
+          'This run is not finished. Continue in the window, or with:',
+          `  ${typed(['resume', document.id])}`,
         );
       return EXIT.good;
     });

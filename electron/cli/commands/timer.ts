@@ -97,8 +97,8 @@ const formatCommand = (argv: readonly string[]): string => argv.map(quoteForShel
 
 function printPlan({ terminal }: Session, { files, cronLine, enable, disable }: TimerPlan): void {
   terminal.document({ files, cron_line: cronLine, enable, disable });
-  for (const { path, text } of files) terminal.line(`# ${path}\n${text}`);
-  if (cronLine !== null) terminal.line(`# In your crontab\n${cronLine}`);
+  for (const { path, text } of files) terminal.line(`# ${path}`, ...text.split('\n'));
+  if (cronLine !== null) terminal.line('# In your crontab', cronLine);
   for (const argv of enable) terminal.line(formatCommand(argv));
   terminal.progress('Nothing was changed.');
 }

@@ -1,6 +1,7 @@
 /** Questions with a proposal, which Enter takes. Each throws QuestionCancelled when the person leaves. */
 import { Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
+import { toOneLine } from '../printable.ts';
 
 export class Dialog {
   readonly session: Session;
@@ -14,7 +15,7 @@ export class Dialog {
   }
 
   say(text: string): void {
-    this.#questions.say(text);
+    this.#questions.say(toOneLine(text));
   }
 
   /** After long work. */
@@ -23,7 +24,7 @@ export class Dialog {
   }
 
   async ask(question: string): Promise<string> {
-    return (await this.#questions.line(question, this.#signal)).trim();
+    return (await this.#questions.line(toOneLine(question), this.#signal)).trim();
   }
 
   askHidden(question: string): Promise<string> {

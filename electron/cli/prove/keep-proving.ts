@@ -230,5 +230,5 @@ export function printPick({ terminal }: Session, { proof, rows, earlier }: Audit
     terminal.line(
       recordRows ? 'These rows are in the record:' : 'These rows are shown here only, and are not recorded:',
     );
-  for (const { title, text } of rows) terminal.line(`  ${title}\n      ${text}`);
+  for (const { title, text } of rows) terminal.line(`  ${title}`, `      ${text}`);
 }

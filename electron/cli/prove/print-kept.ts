@@ -46,7 +46,7 @@ export async function offerSigning(dialog: Dialog, { path, sign_path, files, pro
     const { added } = await session.signing();
     const plan = added.plan(path);
     for (const file of files) {
-      session.terminal.line(`\n${session.terminal.paint('bold', file.path)}\n`);
+      session.terminal.line(`\n${session.terminal.paint('bold', file.path)}`, '');
       for (const line of readFileSync(file.path, 'utf8').trimEnd().split(/\r?\n/u))
         session.terminal.line(`  ${line}`.trimEnd());
     }

@@ -26,7 +26,7 @@ export function isGoodNight({ outcome, deliveries }: DeliveredResult): boolean {
 export function printNight(terminal: Terminal, result: DeliveredResult): void {
   terminal.line(`${outcomeSign(terminal, result.outcome)} ${result.summary}`);
   for (const item of result.backups)
-    terminal.line(`  ${outcomeSign(terminal, item.outcome)} ${nameItem(item)}\n      ${item.summary}`);
+    terminal.line(`  ${outcomeSign(terminal, item.outcome)} ${nameItem(item)}`, `      ${item.summary}`);
   for (const at of result.not_included) terminal.line(`  Not included: ${at}`);
   for (const { channel, problem } of result.deliveries)
     terminal.line(

@@ -31,6 +31,7 @@ import {
   needsAccepting,
 } from '../../contract/comparison.ts';
 import { factsOf } from '../../contract/backup-facts.ts';
+import { toOneLine, toPrintable } from '../printable.ts';
 
 const TABLES_SHOWN = 20;
 const GROUPS_SHOWN = 4;
@@ -56,7 +57,7 @@ export async function withProgressLine<T>(
   const timer = setInterval(
     () => {
       if (latest === null) return;
-      const line = formatProgress(latest, performance.now() - start);
+      const line = toPrintable(toOneLine(formatProgress(latest, performance.now() - start)));
       if (stderr.isTTY) stderr.write(`${CLEAR_LINE}${line.slice(0, (stderr.columns || 80) - 1)}`);
       else if (!terminal.json) terminal.progress(line);
     },

@@ -10,6 +10,7 @@ import {
 import { roundedDuration } from '../../contract/outage-words.ts';
 import { formatBytes, formatUtcDateTime } from '../../contract/wording.ts';
 import type { Questions } from './questions.ts';
+import { joinLines } from '../../contract/escape-invisible.ts';
 
 const SHOWN = 6;
 
@@ -34,7 +35,7 @@ export async function chooseCopy(
       lost === null ? whyLossUnknown(copy, outage).short : `${roundedDuration(lost)} lost`,
     ];
     questions.say(
-      `  ${String(index + 1).padStart(3)}  ${copy.name}: ${facts.join(', ')}. ${STANDING_WORDS[copy.standing]}${doubt}`,
+      `  ${String(index + 1).padStart(3)}  ${joinLines(`${copy.name}: ${facts.join(', ')}. ${STANDING_WORDS[copy.standing]}${doubt}`)}`,
     );
   }
   const proving = prove === undefined ? '' : '; p and a number to prove one first';

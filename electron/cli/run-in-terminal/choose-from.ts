@@ -1,5 +1,6 @@
 /** One of a numbered list, at the terminal: by its number, its name or its id. */
 import type { Questions } from './questions.ts';
+import { joinLines } from '../../contract/escape-invisible.ts';
 
 interface Listed {
   id: string;
@@ -22,7 +23,7 @@ export async function chooseFrom<T extends Listed>(
   prompt: string,
 ): Promise<T | null> {
   const numberOf = (one: T): string => String(one.number ?? list.indexOf(one) + 1);
-  for (const one of list) questions.say(`  ${numberOf(one).padStart(3)}  ${one.name}`);
+  for (const one of list) questions.say(`  ${numberOf(one).padStart(3)}  ${joinLines(one.name)}`);
   for (;;) {
     const said = (await questions.line(prompt, signal)).trim();
     if (said === '?') return null;

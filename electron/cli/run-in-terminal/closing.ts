@@ -83,7 +83,6 @@ function printFirstPage({ terminal, command }: Session, folder: DataFolder, id: 
   const { headline, figures, sections } = describeOutage(summariseOutage(runs, last.closing ?? null));
   terminal.line(`\n${terminal.paint('bold', headline)}`);
   for (const { label, value, judgement } of figures) terminal.line(`${label}: ${value}, ${judgement}`);
-  for (const { title, paragraphs } of sections)
-    terminal.line([`\n${terminal.paint('bold', title)}`, ...paragraphs].join('\n'));
-  terminal.line(`\nThe whole report:\n  ${command(['incident', 'report', id, '-o', 'outage.html'])}`);
+  for (const { title, paragraphs } of sections) terminal.line(`\n${terminal.paint('bold', title)}`, ...paragraphs);
+  terminal.line('\nThe whole report:', `  ${command(['incident', 'report', id, '-o', 'outage.html'])}`);
 }

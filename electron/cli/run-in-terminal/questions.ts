@@ -7,6 +7,7 @@ import type { ProcessContext } from '../terminal.ts';
 import { withOwnCommands } from '../own-command.ts';
 import { wrapWords } from '../wrap-words.ts';
 import { EngineError } from '../../contract/errors.ts';
+import { toPrintable } from '../printable.ts';
 
 /** The person wants to leave, or what was asked for is not needed any more. */
 export class QuestionCancelled extends Error {
@@ -35,8 +36,9 @@ export class Questions {
   }
 
   /** What is copied or came from a program stays as it is. Above a question that is open, which then stands there again with what was typed. */
-  print(text: string): void {
+  print(given: string): void {
     const { stderr } = this.#io;
+    const text = toPrintable(given);
     if (this.#open === null) {
       stderr.write(`${text}\n`);
       return;
@@ -94,7 +96,7 @@ export class Questions {
     next?: (typed: readonly string[]) => string | null,
   ): Promise<string> {
     const { stdin, stderr } = this.#io;
-    const rows = wrapWords(question, stderr.columns).split('\n');
+    const rows = wrapWords(toPrintable(question), stderr.columns).split('\n');
     const prompt = rows.pop() ?? '';
     const output = isHidden ? new Writable({ write: (_chunk, _encoding, done) => done() }) : stderr;
     const lines = createInterface({ input: stdin, output, terminal: true, historySize: 0 });

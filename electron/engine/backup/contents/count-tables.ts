@@ -71,9 +71,13 @@ async function listTables(dialect: SqlDialect, query: RestoredQuery): Promise<Ta
   }));
 }
 
-/** Without quotes, and without what would steer a terminal. */
+const QUOTED_IDENTIFIER = /(?<=^|\.)"((?:[^"]|"")+)"(?=$|\.)/gu;
+
+/** Removes the quotes of SQL identifiers, and keeps the name on one line. */
 export function forPeople(name: string): string {
-  return name.replaceAll('"', '').replace(/\p{Cc}/gu, ' ');
+  return name
+    .replace(QUOTED_IDENTIFIER, (_quoted, inner: string) => inner.replaceAll('""', '"'))
+    .replace(/\p{Cc}/gu, ' ');
 }
 
 /** Answers "INDEX,ROWS", then ",NEWEST,IN THE FUTURE" for each date. */

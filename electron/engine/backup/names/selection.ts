@@ -18,5 +18,8 @@ export function tableAskedOf(only: string, part: string): string | null {
 }
 
 export function isTable(asked: string, table: string, database: string): boolean {
-  return [table, `public.${table}`, `${database}.${table}`].includes(asked);
+  // Earlier releases saved the name of a table without the double quotes that it contains.
+  return [table, table.replaceAll('"', '')].some((name) =>
+    [name, `public.${name}`, `${database}.${name}`].includes(asked),
+  );
 }

@@ -1,8 +1,9 @@
 /** What every report and paper is wrapped in: one HTML file with its fonts, which runs no script and loads nothing. */
 import { readFileSync } from 'node:fs';
 import { h } from 'hastscript';
-import type { Element } from 'hast';
+import type { Element, ElementContent } from 'hast';
 import { toHtml } from 'hast-util-to-html';
+import { escapeInvisible } from '../../../contract/escape-invisible.ts';
 
 /** The console's two typefaces, inside every report: a report looks the same on a laptop that has neither. */
 const FACES = [
@@ -40,6 +41,14 @@ export const VIEWPORT = h('meta', { name: 'viewport', content: 'width=device-wid
 
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; font-src data:";
 
+function escapeTree(node: ElementContent): ElementContent {
+  if (node.type !== 'element') return { ...node, value: escapeInvisible(node.value) };
+  const properties = Object.entries(node.properties).map(
+    ([name, value]) => [name, typeof value === 'string' ? escapeInvisible(value) : value] as const,
+  );
+  return { ...node, properties: Object.fromEntries(properties), children: node.children.map(escapeTree) };
+}
+
 export function htmlPage(page: { title: string; css: string; meta?: Element[] }, body: Element[]): string {
   const head = h('head', [
     h('meta', { charset: 'utf-8' }),
@@ -48,5 +57,5 @@ export function htmlPage(page: { title: string; css: string; meta?: Element[] },
     h('title', page.title),
     h('style', fontFaces() + page.css),
   ]);
-  return `<!doctype html>\n${toHtml(h('html', { lang: 'en' }, [head, h('body', body)]))}\n`;
+  return `<!doctype html>\n${toHtml(escapeTree(h('html', { lang: 'en' }, [head, h('body', body)])))}\n`;
 }

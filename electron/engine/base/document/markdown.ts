@@ -1,6 +1,8 @@
 /** Reports and papers as Markdown, for a ticket or a wiki. Text of people and tools is escaped: no cell can end its table or carry markup. */
 import { NOT_RECORDED, type ReportBlock, type ReportCell, type ReportPart } from './block.ts';
 import { verdictText, type ReportSheet } from './sheet.ts';
+import { escapeInvisible } from '../../../contract/escape-invisible.ts';
+import { formatCommand } from '../../../contract/describe-assertion.ts';
 
 function plain(value: ReportCell): string {
   if (value === null) return NOT_RECORDED;
@@ -8,7 +10,7 @@ function plain(value: ReportCell): string {
 }
 
 export function escapeMarkdown(value: ReportCell): string {
-  return plain(value)
+  return escapeInvisible(plain(value))
     .replace(/[\\`*_[\]<>|#&~!$]/gu, String.raw`\$&`)
     .replace(/\s*\n\s*/gu, ' ')
     .trim();
@@ -30,7 +32,7 @@ function blockLines(block: ReportBlock): string[] {
     case 'table':
       return block.rows.length === 0 ? [escapeMarkdown(block.none), ''] : table(block.head, block.rows);
     case 'command':
-      return fenced(block.stages.map((argv) => argv.join(' ')).join('\n  | '));
+      return fenced(block.stages.map(formatCommand).join('\n  | '));
     case 'code':
       return fenced(block.text);
     case 'qr':
@@ -42,7 +44,7 @@ function blockLines(block: ReportBlock): string[] {
 function fenced(text: string): string[] {
   const longest = Math.max(2, ...(text.match(/`+/gu) ?? []).map(({ length }) => length));
   const fence = '`'.repeat(longest + 1);
-  return [fence, text.replace(/[\u0000-\u0009\u000b-\u001f\u007f]/gu, ' '), fence, ''];
+  return [fence, escapeInvisible(text.replace(/[\t\r]/gu, ' ')), fence, ''];
 }
 
 export function sheetMarkdown({ banner, heading, sub, verdict, parts }: ReportSheet): string {

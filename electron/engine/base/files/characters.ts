@@ -1,4 +1,5 @@
 /** Characters that make a text read differently to a person and to a program. */
+import { formatCodePoint } from '../../../contract/escape-invisible.ts';
 
 /** Control characters apart from tab and newline, the two Unicode line ends, the byte order mark, and halves of characters: no program can be given those. */
 const CONTROL = /[\0-\x08\x0b-\x1f\x7f-\x9f\u2028\u2029\ufeff]|[\ud800-\udfff]/u;
@@ -40,10 +41,6 @@ export function describeCharacter(bad: BadCharacter): string {
     case 'invisible':
       return `${bad.code}, which cannot be seen`;
   }
-}
-
-export function formatCodePoint(character: string): string {
-  return `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
 }
 
 /** The first character outside ASCII, described: a letter that only looks like `a` makes another id. */

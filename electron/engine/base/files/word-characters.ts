@@ -1,5 +1,5 @@
 /** What word processors make of quotes, dashes and spaces: right in a sentence, wrong in a command and in what is expected of a program. */
-import { formatCodePoint } from './characters.ts';
+import { formatCodePoint } from '../../../contract/escape-invisible.ts';
 
 export interface WordProcessorCharacter {
   /** UTF-16 units from the start of the text. */

@@ -1,6 +1,8 @@
 /** The step table as CSV (RFC 4180), for a spreadsheet each quarter. Cells that a spreadsheet would compute are escaped. */
 import { stringify } from 'csv-stringify/sync';
 import type { Report, ReportStep } from '../../../contract/report.ts';
+import { formatCommand } from '../../../contract/describe-assertion.ts';
+import { escapeInvisible } from '../../../contract/escape-invisible.ts';
 
 const COLUMNS: Readonly<Record<string, (step: ReportStep) => string | number | null>> = {
   number: (step) => step.number,
@@ -29,8 +31,7 @@ const COLUMNS: Readonly<Record<string, (step: ReportStep) => string | number | n
         [program, version ?? 'version not recorded', ...(sha256 === null ? [] : [`sha256 ${sha256}`])].join(', '),
       )
       .join('; '),
-  command: (step) =>
-    (step.actions ?? [step]).map(({ commands }) => commands.map((argv) => argv.join(' ')).join(' | ')).join('\n'),
+  command: (step) => (step.actions ?? [step]).map(({ commands }) => commands.map(formatCommand).join(' | ')).join('\n'),
   exit_codes: (step) => step.exit_codes.join(' '),
   output_sha256: (step) => step.output?.sha256 ?? null,
   assertions: (step) =>
@@ -43,5 +44,9 @@ const COLUMNS: Readonly<Record<string, (step: ReportStep) => string | number | n
 
 export function reportCsv(report: Report): string {
   const rows = report.execution.map((step) => Object.values(COLUMNS).map((column) => column(step)));
-  return stringify([Object.keys(COLUMNS), ...rows], { escape_formulas: true, record_delimiter: 'windows' });
+  return stringify([Object.keys(COLUMNS), ...rows], {
+    escape_formulas: true,
+    record_delimiter: 'windows',
+    cast: { string: (text) => escapeInvisible(text) },
+  });
 }

@@ -4,6 +4,7 @@ import type { LintFinding } from '../../../../electron/contract/runbook.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { escapeInvisible } from '../../escape-invisible.ts';
 import { EDITOR } from './texts.ts';
+import { createElement } from 'react';
 
 export function goToLine(area: HTMLTextAreaElement | null, line: number, column = 1): void {
   if (area === null) return;
@@ -35,7 +36,8 @@ export function SourceField({ text, findings, area, onChange }: SourceFieldProps
               const finding = byLine.get(index + 1);
               return (
                 <div key={index} data-severity={finding?.severity}>
-                  <span>{line}</span>
+                  {/* JSX would escape the line, and it must wrap exactly like the textarea above it. */}
+                  {createElement('span', null, line)}
                   {finding !== undefined && <em>{escapeInvisible(finding.message)}</em>}
                 </div>
               );

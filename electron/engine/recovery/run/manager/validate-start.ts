@@ -58,7 +58,7 @@ export function validateStart(
   const [first] = obstacles;
   if (first !== undefined)
     throw new EngineError(first.code, obstacles.map(({ message }) => message).join(' '), {
-      hint: obstacles.map(({ hint }) => hint).join('\n  '),
+      hint: obstacles.map(({ hint }) => hint).join(' '),
     });
   return tooFew;
 }
