@@ -7,10 +7,10 @@ import { resolve } from 'node:path';
 import type { Page } from 'playwright';
 import { expect, vi } from 'vitest';
 import type { Answers } from '../../electron/engine/recovery/run/manager/answers.ts';
-import { personId } from '../../electron/engine/record/people/people.ts';
 import { NEXT_ACTION } from '../../renderer/src/screens/run/texts.ts';
 import { typeHere } from './drive-console.ts';
 import type { LaunchedConsole } from './electron.ts';
+import { personId } from '../../electron/engine/record/people/person-name.ts';
 
 /** One time that the run needed a person. */
 export interface Stop {

@@ -17,7 +17,6 @@ import {
 } from '../../engine/escrow/register/register.ts';
 import type { SampleTrial } from '../../engine/escrow/register/trials.ts';
 import { verifyKey, type VerificationOutcome } from '../../engine/escrow/register/verify.ts';
-import { personId } from '../../engine/record/people/people.ts';
 import { readKnownAnswers, passphraseFromVariable, readKeyInput, readOrTypeShares } from '../escrow-input.ts';
 import { EXIT } from '../../contract/exit-codes.ts';
 import type { Session } from '../session.ts';
@@ -186,7 +185,7 @@ function namedPeople(
   { operator, operatorEnv, witness }: VerifyOptions,
 ): { operator: Named | null; witnesses: Named[] } {
   const named = (who: string, variable: string | undefined, role: Named['role']): Named => {
-    const id = host.people.find(who) === null ? personId(who) : who;
+    const id = host.people.idOf(who);
     const passphrase = variable === undefined ? null : readVariable(io, variable, { mayBeEmpty: true });
     return { id, name: host.people.find(id)?.name ?? who, passphrase, role };
   };

@@ -6,7 +6,6 @@ import { pluralize, formatUtcDateTime } from '../../contract/wording.ts';
 import { readPrintedCheckpoint } from '../../engine/record/witnesses/read-paper.ts';
 import { systemClock } from '../../engine/base/platform/clock.ts';
 import { acceptDamage } from '../../engine/record/journal/accept-damage.ts';
-import { personId } from '../../engine/record/people/people.ts';
 import { readDeviceVkey, readTrustedKeys } from '../../engine/console/data-folder/trusted-keys.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import { verifyBundle } from '../../engine/record/verify/verify-bundle.ts';
@@ -23,6 +22,7 @@ import { CliCommand } from '../cli-command.ts';
 import { readVerifierKey } from '../signing-keys.ts';
 import { openDeviceKey } from '../../engine/record/journal/inspect-device-key.ts';
 import { createSystemKeychain } from '../../engine/base/secrets/keychain.ts';
+import { personId } from '../../engine/record/people/person-name.ts';
 
 export function recordCommand(): CliCommand {
   return new CliCommand('record')
@@ -126,7 +126,7 @@ function checkpointCommand(): CliCommand {
       else io.stdout.write(checkpoint.note);
       terminal.progress(`In words: ${checkpoint.words}`);
       terminal.progress(`The key that signed it: ${device_key.words}`);
-      if (terminal.interactive) terminal.progress(encodeQR(checkpoint.note, 'ascii'));
+      if (terminal.interactive) terminal.progress(...encodeQR(checkpoint.note, 'ascii').split('\n'));
     });
 }
 

@@ -1,3 +1,4 @@
+import { devNull } from 'node:os';
 import { Option } from 'commander';
 import type { Mode } from '../../contract/vocabulary.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
@@ -8,6 +9,7 @@ import type { Session } from '../session.ts';
 import { CliCommand } from '../cli-command.ts';
 import { appendParam } from '../option-values.ts';
 import { readGivenParams } from '../given-params.ts';
+import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answers.ts';
 
 export interface RunOptions {
   mode: Mode;
@@ -81,9 +83,12 @@ export function runCommand(): CliCommand {
       const isAsked = isInteractiveSession(session) && mode !== 'tabletop';
       const isScripted = options.answers !== undefined || options.jsonLines === true;
       const complete = isAsked ? await askBeforeStart(session, folder, request, { isScripted }) : request;
-      return runInTerminal(session, folder, options, async (answers) =>
-        folder.runs.start(complete, paceAtTerminal(session, mode, runbook.front, options), answers),
-      );
+      return runInTerminal(session, folder, options, async (answers) => {
+        // Scripts give the null device on purpose, to say that there are no answers.
+        if (mode === 'tabletop' && options.answers !== undefined && options.answers !== devNull)
+          requireTabletopAnswers(answers, options.answers);
+        return folder.runs.start(complete, paceAtTerminal(session, mode, runbook.front, options), answers);
+      });
     });
 }
 

@@ -21,6 +21,7 @@ import { printScenario } from '../print-scenario.ts';
 import { runInTerminal } from '../run-in-terminal.ts';
 import type { Session } from '../session.ts';
 import { HANDOUT_OPTION, type PaperFiles, SHEET_OPTION, writePapers } from '../write-papers.ts';
+import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answers.ts';
 
 const SCENARIO_ARGUMENT = ['<scenario>', 'its id, or the path of its file'] as const;
 const FACT_OPTION = [
@@ -132,6 +133,9 @@ function holdCommand(): CliCommand {
       const file = openScenario(session, named);
       const exercise = planTabletop(session.folderOptions, file, options, readGivenFacts(options));
       const folder = await session.signing();
-      return runInTerminal(session, folder, options, (answers) => createUnattendedTabletop(folder, exercise, answers));
+      return runInTerminal(session, folder, options, (answers) => {
+        requireTabletopAnswers(answers, options.answers);
+        return createUnattendedTabletop(folder, exercise, answers);
+      });
     });
 }

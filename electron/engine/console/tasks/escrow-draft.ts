@@ -20,6 +20,8 @@ import { sheetsAsHtml } from '../../escrow/sheet/sheet-html.ts';
 import { isAgeIdentity, isPlainKey, splitKey } from '../../escrow/sheet/split-key.ts';
 import { describeStockRestore } from '../../backup/restore/stock-restore.ts';
 import { type ChosenKey, requireKeyPlace } from './choose-escrow-key.ts';
+import { parsePersonName } from '../../record/people/person-name.ts';
+import { escapeInvisible, joinLines } from '../../../contract/escape-invisible.ts';
 
 export interface SplitPlan {
   /** 1, with one person, is a sealed copy. */
@@ -50,12 +52,14 @@ export function requireSplitPlan(
       'Choose at least 2, and at most as many as there are people. For one sealed copy, name one person.',
     );
   for (const [at, name] of people.entries()) {
-    if (name.trim() === '' || name.length > NAME_LENGTH || /\p{C}/u.test(name))
+    if (name.trim() === '' || name.length > NAME_LENGTH || escapeInvisible(joinLines(name)) !== name)
       refuse(
         `The name for sheet ${at + 1} is empty or cannot be printed.`,
         `Write a name of at most ${NAME_LENGTH} letters.`,
       );
-    if (people.findIndex((other) => other.toLowerCase() === name.toLowerCase()) !== at)
+    if (
+      people.findIndex((other) => parsePersonName(other).toLowerCase() === parsePersonName(name).toLowerCase()) !== at
+    )
       refuse(`"${name}" is named twice.`, 'Give each sheet to another person.');
     if (host.registerState().revoked.has(name))
       refuse(`"${name}" was revoked as a custodian, so that sheet would not count.`, 'Name somebody else.');

@@ -16,7 +16,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { withParts } from '../../../contract/runbook-parts.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { Journal, JournalReader, NewEvent } from '../journal/journal.ts';
-import { personId, revokedRefusal, type People } from '../people/people.ts';
+import { revokedRefusal, type People } from '../people/people.ts';
 import { toCanonicalJson } from '../../base/files/canonical-json.ts';
 import { toNoteLine } from '../../base/signed-note/note.ts';
 import { closestWord } from '../../base/files/lint-finding.ts';
@@ -256,7 +256,7 @@ export class ActionItems {
   #who(by: string): { name: string; actor: string } {
     if (by.trim() === '')
       throw new EngineError('usage', 'Your name is missing.', { hint: 'Give your name. The record keeps it.' });
-    const id = personId(by);
+    const id = this.#host.people.idOf(by);
     const person = this.#host.people.find(id);
     const refusal = revokedRefusal(person);
     if (refusal !== null) throw refusal;

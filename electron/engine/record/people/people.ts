@@ -16,6 +16,7 @@ import {
   type Signer,
 } from '../../base/signed-note/note.ts';
 import { SealedKey, sealWithPassphrase, openWithPassphrase } from '../../base/secrets/seal.ts';
+import { parsePersonName, personId, personIdAmong } from './person-name.ts';
 
 /** `seal` is the scrypt-sealed Ed25519 seed. */
 export const Enrolled = z.object({
@@ -136,12 +137,18 @@ export class People {
 
   /** By id or by name, as a person types it. */
   findNamed(named: string): EnrolledPerson | null {
-    return this.find(named) ?? this.find(personId(named));
+    return this.find(this.idOf(named));
+  }
+
+  /** The id for a name or an id, also of somebody who is not enrolled. */
+  idOf(named: string): string {
+    return personIdAmong(named, this.all());
   }
 
   /** EngineError `refused` for a weak passphrase, a name or role that cannot be, or somebody who is enrolled already. */
-  async enroll({ name, roles, passphrase }: Enrolment): Promise<Person> {
-    const id = personId(name);
+  async enroll({ name: typedName, roles, passphrase }: Enrolment): Promise<Person> {
+    const name = parsePersonName(typedName);
+    const id = this.idOf(name);
     checkRoles(roles);
     if (this.find(id)?.revoked_at === null)
       throw new EngineError('refused', `${name} is already enrolled, as ${id}.`, {
@@ -162,7 +169,7 @@ export class People {
       type: 'person.enrolled',
       run: null,
       actor: `person/${id}`,
-      data: { id, name: name.trim(), roles: [...roles], vkey: signer.vkey, seal },
+      data: { id, name, roles: [...roles], vkey: signer.vkey, seal },
     });
     return Person.parse(this.find(id));
   }
@@ -220,22 +227,6 @@ export function revokedRefusal(person: EnrolledPerson | null): EngineError | nul
     : new EngineError('refused', `The enrolment of ${person.name} was revoked at ${person.revoked_at}.`, {
         hint: 'Name somebody else, or enrol this person again.',
       });
-}
-
-/** `Priya Raman` → `priya-raman`; accents are dropped. Key names hold ids, never display names. */
-export function personId(name: string): string {
-  const id = name
-    .normalize('NFKD')
-    .replace(/\p{M}/gu, '')
-    .toLowerCase()
-    .replace(/[^a-z0-9]+/gu, '-')
-    .replace(/^-+|-+$/gu, '')
-    .slice(0, 64);
-  if (!/^[a-z]/u.test(id))
-    throw new EngineError('refused', `The name "${name}" must begin with a Latin letter.`, {
-      hint: 'Write it in Latin letters, for example as in the passport.',
-    });
-  return id;
 }
 
 /** Who an event is journaled for: the person of that name, or the engine where nobody was named. */

@@ -21,10 +21,10 @@ import {
   exerciseClockAt,
 } from '../../../contract/tabletop/state.ts';
 import { defaultExercisePlan } from '../../../contract/tabletop/view-exercise.ts';
-import { personId } from '../../record/people/people.ts';
 import { createInjectEvents, InjectEffects, presenceEvent } from './inject-effects.ts';
 import { type CommandDecision, reject, accept } from '../../../contract/run/command-decision.ts';
 import { toSentence } from '../../../contract/wording.ts';
+import { parsePersonName, personIdAmong } from '../../record/people/person-name.ts';
 
 /** What was taken from elsewhere before the rules are asked: the stock's inject, the earlier exercise. */
 export type ResolvedAct =
@@ -198,11 +198,12 @@ function isOwn(inject: ExerciseInject): boolean {
 export const OWN_INJECT_PREFIX = 'own-';
 
 function person({ h_ms, by, exercise }: ActContext, act: Extract<ResolvedAct, { act: 'person' }>): CommandDecision {
-  const id = personId(act.name);
+  const name = parsePersonName(act.name);
+  const id = personIdAmong(name, exercise.people);
   const known = exercise.people.get(id);
   if (known === undefined && exercise.people.size >= 100)
     return reject('The exercise already has a hundred participants.');
-  return accept(presenceEvent({ ...act, id }, { h_ms, by, presence: act.presence, reason: act.reason ?? null }));
+  return accept(presenceEvent({ ...act, name, id }, { h_ms, by, presence: act.presence, reason: act.reason ?? null }));
 }
 
 function clock(
@@ -384,7 +385,7 @@ function approve({ runState, exercise }: ActContext, path: string, named: string
   const wanted = step === undefined ? null : approvalRequirement(step);
   if (step === undefined || wanted === null) return reject(`Step ${path} needs no approval.`);
   if (step.waitingFor !== 'approval') return reject(`Step ${path} is not waiting for an approval.`);
-  const who = exercise.people.get(named) ?? exercise.people.get(personId(named));
+  const who = exercise.people.get(personIdAmong(named, exercise.people));
   if (who === undefined) return reject(`No participant is called "${named}".`);
   if (who.presence !== 'here')
     return reject(

@@ -5,6 +5,7 @@ import type { ReportRole, ReportFacts } from '../../../contract/report-facts.ts'
 import type { RunView } from '../../../contract/run.ts';
 import { ON_OTHER_LAPTOP } from '../../../contract/run/take-over.ts';
 import type { RunFacts } from './run-facts.ts';
+import { nameKey } from '../../record/people/person-name.ts';
 
 const PARTS: Readonly<Record<string, ReportRole>> = {
   operator: 'operator',
@@ -36,7 +37,7 @@ export function buildPeople(
   ].map((id) => recordedPerson(id, view, facts, enrolled));
   const people = [...recorded];
   for (const one of said ?? []) {
-    const index = people.findIndex(({ name, part }) => name === one.name && part === one.part);
+    const index = people.findIndex(({ name, part }) => nameKey(name) === nameKey(one.name) && part === one.part);
     const known = people[index];
     const from = one.from ?? known?.from ?? null;
     const row: ReportPerson = {

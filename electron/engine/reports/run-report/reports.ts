@@ -9,7 +9,7 @@ import type { ReportStatus } from '../../../contract/report-signature.ts';
 import type { RunView } from '../../../contract/run.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { signNote, toNoteLine } from '../../base/signed-note/note.ts';
-import { personId, revokedRefusal, type EnrolledPerson, type People } from '../../record/people/people.ts';
+import { revokedRefusal, type EnrolledPerson, type People } from '../../record/people/people.ts';
 import { bytesToSign, formatStatement } from './canonical-report.ts';
 import { toCanonicalJson } from '../../base/files/canonical-json.ts';
 import {
@@ -24,6 +24,7 @@ import { storeSignedFiles } from './report-files.ts';
 import { toRevisionSignatures, type ReportRevision } from './report-history.ts';
 import { readRunFacts } from './run-facts.ts';
 import { signerTitle } from './trust-parts.ts';
+import { nameKey } from '../../record/people/person-name.ts';
 
 export interface ReportCompletion {
   /** Name of who says it. */
@@ -71,7 +72,7 @@ export class ReportManager {
       throw new EngineError('refused', 'There is nothing to add to the report.', {
         hint: 'Fill in at least one field.',
       });
-    const id = personId(by);
+    const id = this.#people.idOf(by);
     const person = this.#people.find(id);
     const refusal = revokedRefusal(person);
     if (refusal !== null) throw refusal;
@@ -79,7 +80,7 @@ export class ReportManager {
       throw new EngineError('refused', `A ${view.mode} run cannot be a restore test.`, {
         hint: 'Only a rehearsal can be a restore test.',
       });
-    refuseSameWitness(said, readReportedRun(this.#record, view));
+    refuseSameWitness(said, readReportedRun(this.#record, view), this.#people);
     const { sha256, size } = journal.blobs.put(Buffer.from(toCanonicalJson(said)));
     journal.append({
       type: 'report.completed',
@@ -154,12 +155,13 @@ export class ReportManager {
 }
 
 /** Who ran a run was no witness of it, no matter who says so. */
-function refuseSameWitness({ people = [] }: ReportFacts, { events }: ReportedRun): void {
+function refuseSameWitness({ people = [] }: ReportFacts, { events }: ReportedRun, enrolled: People): void {
   const operators = readRunFacts(events, () => null).operators;
   const both = people.find(
     ({ name, part }) =>
       part === 'witness' &&
-      (operators.includes(personId(name)) || people.some((other) => other.part === 'operator' && other.name === name)),
+      (operators.includes(enrolled.idOf(name)) ||
+        people.some((other) => other.part === 'operator' && nameKey(other.name) === nameKey(name))),
   );
   if (both !== undefined)
     throw new EngineError('refused', `${both.name} was the operator of this run and cannot be its witness.`, {

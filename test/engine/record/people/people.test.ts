@@ -9,13 +9,13 @@ import { openJournal } from '../../../../electron/engine/record/journal/open-jou
 import {
   createPeople,
   mayApprove,
-  personId,
   readPeople,
   signApproval,
   type People,
 } from '../../../../electron/engine/record/people/people.ts';
 import { isApprovalSigned } from '../../../../electron/engine/record/verify/approvals.ts';
 import { PYTHON } from '../../../support/python.ts';
+import { personId } from '../../../../electron/engine/record/people/person-name.ts';
 
 const HOUR = 3_600_000;
 let folder: string;
@@ -128,7 +128,7 @@ describe('enrolment', () => {
     ['a short passphrase', { ...helena, passphrase: 'short' }, 'at least 8 characters'],
     ['no role', { ...helena, roles: [] }, 'At least one role'],
     ['a role that is none', { ...helena, roles: ['VP Engineering'] }, 'is not a role'],
-    ['a name without letters', { ...helena, name: '42' }, 'must begin with a Latin letter'],
+    ['a name without letters', { ...helena, name: '42' }, 'must contain a letter'],
   ])('is refused with %s', async (_, enrolment, message) => {
     await expect(people.enroll(enrolment)).rejects.toThrow(message);
     expect(people.list()).toEqual([]);

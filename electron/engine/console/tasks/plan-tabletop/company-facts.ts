@@ -22,9 +22,10 @@ import { valuesFor } from '../../data-folder/run-readiness-checks.ts';
 import { listSystemBackups, type PlacedSystemBackup } from '../../data-folder/system-backups.ts';
 import { isEmulatedRun } from '../../drill/due-drills.ts';
 import { readHome } from '../../home/read-home.ts';
-import { findOnlyPerson, nameKey, type RecordedTask } from './only-person.ts';
+import { findOnlyPerson, type RecordedTask } from './only-person.ts';
 import { readPreparation } from './preparation.ts';
 import { movesDueDate } from '../../../../contract/tabletop/result.ts';
+import { nameKey } from '../../../record/people/person-name.ts';
 
 interface OwnSystem {
   name: string;

@@ -1,8 +1,7 @@
 /** What the record shows that only one person has ever done. Pure. */
 import type { Facts } from '../../../../contract/scenario/facts.ts';
-import { nullIfRefused } from '../../../../contract/errors.ts';
-import { personId } from '../../../record/people/people.ts';
 import { joinWithAnd } from '../../../../contract/wording.ts';
+import { nameKey } from '../../../record/people/person-name.ts';
 
 export interface RecordedTask {
   /** Completes "the only person who has …". */
@@ -12,9 +11,6 @@ export interface RecordedTask {
 }
 
 const MOST_TASKS = 3;
-
-/** The same for two spellings of a name, and also for a name of which no id can be made. */
-export const nameKey = (name: string): string => nullIfRefused(() => personId(name)) ?? name;
 
 /** Of several such people, the one with the most tasks. */
 export function findOnlyPerson(tasks: readonly RecordedTask[]): Facts {

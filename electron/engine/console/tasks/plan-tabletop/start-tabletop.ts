@@ -4,7 +4,6 @@ import type { GivenFacts } from '../../../../contract/scenario/facts.ts';
 import type { TabletopRequest } from '../../../../contract/scenario/scenario.ts';
 import type { FacilitatorAction } from '../../../../contract/tabletop/plan.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
-import { personId } from '../../../record/people/people.ts';
 import type { Answers } from '../../../recovery/run/manager/answers.ts';
 import type { LiveRun } from '../../../recovery/run/manager/live-run.ts';
 import {
@@ -18,6 +17,7 @@ import type { DataFolderOptions } from '../../data-folder/folder-options.ts';
 import type { DataFolder } from '../../data-folder/open-data-folder.ts';
 import { readCompany } from './company-facts.ts';
 import { keepPreparation, readPreparation } from './preparation.ts';
+import { parsePersonName, personId } from '../../../record/people/person-name.ts';
 
 /** With the facts of this moment. */
 export function planTabletop(
@@ -47,7 +47,7 @@ async function createTabletop(folder: DataFolder, { runbook, plan }: ScenarioExe
 /** For people in a room: the clock runs when this returns. */
 export async function startTabletop(folder: DataFolder, request: TabletopRequest): Promise<LiveRun> {
   const { dataDir, options } = folder;
-  for (const { name } of request.participants) personId(name); // a name that is refused leaves no half-made run
+  for (const { name } of request.participants) personId(parsePersonName(name)); // A refused name must not leave a half-made run.
   const live = await createTabletop(folder, planTabletop(options, findScenario(dataDir, request.id), request));
   for (const person of request.participants) await act(folder, live, { act: 'person', ...person, presence: 'here' });
   await act(folder, live, { act: 'start' });

@@ -11,6 +11,7 @@ import { currentStepPath } from './former-ids.ts';
 import { runbooksIn } from '../../../../contract/run/snapshot.ts';
 import { currentCheckId } from '../../../../contract/current-check-id.ts';
 import { Fingerprint } from '../../../../contract/host-key.ts';
+import { parsePersonName, personId } from '../../../record/people/person-name.ts';
 
 /** At the table nobody proves who they are, so no credential is needed there. */
 const Approval = z.strictObject({ by: z.string(), credential_env: z.string().optional() });
@@ -54,6 +55,20 @@ export type Answers = z.infer<typeof Answers>;
 /** @throws EngineError `refused` with line and fix, when the file is not YAML or says something that answers cannot say */
 export function parseAnswers(text: string, path: string): Answers {
   return parseYamlOrThrow(Answers, text, path);
+}
+
+const hasValue = (value: unknown): boolean =>
+  typeof value === 'object' && value !== null ? Object.values(value).some(hasValue) : value !== undefined;
+
+/**
+ * A tabletop waits for nobody, so a file that was not saved would record an exercise that never took place.
+ * @throws EngineError `refused` if the file has no answer at all
+ */
+export function requireTabletopAnswers(answers: Answers, path: string): void {
+  if (!hasValue(answers))
+    throw new EngineError('refused', `The answers file ${path} is empty, so no tabletop was recorded.`, {
+      hint: 'Enter the participants and ratings under "exercise:", save the file, and run the command again.',
+    });
 }
 
 /** An answer under today's id goes before one under a former id. Answers for a step that was removed are dropped. */
@@ -139,10 +154,12 @@ export function checkAnswers(given: Answers, plan: RunPlan): Answers {
 
 /** What an earlier exercise brings along is known only when it is taken over. */
 function checkExercise(
-  { injects, scores, stock, reuse }: ExerciseAnswers,
+  { injects, scores, stock, reuse, participants = [] }: ExerciseAnswers,
   plan: RunPlan,
   isStep: (id: string) => boolean,
 ): void {
+  // A refused name must not leave a half-made run.
+  for (const { name } of participants) personId(parsePersonName(name));
   const known = new Set([...plan.snapshot.root.runbook.injects, ...(stock ?? [])].map(({ id }) => id));
   const isInject = (id: string): boolean => reuse !== undefined || known.has(id);
   refuseUnknown('exercise.injects', injects, isInject, 'inject');

@@ -6,7 +6,7 @@ import { formatUtcDateTime } from '../../../../contract/wording.ts';
 import { parseIncidentTime } from '../../incident/incident-times.ts';
 import type { NewEvent } from '../../../record/journal/journal.ts';
 import { toNoteLine } from '../../../base/signed-note/note.ts';
-import { type People, personId, revokedRefusal } from '../../../record/people/people.ts';
+import { type People, revokedRefusal } from '../../../record/people/people.ts';
 
 const LONGEST_TEXT = 500;
 
@@ -25,7 +25,7 @@ export function judgeOutageCorrection(
     throw new EngineError('usage', 'A correction needs your name and a reason.', {
       hint: `Give both, each in at most ${LONGEST_TEXT} characters.`,
     });
-  const person = people.find(personId(by));
+  const person = people.findNamed(by);
   const refusal = revokedRefusal(person);
   if (refusal !== null) throw refusal;
   const begun = new Date(createdAt.wall).toISOString();
@@ -45,7 +45,7 @@ export function judgeOutageCorrection(
     );
   return {
     change: { was, now: time, by: person?.name ?? toNoteLine(by), reason: toNoteLine(reason) },
-    actor: `person/${personId(by)}`,
+    actor: `person/${people.idOf(by)}`,
   };
 }
 

@@ -6,13 +6,7 @@ import { formatSizeLimit, SIZE_LIMITS } from '../../../../contract/limits.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
 import type { BlobReference } from '../../../../contract/run/events.ts';
 import { type StepState, approvalRequirement } from '../../../../contract/run/state.ts';
-import {
-  type People,
-  mayApprove,
-  personId,
-  signApproval,
-  someoneEnrolledBefore,
-} from '../../../record/people/people.ts';
+import { type People, mayApprove, signApproval, someoneEnrolledBefore } from '../../../record/people/people.ts';
 import { attestationOf } from '../../../../contract/run/plan.ts';
 import { attestationRefusal } from '../../../record/people/attestation-refusal.ts';
 import type { LiveRun } from './live-run.ts';
@@ -234,7 +228,7 @@ async function proveApprover(
   unattended: boolean,
 ): Promise<ApprovalProof> {
   const enrolled = people.all();
-  const id = enrolled.has(command.person) ? command.person : personId(command.person);
+  const id = people.idOf(command.person);
   const signer = await people.unlock(id, command.passphrase);
   const person = people.require(id);
   const outage_at = firstOutageTime(live.runState.created.outage_at, live.runState.outageCorrections);

@@ -6,7 +6,7 @@ import type { Person } from '../../../../contract/record.ts';
 import type { RunbookSnapshot, RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { Runbook, SignatureState } from '../../../../contract/runbook.ts';
 import { isReadyToRun, type Mode, type ReadinessState } from '../../../../contract/vocabulary.ts';
-import { type People, personId } from '../../../record/people/people.ts';
+import { type People } from '../../../record/people/people.ts';
 import { listCopyUses, type RunToRestore } from '../../copies/copy-uses.ts';
 import { readTemplateFile } from '../steps/programs.ts';
 import { resolveParams } from '../../../runbooks/format/params.ts';
@@ -18,6 +18,7 @@ import { runbookForMode } from '../../../runbooks/format/system/for-mode.ts';
 import { withRenamedValues, withValuesOfCalled } from '../../../runbooks/format/system/shared-values.ts';
 import { withOpenValues } from '../../../runbooks/format/system/open-values.ts';
 import { WORKS_ADDRESS } from '../../../runbooks/format/system/works-address.ts';
+import { parsePersonName } from '../../../record/people/person-name.ts';
 
 export interface FoundRunbook {
   runbook: Runbook;
@@ -194,7 +195,7 @@ export async function authenticateOperator(
   const known = people.findNamed(named);
   if (known === null || known.revoked_at !== null) {
     if (mode === 'live') throw notEnrolled(named, known);
-    return { id: personId(named), name: named, role: 'operator' };
+    return { id: people.idOf(named), name: parsePersonName(named), role: 'operator' };
   }
   if (passphrase !== undefined) await people.unlock(known.id, passphrase);
   return { id: known.id, name: known.name, role: 'operator' };

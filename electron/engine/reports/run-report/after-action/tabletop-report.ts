@@ -7,6 +7,7 @@ import type { ExerciseNoteView } from '../../../../contract/tabletop/view.ts';
 import { formatUtcTime, pluralize } from '../../../../contract/wording.ts';
 import { statusMark, type StatusMark } from '../../../base/document/block.ts';
 import type { ReportSheet } from '../../../base/document/sheet.ts';
+import { nameKey } from '../../../record/people/person-name.ts';
 
 export type TabletopReport = Report & { exercise: ReportedExercise };
 
@@ -132,7 +133,7 @@ export function attendanceOf({ exercise, people }: TabletopReport): Attendee[] {
     ...exercise.plan.observers.map((name) => ({ name, role: 'observer' })),
   ].map((one) => ({ organisation: null, ...one, remark: '', tookPart: true }));
   const all = [...exercise.people.map(toAttendee), ...others];
-  return all.filter(({ name }, index) => all.findIndex((one) => one.name === name) === index);
+  return all.filter(({ name }, index) => all.findIndex((one) => nameKey(one.name) === nameKey(name)) === index);
 }
 
 export const PRESENCE_WORDS = {

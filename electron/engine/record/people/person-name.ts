@@ -1,0 +1,59 @@
+/** Names of people, in any script, and the ids that the journal and key names use for them. */
+import { EngineError } from '../../../contract/errors.ts';
+import { describeCharacter, findBadCharacter } from '../../base/files/characters.ts';
+
+const LONGEST_ID = 64;
+
+/** Equal for spellings of a name that differ in case, spaces, punctuation or Latin accents. */
+export function nameKey(name: string): string {
+  return name
+    .normalize('NFKD')
+    .replace(/\p{Default_Ignorable_Code_Point}|(?<=\p{Script=Latin})\p{M}+/gu, '')
+    .toLowerCase()
+    .normalize('NFC')
+    .replace(/[^\p{L}\p{M}\p{N}]+/gu, '-')
+    .replace(/^-|-$/gu, '');
+}
+
+const fullId = (name: string): string => Array.from(nameKey(name)).slice(0, LONGEST_ID).join('');
+
+/**
+ * `Priya Raman` gives `priya-raman`, and `Маге Ловазу` gives `маге-ловазу`. If a name has ASCII letters, only those count: existing
+ * enrolments depend on that.
+ * @throws EngineError `refused` for a name without a letter
+ */
+export function personId(name: string): string {
+  const ascii = name
+    .normalize('NFKD')
+    .replace(/\p{M}/gu, '')
+    .toLowerCase()
+    .replace(/[^a-z0-9]+/gu, '-')
+    .replace(/^-+|-+$/gu, '')
+    .slice(0, LONGEST_ID);
+  const id = /^[a-z]/u.test(ascii) ? ascii : fullId(name);
+  if (/\p{L}/u.test(id)) return id;
+  throw new EngineError('refused', `The name "${name}" must contain a letter.`, { hint: 'Enter the person’s name.' });
+}
+
+const nonLatinLetters = (name: string): string => nameKey(name).replace(/[\P{L}\p{Script=Latin}]/gu, '');
+
+/** The id that tells this person from those who are known: `李 Wei` and `张 Wei` would otherwise both be `wei`. */
+export function personIdAmong(name: string, known: ReadonlyMap<string, { name: string }>): string {
+  if (known.has(name)) return name;
+  const [id, full] = [personId(name), fullId(name)];
+  const holder = known.get(id);
+  const isTaken = holder !== undefined && nonLatinLetters(holder.name) !== nonLatinLetters(name);
+  return isTaken || known.has(full) ? full : id;
+}
+
+/**
+ * The name as it is stored, with single plain spaces.
+ * @throws EngineError `refused` for a line break, a control character or a direction override
+ */
+export function parsePersonName(typed: string): string {
+  const name = typed.trim();
+  const bad = findBadCharacter(name, ['control', 'bidi']);
+  if (bad === null && !name.includes('\n')) return name.normalize('NFC').replace(/\s+/gu, ' ');
+  const what = bad === null ? 'a line break' : describeCharacter(bad);
+  throw new EngineError('refused', `The name "${name}" contains ${what}.`, { hint: 'Enter the name without it.' });
+}
