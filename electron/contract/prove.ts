@@ -72,6 +72,8 @@ export const RecognisedBackup = z.object({
   copies: z.array(DatedCopy),
   /** Patterns of the other backups in the same place. */
   others: z.array(z.string()),
+  /** Folders of plain files in the same place. They do not make the address ambiguous. */
+  other_folders: z.array(z.string()).optional(),
   /** Signs in the place that a newer copy is missing, or that a backup is not proven. The proof of the newest copy is at best a warning then. */
   warnings: z.array(z.string()).optional(),
   passed_over: z.array(PassedOver).optional(),
@@ -119,7 +121,14 @@ export type CopyChoice = z.infer<typeof CopyChoice>;
 
 export const BackupProof = z.object({
   id: z.string(),
-  backup: RecognisedBackup.omit({ copies: true, others: true, other_stanzas: true, warnings: true, needs: true }),
+  backup: RecognisedBackup.omit({
+    copies: true,
+    others: true,
+    other_folders: true,
+    other_stanzas: true,
+    warnings: true,
+    needs: true,
+  }),
   copy: DatedCopy,
   choice: CopyChoice,
   by: z.string(),

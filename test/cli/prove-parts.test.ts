@@ -1,7 +1,7 @@
 /** A proof speaks of the data inside an archive, and of the newest copy that should be there. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { flattenTree } from '../../electron/contract/proof-tree.ts';
 import type { BackupProof } from '../../electron/contract/prove.ts';
@@ -24,6 +24,8 @@ function pack(name: string, script: string): string {
 
 beforeAll(() => {
   shell(`sqlite3 full "CREATE TABLE users(mail, created_at); INSERT INTO users VALUES ('${ROW}', '2020-03-01'), ('b', NULL)"
+    sqlite3 orders "CREATE TABLE orders(id, code); WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 900)
+      INSERT INTO orders SELECT i, hex(randomblob(16)) FROM n"
     sqlite3 unused "CREATE TABLE users(mail)"; echo text > page; tar -czf files.tgz page`);
 });
 afterAll(() => {
@@ -80,11 +82,52 @@ describe('the parts of a backup', () => {
     expect(nodesOf(proof)).toEqual([`0 ${name}.tar.gz ${outcome}`, `1 ${FAR}/shop.sql.gz ${ofPart}`]);
   });
 
-  it('do not include the SQL that programs bring', async () => {
+  it('list the dumps that programs ship without opening them, and ignore their other SQL', async () => {
     const script = `${NOISE}; for at in usr/share/doc/shop srv/shop/app/testdata; do
         mkdir -p $at; ${DUMP} | head -c 110 | gzip > $at/shop.sql.gz; done
       mkdir -p ${FAR}; echo 'SELECT 1;' | tee ${FAR}/report.sql | gzip > ${FAR}/query.sql.gz; : > ${FAR}/later.sql`;
-    expect(nodesOf((await prove(pack('programs', script))).proof)).toEqual(['0 programs.tar.gz pass']);
+    expect(nodesOf((await prove(pack('programs', script))).proof)).toEqual([
+      '0 programs.tar.gz pass',
+      '1 srv/shop/app/testdata/shop.sql.gz unknown',
+      '1 usr/share/doc/shop/shop.sql.gz unknown',
+    ]);
+  });
+
+  const ORDERS = `sqlite3 ../orders .dump`;
+
+  it.each([
+    ['media/usb/backup/shop.sql', 'head -c 9000'],
+    ['documents/backup/shop.sql', 'head -c 9000'],
+    ['uploads/shop.sql', 'head -c 9000'],
+    ['db/updates.sql', 'head -c 9000'],
+    ['db/export.txt', 'head -c 9000'],
+    ['db/monday', 'head -c 9000 | gzip'],
+    ['db/shop.dmp.gz', 'gzip | head -c 5000'],
+    ['db/shop.bak.gz', 'gzip | head -c 5000'],
+    ['db/shop.bak.xz', 'head -c 9000 | xz'],
+    ['db/shop.dmp.gz', ': | gzip'],
+  ])('fail it with a truncated dump that is most of it, whatever its name: %s, %s', async (path, filter) => {
+    const name = `named-${`${path}-${filter}`.replace(/\W+/gu, '-')}`;
+    const { status, proof } = await prove(pack(name, `mkdir -p ${dirname(path)}; ${ORDERS} | ${filter} > ${path}`));
+    expect([status, ...nodesOf(proof)]).toEqual([1, `0 ${name}.tar.gz fail`, `1 ${path} fail`]);
+  });
+
+  it.each([
+    ['an unused database in a project', 'mkdir blog; echo pass > blog/manage.py; cp ../unused blog/db.sqlite3'],
+    ['a database of no bytes in a project', 'mkdir blog; echo pass > blog/views.py; : > blog/db.sqlite3'],
+    ['an unused database among other files', `${NOISE}; mkdir -p dev/a; cp ../unused dev/a/notes.db`],
+    [
+      'a half-written browser profile',
+      'mkdir -p .mozilla/firefox/x1.default; head -c 5000 ../full > .mozilla/firefox/x1.default/places.sqlite',
+    ],
+    ['an empty zip of a user', `${NOISE}; { printf 'PK\\005\\006'; head -c 18 /dev/zero; } > Archive.zip`],
+    ['a query', `${NOISE}; echo 'SELECT * FROM users;' > report.sql`],
+    ['the schema of a program', `echo {} > package.json; sqlite3 ../unused .dump > schema.sql`],
+    ['a spreadsheet', `${NOISE}; zip -q budget.xlsx photo; rm photo`],
+  ])('do not warn about %s', async (what, script) => {
+    const name = `quiet-${what.replaceAll(' ', '-')}`;
+    shell(`mkdir ${name}; cd ${name}; echo text > home.txt; ${script}; tar -czf ../${name}.tar.gz .`);
+    expect((await prove(`${name}.tar.gz`)).proof).toMatchObject({ outcome: 'pass' });
   });
 
   it('are a warning if an archive holds no file, but not if a git repository is new', async () => {
@@ -187,4 +230,56 @@ describe('the copies in a place', () => {
     const folder = lay('apart', { 'mail-2020-03-20.tgz': 1, 'site-2020-03-01.tgz': 20 });
     expect(await found(folder)).toEqual(['mail mail-2020-03-20.tgz 1 warn', 'site site-2020-03-01.tgz 1 pass']);
   });
+});
+
+describe('a folder of plain files', () => {
+  const documents = (folder: string, count = 8): string =>
+    `mkdir -p ${folder}; for n in $(seq ${count}); do seq $n 999 > ${folder}/letter-$n.txt; done`;
+  const found = async (folder: string): Promise<string[]> =>
+    (await prove(folder)).proofs.map(({ backup, evidence, outcome }) =>
+      [backup.name, backup.engine, JSON.stringify(evidence['files'] ?? null), outcome].join(' '),
+    );
+
+  it('is one backup, also with a zip, an unused database and a dated folder in it', async () => {
+    shell(`${documents('mirror/Accounts')}; ${documents('mirror/Office')}; ${documents('mirror/Office/2020-03-01', 2)}
+      zip -q mirror/Office/old.zip page; mkdir -p mirror/dev/a; cp unused mirror/dev/a/db.sqlite3`);
+    expect(await found('mirror')).toEqual(['mirror folder 20 pass']);
+  });
+
+  it('is tested beside a dump, which stays what the address means for a restore', async () => {
+    shell(`${documents('nas/uploads')}; sqlite3 full .dump > nas/shop.sql`);
+    expect((await found('nas')).toSorted()).toEqual(['shop sqlite-text null pass', 'uploads folder 8 pass']);
+    expect((await place.run('restore', 'nas', '--to', 'from-nas.sqlite')).status).toBe(0);
+  });
+
+  it('fails with a truncated dump deep inside it', async () => {
+    shell(`${documents('deep-mirror/www')}; mkdir -p deep-mirror/var/backups
+      sqlite3 orders .dump | head -c 9000 > deep-mirror/var/backups/shop.sql`);
+    expect(await found('deep-mirror')).toEqual(['deep-mirror folder 9 fail']);
+  });
+
+  it.each([
+    ['what a failed job leaves', 'for f in backup.sh backup.log SHA256SUMS README notes.txt; do echo text > $f; done'],
+    [
+      'backups that ransomware renamed',
+      'echo pay > README.txt; for d in 1 2 3 4 5 6 7; do head -c 999 /dev/urandom > shop-2020-03-0$d.sql.gz.locked; done',
+    ],
+  ])('is not %s', async (what, script) => {
+    const name = what.replaceAll(' ', '-');
+    shell(`mkdir ${name}; cd ${name}; ${script}`);
+    expect((await place.run('prove', name, '--no-save')).status).toBe(3);
+  });
+});
+
+describe('the time of a backup', () => {
+  it.each(['nightly-2020-03-01', '2020/03/01'])(
+    'is that of its folder %s in every listing and test',
+    async (folder) => {
+      const top = `copied-${folder.length}`;
+      shell(`install -D files.tgz ${top}/${folder}/site.tgz`);
+      const { proof } = await prove(top);
+      const day = (time: unknown): string => new Date(String(time)).toLocaleDateString('sv');
+      expect([day(proof.copy.made_at), day(proof.evidence['made_at'])]).toEqual(['2020-03-01', '2020-03-01']);
+    },
+  );
 });

@@ -80,7 +80,7 @@ describe('prove', () => {
 
   it('goes on beside a repository that cannot be listed, and beside 600 other files', async () => {
     shell(`mkdir -p full/docs full/chain; cd full; cp ../wiki wiki.db; touch -d '1 hour ago' wiki.db; touch chain/duplicity-full.x
-      for n in $(seq 600); do echo text > docs/letter$n.odt; done`);
+      for n in $(seq 600); do echo text > letter$n.odt; done`);
     const { status, proof, errors } = await prove('full');
     expect([status, proof.outcome, errors.length]).toEqual([1, 'warn', 1]);
     expect(proof.backup.passed_over).toMatchObject([{ reason: 'too-many', count: 100 }, { count: 500 }]);

@@ -198,11 +198,11 @@ async function judgeAndKeep(
 
 function otherSources(
   source: BackupSource,
-  { others, other_stanzas: stanzas = [], pattern }: OpenedBackup['backup'],
+  { others, other_folders: folders = [], other_stanzas: stanzas = [], pattern }: OpenedBackup['backup'],
   known: readonly BackupSource[],
 ): BackupSource[] {
   return [
-    ...others.map((at) => ({ ...source, at })),
+    ...[...others, ...folders].map((at) => ({ ...source, at })),
     ...stanzas.map((stanza) => ({ ...source, at: pattern, stanza })),
   ].filter(({ at, stanza }) => !known.some((one) => one.at === at && one.stanza === stanza));
 }

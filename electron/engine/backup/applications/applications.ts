@@ -47,6 +47,11 @@ export const APPLICATIONS: readonly Application[] = [
         { field: ':skipped', is: /\bdb\b/u, text: 'It says that the database was skipped (skipped: db).' },
         { field: ':skipped', is: /\brepositories\b/u, text: 'It says that the repositories were skipped.' },
         { field: ':skipped', is: /\b(?:uploads|lfs)\b/u, text: 'It says that uploads or LFS objects were skipped.' },
+        {
+          field: ':repositories_server_side',
+          is: /^true$/u,
+          text: 'It contains no repository: they were backed up on the server side, to the object storage of Gitaly. Test that backup too.',
+        },
       ],
     },
     database: {

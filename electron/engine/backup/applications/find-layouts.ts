@@ -5,10 +5,10 @@ import type { BackupFault } from '../../../contract/readiness.ts';
 import { countOf } from '../../../contract/wording.ts';
 import { readAt, withFile } from '../../base/files/file-access.ts';
 import { type RestoredFiles, commonFolder } from '../core/restored-files.ts';
-import { USERS_FOLDERS } from '../names/users-folders.ts';
 import type { Application, Layout, Manifest } from './application.ts';
 import { APPLICATIONS } from './applications.ts';
 import { readManifest, valuesOf } from './read-manifest.ts';
+import { FOREIGN_FOLDERS } from '../names/folders.ts';
 
 /** In whole sentences, without a value of the backup. */
 export type Finding = { text: string; advice?: string; isOfLayout?: boolean } & (
@@ -81,7 +81,7 @@ function findRoots({ file }: Layout, telling: readonly string[], common: string)
     const index = name.search(pattern);
     if (index < 0 || roots.has(name.slice(0, index))) continue;
     const below = name.slice(0, index).slice(common.length);
-    if (!USERS_FOLDERS.test(below) && !below.includes('/files/')) roots.set(name.slice(0, index), name);
+    if (!FOREIGN_FOLDERS.test(below) && !below.includes('/files/')) roots.set(name.slice(0, index), name);
     if (roots.size === MOST_ROOTS) break;
   }
   return roots;

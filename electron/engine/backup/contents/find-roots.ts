@@ -2,19 +2,19 @@
 import { isSharedFolder } from '../../../contract/system-answers.ts';
 import type { RestoredFile } from '../core/restored-files.ts';
 import { mayBeSettings } from '../names/settings-files.ts';
-import { USERS_FOLDERS } from '../names/users-folders.ts';
+import { FOREIGN_FOLDERS } from '../names/folders.ts';
+import { kindOfEnding } from '../names/endings.ts';
 
 type File = Pick<RestoredFile, 'name' | 'size'>;
 type Entry = [path: string, files: File[]];
 
 const MOST_ROOTS = 8;
-const DUMP = /\.(?:sql|dump|pgdump|pgc|psql)(?:\.\w+){0,2}$/iu;
 
 function entriesOf(folder: string, files: readonly File[]): Entry[] {
   return [...Map.groupBy(files, ({ name }) => `${folder}${/^[^/]*\/?/u.exec(name.slice(folder.length))?.[0] ?? ''}`)];
 }
 
-const isDump = ({ name }: File): boolean => DUMP.test(name) && !USERS_FOLDERS.test(name);
+const isDump = ({ name }: File): boolean => kindOfEnding(name) === 'dump' && !FOREIGN_FOLDERS.test(name);
 const isOnlyDumps = ([, files]: Entry): boolean => files.every(isDump);
 
 /** A backup script has collected these, so they do not lie together on the server. */
@@ -37,6 +37,7 @@ function rootsOf(entry: Entry, above: string, isAlone: boolean): string[] {
   const inside = entriesOf(path, files);
   const isAbsolute = isSharedFolder(path.slice(0, path.indexOf('/')));
   const isOnlyWay = isAbsolute && inside.length === 1 && inside[0]?.[0].endsWith('/') === true;
-  const goesOn = isSharedFolder(path) || (!USERS_FOLDERS.test(path) && (isOnlyWay || (isAlone && isCollected(inside))));
+  const goesOn =
+    isSharedFolder(path) || (!FOREIGN_FOLDERS.test(path) && (isOnlyWay || (isAlone && isCollected(inside))));
   return goesOn ? inside.flatMap((one) => rootsOf(one, path, inside.length === 1)) : [path];
 }

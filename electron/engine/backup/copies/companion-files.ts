@@ -4,10 +4,13 @@ import { basename, dirname, join } from 'node:path';
 import type { BackupContext } from '../core/context.ts';
 import { unpackBesideInZip } from '../layers/unpack-zip.ts';
 import { readCompressed, type CompressionFacts } from '../layers/read-compressed.ts';
+import { anyEnding } from '../names/endings.ts';
+
+const COMPRESSED = new RegExp(`^(.+)(${anyEnding('compression')})$`, 'iu');
 
 /** Names under which one may lie, the likeliest first: `wiki.db.gz` and `-wal` give `wiki.db-wal.gz`, `wiki.db-wal`, `wiki.db.gz-wal`. */
 export function companionNames(name: string, suffix: string): string[] {
-  const [, stem, extension] = /^(.+)(\.(?:gz|zst|xz|bz2|lz4|lz|zip))$/iu.exec(name) ?? [];
+  const [, stem, extension] = COMPRESSED.exec(name) ?? [];
   return stem === undefined || extension === undefined
     ? [`${name}${suffix}`]
     : [`${stem}${suffix}${extension}`, `${stem}${suffix}`, `${name}${suffix}`];

@@ -9,16 +9,17 @@ import { detectCompression } from '../layers/compression.ts';
 import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
 import type { PlacedFile } from '../sources/place.ts';
 import { detectUnopenedKind } from '../formats/unopened-kinds.ts';
-import { ROTATED, timeOfFolder } from './folder-time.ts';
-import { hasBackupName, isDated, isPattern, seriesPattern, untaggedPattern } from '../names/series.ts';
+import { ROTATED, timeOfFolder, measureFolder } from './folder-time.ts';
+import { isDated, isPattern, seriesPattern, untaggedPattern } from '../names/series.ts';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { joinFolders } from './join-folders.ts';
+import { anyEnding, hasBackupName } from '../names/endings.ts';
 
 /** With fewer files, a dated folder is more likely what a failed job has left. */
-const FEWEST_FILES = 6;
+export const FEWEST_FILES = 6;
 /** Of the files near the top, the largest are opened to see whether they are backups. */
 const MOST_SNIFFED = 20;
-const NOTES = /\.(?:log|err|out|md5|sha\d+|lock|pid)$|SUMS$/iu;
+export const JOB_FILES = new RegExp(`${anyEnding('job')}$|SUMS$`, 'iu');
 
 type Item = PlacedFile & { folder?: unknown };
 
@@ -49,13 +50,13 @@ export function findDatedFolders(at: string, items: readonly Item[]): PlacedFile
   });
 }
 
-/** For a check that names this kind: the folders that its address means, or the copies in it. */
-export function findFoldersOfCheck(at: string): PlacedFile[] {
-  const copies = isDated(posix.basename(at)) ? [] : foldersIn(at);
+/** For a check that names this kind: the folders that its address means, or the copies in it. @param isOneCopy not those in it */
+export function findFoldersOfCheck(at: string, isOneCopy: boolean): PlacedFile[] {
+  const copies = isOneCopy || isDated(posix.basename(at)) ? [] : foldersIn(at);
   const named = isPattern(at) && !existsSync(at) ? globSync(at).map((path) => toSlashes(path)) : [at];
   return (copies.length > 0 ? copies : named)
     .filter((path) => isFolder(path))
-    .map((path) => ({ at: path, size: bytesOf(listFiles(path)), mtimeMs: timeOfFolder(path) }));
+    .map((path) => ({ at: path, ...measureFolder(path) }));
 }
 
 /** Plain files are left out by the listing, because a look at each of 10,000 copies takes long. */
@@ -75,7 +76,7 @@ const isBackup = (item: Item): boolean => item.folder !== undefined || hasBackup
 /** Any backup in the two top levels, or more backups than other files. */
 function holdsBackups(folder: string, items: readonly Item[]): boolean {
   if (items.some((item) => item.folder !== undefined && folder.startsWith(`${item.at}/`))) return true;
-  const inside = below(folder, items).filter(({ at }) => !NOTES.test(at));
+  const inside = below(folder, items).filter(({ at }) => !JOB_FILES.test(at));
   const near = inside.filter(({ at }) => at.slice(folder.length + 1).split('/').length <= 2);
   const largest = (inside.length < FEWEST_FILES ? inside : near)
     .toSorted((a, b) => b.size - a.size)
@@ -94,7 +95,7 @@ function areWholeSystems(folders: readonly string[], named: string, items: reado
     // Where one night is named, the others were not listed.
     const all = folders.includes(named) && folder !== named ? listNight(folder) : below(folder, items);
     const inside = all
-      .filter(({ at }) => !NOTES.test(at))
+      .filter(({ at }) => !JOB_FILES.test(at))
       .map((item) => ({ name: item.at.slice(folder.length + 1), isBackup: isBackup(item) }));
     const backups = inside.filter((one) => one.isBackup).map(({ name }) => name);
     const plain = inside.filter((one) => !one.isBackup && one.name.includes('/') && !isCompanionFile(one.name)).length;
@@ -114,7 +115,7 @@ function listNight(folder: string): Item[] {
 }
 
 /** Documents of office programs are zips too. */
-function beginsAsBackup({ at }: Item): boolean {
+export function beginsAsBackup({ at }: Item): boolean {
   const head = attempt(() => firstBytes(at));
   if (head === null || detectCompression(head) === 'zip') return false;
   return (detectCompression(head) ?? detectEngine(head) ?? detectUnopenedKind(head) ?? detectEncryption(at)) !== null;
@@ -126,7 +127,7 @@ function holdsFiles(folder: string): boolean {
   for (const parent of folders)
     for (const entry of readdirSync(parent, { withFileTypes: true })) {
       if (entry.isDirectory()) folders.push(`${parent}/${entry.name}`);
-      if (entry.isFile() && !NOTES.test(entry.name) && !hasBackupName(entry.name)) missing -= 1;
+      if (entry.isFile() && !JOB_FILES.test(entry.name) && !hasBackupName(entry.name)) missing -= 1;
       if (missing === 0) return true;
     }
   return false;

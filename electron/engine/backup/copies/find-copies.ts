@@ -1,15 +1,15 @@
 /** The one finder: from an address to the copies that lie there, for `prove`, for checks and for the night. Nothing is opened here. */
 import { posix } from 'node:path';
-import type { BackupEngine } from '../../../contract/check.ts';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { hasUnfinishedName } from '../../base/files/unfinished.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { DEEPEST, type Place } from '../sources/place.ts';
 import { findDatedFolders, findFoldersOfCheck } from './dated-folders.ts';
 import { type JoinedItem, joinFolders } from './join-folders.ts';
-import { type BackupTime, dateBackup } from '../names/made-at.ts';
+import { type BackupTime, dateBackup, nameWithDate } from '../names/made-at.ts';
 import { isPattern, seriesPattern } from '../names/series.ts';
 import { listBesidePieces } from './split-file.ts';
+import type { BackupSpec } from '../core/spec.ts';
 
 export interface FoundCopy extends JoinedItem {
   /** Its path below the place that was named. */
@@ -36,19 +36,22 @@ export interface FoundCopies {
   others: PlacedCopy[];
 }
 
+type Known = Pick<BackupSpec, 'engine' | 'listedAs'>;
+
 /**
- * @param engine the kind that a check names. All that its address means are copies of one backup then: the files that fit a
+ * @param spec of a backup whose kind is known. All that its address means are copies of one backup then: the files that fit a
  * pattern or lie in the folder itself, and in an object store all keys with that beginning.
  */
-export async function findCopies(address: string, place: Place, engine?: BackupEngine): Promise<FoundCopies> {
+export async function findCopies(address: string, place: Place, spec?: Known): Promise<FoundCopies> {
+  const engine = spec?.engine;
   const at = address.replace(/\/+$/u, '');
-  const items = await listItems(address, at, place, engine);
+  const items = await listItems(address, at, place, spec);
   const named = items.find((item) => item.at === at && item.closed === undefined);
   const base = baseOf(at, named === undefined ? items : null);
   // Of two that are equally new, a check on this laptop has always taken the first name.
   const tie = engine !== undefined && place.isLocal ? -1 : 1;
   const all = (named === undefined || engine === undefined ? items : [named])
-    .map((item) => dated(item, base, place, engine))
+    .map((item) => placeCopy(item, base, place, item === named ? spec?.listedAs : undefined))
     .toSorted((a, b) => b.madeMs - a.madeMs || b.mtimeMs - a.mtimeMs || (a.name < b.name ? tie : -tie))
     .toSorted((a, b) => Number(b.at === at) - Number(a.at === at));
   const {
@@ -64,8 +67,9 @@ export async function findCopies(address: string, place: Place, engine?: BackupE
   return { at, base, isNamedAlone: named !== undefined, copies, unfinished, others };
 }
 
-async function listItems(address: string, at: string, place: Place, engine?: BackupEngine): Promise<JoinedItem[]> {
-  const plain = place.isLocal && engine === 'folder' ? findFoldersOfCheck(at) : [];
+async function listItems(address: string, at: string, place: Place, spec?: Known): Promise<JoinedItem[]> {
+  const engine = spec?.engine;
+  const plain = place.isLocal && engine === 'folder' ? findFoldersOfCheck(at, spec?.listedAs !== undefined) : [];
   if (plain.length > 0) return plain.map(asFolderOfFiles);
   const marks = engine === undefined ? undefined : FORMATS[engine].marks;
   const files = await place.list(address, marks && { depth: 1 + (marks.folder ? (marks.depth ?? DEEPEST) : 0) });
@@ -106,19 +110,12 @@ function baseOf(at: string, items: readonly JoinedItem[] | null): string {
   return items.every((item) => item.at.startsWith(`${at}/`)) ? at : posix.dirname(at.replace(/[*?[{].*$/su, '*'));
 }
 
-function dated(item: JoinedItem, base: string, place: Place, engine?: BackupEngine): PlacedCopy {
+/** @param listedAs its name in an earlier listing of its whole series */
+export function placeCopy(item: JoinedItem, base: string, place: Place, listedAs?: string): PlacedCopy {
   const name = item.at.slice(base.length).replace(/^\//u, '');
   const format = place.isLocal && item.folder?.engine != null ? FORMATS[item.folder.engine] : null;
   const stated = format === null || 'repository' in format ? undefined : format.statedTime?.(item.at);
   const mtimeMs = stated?.at ?? item.mtimeMs;
-  const telling = engine === undefined ? name.replaceAll('/', '-') : nameForCheck(item, place);
-  const madeAt = dateBackup({ name: telling, fileMs: mtimeMs, stated });
+  const madeAt = dateBackup({ name: nameWithDate(item.at, listedAs ?? name), fileMs: mtimeMs, stated });
   return { ...item, name, mtimeMs, madeAt, madeMs: madeAt.at };
-}
-
-/** A check judges the age, so of the folders around a copy it believes only one whose name is nothing but a date. */
-function nameForCheck({ at, folder }: JoinedItem, place: Place): string {
-  const [own, around] = [posix.basename(at), posix.basename(posix.dirname(at))];
-  if (place.isStore === true) return folder === undefined ? own : '';
-  return /\d{4}/u.test(own) || !/^[\d\-_.T:]+$/u.test(around) ? own : around;
 }

@@ -1,6 +1,8 @@
-/** When a folder of plain files was made. The times of its files do not tell: rsync keeps those of the originals. */
+/** When a folder of plain files was made. rsync keeps the times of the originals, so they count only if the name has no date. */
+import { basename } from 'node:path';
 import { statSync } from 'node:fs';
-import { isFolder } from '../../base/files/file-access.ts';
+import { isFolder, listFiles } from '../../base/files/file-access.ts';
+import { isDated } from '../names/series.ts';
 
 /** As rsnapshot names its folders: daily.0 is the newest. */
 export const ROTATED = /(?<=(?:hourly|daily|weekly|monthly|yearly|alpha|beta|gamma|delta)\.)\d+$/u;
@@ -13,4 +15,12 @@ export function timeOfFolder(path: string): number {
     if (isFolder(newer)) return Math.min(own, timeOfFolder(newer) - 1000);
   }
   return own;
+}
+
+/** A mirror without a date is at least as recent as its latest file. */
+export function measureFolder(path: string): { size: number; mtimeMs: number } {
+  const [files, now] = [listFiles(path), Date.now()];
+  const size = files.reduce((sum, file) => sum + file.size, 0);
+  if (isDated(basename(path)) || files.length === 0) return { size, mtimeMs: timeOfFolder(path) };
+  return { size, mtimeMs: files.reduce((latest, { mtimeMs }) => Math.max(latest, Math.min(mtimeMs, now)), 0) };
 }

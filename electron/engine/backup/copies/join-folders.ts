@@ -6,8 +6,8 @@ import { ENGINES, FORMATS, repositoryOf } from '../formats/formats.ts';
 import type { PlacedFile } from '../sources/place.ts';
 import { remainsOf, UNOPENED_KINDS, type UnopenedKind } from '../formats/unopened-kinds.ts';
 import { backupTitle } from './detect-content.ts';
-import { hasBackupName } from '../names/series.ts';
 import { type JoinedFile, joinSplitFiles } from './split-file.ts';
+import { hasBackupName } from '../names/endings.ts';
 
 export interface JoinedItem extends JoinedFile {
   /** Of a folder that is one backup as a whole: its kind, and the files that show it. */

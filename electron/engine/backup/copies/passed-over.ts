@@ -3,14 +3,13 @@ import { posix } from 'node:path';
 import { PassedOver } from '../../../contract/prove.ts';
 import { forPeople } from '../contents/count-tables.ts';
 import type { FoundCopy } from './find-copies.ts';
-import { hasBackupName, isDated, seriesPattern } from '../names/series.ts';
+import { isDated, seriesPattern } from '../names/series.ts';
+import { endsIn, hasBackupName } from '../names/endings.ts';
 
 export type PassedFiles = Partial<Record<PassedOver['reason'], readonly FoundCopy[]>>;
 
 const NAMES_SHOWN = 3;
-/** Disk images, and the backups of programs that Blackstart does not know. */
-const FOREIGN_ENDING =
-  /\.(?:vbk|vib|tibx?|qcow2|vmdk|vhdx?|img|wim|bkf|bkp|fbk|trn|bacpac|mdf|aof|ldif|rar|xb|xbstream)$/iu;
+const FOREIGN_ENDING = endsIn('foreign');
 const SILENT_ENDING = /(?:^[^.]*|\.(?:bin|dat|data|raw|\d+))$/iu;
 
 export function listPassedOver(files: PassedFiles): PassedOver[] {

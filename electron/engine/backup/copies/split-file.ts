@@ -11,7 +11,7 @@ import { detectEngine } from '../formats/formats.ts';
 import { detectCompression } from '../layers/compression.ts';
 import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
 import type { Place, PlacedFile } from '../sources/place.ts';
-import { hasBackupName } from '../names/series.ts';
+import { hasBackupName } from '../names/endings.ts';
 
 export interface SplitFile {
   /** Of the whole: shop.sql.gz */

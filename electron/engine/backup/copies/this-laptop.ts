@@ -13,9 +13,10 @@ import { dirname, join, sep } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { attempt, errorCode } from '../../base/platform/attempt.ts';
-import { hasBackupName, isPattern } from '../names/series.ts';
+import { isPattern } from '../names/series.ts';
 import { DEEPEST, NO_BACKUPS, type Place, type PlacedFile } from '../sources/place.ts';
 import { ENGINES, repositoryOf } from '../formats/formats.ts';
+import { hasBackupName } from '../names/endings.ts';
 
 export const THIS_LAPTOP: Place = {
   isLocal: true,

@@ -4,7 +4,11 @@ import type { BackupSource } from '../../../contract/prove.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 /** It has the fields of a `backup` check, with the format resolved. */
-export type BackupSpec = ProbeOf<'backup'> & { engine: BackupEngine };
+export type BackupSpec = ProbeOf<'backup'> & {
+  engine: BackupEngine;
+  /** Set if `at` is one backup that was picked from a listing: its name there. It is dated by the same name as in the listing. */
+  listedAs?: string | undefined;
+};
 
 /** The name of the passphrase or key that opens the backup. */
 export const BACKUP_SECRET = 'backup_key';

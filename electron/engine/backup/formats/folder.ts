@@ -1,4 +1,4 @@
-/** `folder`: plain files in a dated or rotated folder, as rsync and rsnapshot leave them. They are read where they lie; restoring is copying. */
+/** `folder`: plain files in a folder, as rsync and rsnapshot leave them. They are read where they lie; restoring is copying. */
 import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { relative } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -23,7 +23,7 @@ const PAUSE_EVERY_MS = 50;
 
 export const folder: FileFormat = {
   title: () => 'folder of files',
-  // It has no marks: `copies/dated-folders.ts` knows it by its name and by what it does not hold.
+  // It has no marks: `copies/dated-folders.ts` and `copies/plain-folders.ts` find it by what it does not contain.
   marks: {},
   content: FILES,
   stockCommands: ({ input, folder: to }) => [copyFolder(input.file, to)],

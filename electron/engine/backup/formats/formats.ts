@@ -55,7 +55,7 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
 };
 
 export const KINDS_READ =
-  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, data files of PostgreSQL, SQLite, snapshots of Redis, etcd and Vault, archives of tar, zip and 7z, git repositories, dated folders of files, and backups of restic, Litestream, Borg, Duplicity, pgBackRest, Barman, mariabackup and Velero.';
+  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, data files of PostgreSQL, SQLite, snapshots of Redis, etcd and Vault, archives of tar, zip and 7z, git repositories, folders of files, and backups of restic, Litestream, Borg, Duplicity, pgBackRest, Barman, mariabackup and Velero.';
 
 /** In the order of the table. */
 export const ENGINES = Object.keys(FORMATS).map((name) => BackupEngine.parse(name));

@@ -12,6 +12,7 @@ import { isPassingTable } from '../names/comes-and-goes.ts';
 import type { Content } from '../contents/content.ts';
 import type { PartNode, BackupNode } from '../tree/node.ts';
 import type { NodeVerdict } from './node-verdict.ts';
+import { MOST_SHARE } from '../parts/role-of-part.ts';
 
 export interface JudgedPart extends PartNode {
   /** Null if it was not opened. */
@@ -66,7 +67,9 @@ function tablesOf({ name, content, result }: JudgedPart): CountedTable[] {
 }
 
 function findWorst(listed: JudgedParts['listed'], hasData: boolean): PartsVerdict | null {
-  const notRestored = listed.filter(({ isDatabase, shown }) => isDatabase && shown.outcome === 'unknown').length;
+  const notRestored = listed.filter(
+    ({ found, isDatabase, shown }) => found.role !== 'listed' && isDatabase && shown.outcome === 'unknown',
+  ).length;
   for (const outcome of ['fail', 'unknown', 'warn'] as const) {
     const [worst, ...more] = listed.filter((part) => meaningOf(part, part.shown, hasData) === outcome);
     if (worst === undefined) continue;
@@ -102,7 +105,7 @@ function describePart({ name, outcome, summary }: ProofNode): string {
 
 /** @param hasData whether some database of the backup has rows */
 function toNode(part: JudgedPart, hasData: boolean): ProofNode | null {
-  const { found, name, title, content, result } = part;
+  const { name, title, result } = part;
   const { amount, parts } = result;
   const node = (outcome: ProofOutcome, text: string): ProofNode => ({
     name,
@@ -113,28 +116,41 @@ function toNode(part: JudgedPart, hasData: boolean): ProofNode | null {
     parts,
   });
   const isEmpty = result.evidence.fault === 'empty' && !parts.some(({ outcome }) => outcome === 'fail');
-  const holds = content === null ? null : content.isFiles === true ? 'files' : 'database';
   const { note } = result.evidence;
   if (result.outcome === 'pass')
     return node('pass', amount === '' ? result.summary : `${amount} came back.${note === undefined ? '' : ` ${note}`}`);
   if (!isEmpty) return node(result.outcome, result.summary);
-  // Far from the top, a database without rows may be a program's template. A dump without any text is a job that failed.
-  if (!found.isOwn) return content === null && found.named === 'dump' ? node('fail', result.summary) : null;
+  const empty = judgeEmpty(part, hasData);
+  return empty && node(empty.outcome, empty.summary ?? result.summary);
+}
+
+/** @returns null if the empty part is not worth showing */
+function judgeEmpty(part: JudgedPart, hasData: boolean): { outcome: ProofOutcome; summary?: string } | null {
+  const { found, name, content } = part;
+  const holds = content === null ? null : content.isFiles === true ? 'files' : 'database';
+  if (found.mayBeUnused)
+    return { outcome: 'pass', summary: 'It has no rows. That is normal for an unused database or a cache.' };
+  // A dump without any text is a job that failed, wherever it is.
+  if (found.role !== 'main') return content === null && found.named === 'dump' ? { outcome: 'fail' } : null;
   const isArchive = holds === 'files' && repositoryOf(found.folder?.engine) === null;
-  // GitLab packs an archive for each of its features, also for those that nobody uses. A git repository may be new.
+  // GitLab packs an archive for each of its features, also for unused ones. A git repository may be new.
   if (isArchive && found.share < 1)
     return found.layout === undefined && found.folder === undefined
-      ? node('warn', 'It holds no file. Check that its folder was mounted when it was packed.')
-      : node('pass', 'It holds no file.');
-  if (holds === 'database' && hasData && isPassingTable(posix.basename(name))) return node('pass', 'It holds no rows.');
+      ? { outcome: 'warn', summary: 'It holds no file. Check that its folder was mounted when it was packed.' }
+      : { outcome: 'pass', summary: 'It holds no file.' };
+  if (holds === 'database' && hasData && isPassingTable(posix.basename(name)))
+    return { outcome: 'pass', summary: 'It holds no rows.' };
   // An empty dump is a job that failed. An empty database beside a full one may never have been used.
-  const mayBeUnused = hasData && found.layout === undefined && (holds === 'database' || found.named === 'database');
-  return node(mayBeUnused ? 'warn' : 'fail', result.summary);
+  const isBesideData = hasData && found.layout === undefined && (holds === 'database' || found.named === 'database');
+  return { outcome: isBesideData ? 'warn' : 'fail' };
 }
 
 /** The main content decides the whole; of a side part it is enough to warn. */
-function meaningOf({ found, isDatabase }: JudgedPart, { outcome }: ProofNode, hasData: boolean): ProofOutcome {
+function meaningOf({ found, isDatabase, result }: JudgedPart, { outcome }: ProofNode, hasData: boolean): ProofOutcome {
+  if (found.role === 'listed') return 'pass';
+  // The schema or the seed data of a program need not load alone. Only truncation is a fault there.
+  if (found.mayBeUnused && found.sniffed === 'dump' && result.evidence.fault !== 'cut-off') return 'pass';
   if (outcome === 'pass' || outcome === 'warn') return outcome;
-  const isMain = found.share > 0.5 || found.layout?.isLocked === true || (isDatabase && !hasData);
-  return found.isOwn && found.isSuperseded !== true && (outcome === 'fail' || isMain) ? outcome : 'warn';
+  const isMain = found.share > MOST_SHARE || found.layout?.isLocked === true || (isDatabase && !hasData);
+  return found.role === 'main' && found.isSuperseded !== true && (outcome === 'fail' || isMain) ? outcome : 'warn';
 }

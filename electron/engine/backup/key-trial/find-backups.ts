@@ -8,12 +8,12 @@ import { findCopies, type FoundCopy } from '../copies/find-copies.ts';
 import { type CopySeries, groupSeries } from '../copies/group-series.ts';
 import { warnOfMissingCopies } from '../copies/missing-copies.ts';
 import { isUnfinishedOf } from '../copies/passed-over.ts';
-import { hasBackupName } from '../names/series.ts';
 import type { RepositoryFormat } from '../formats/format.ts';
 import { FORMATS } from '../formats/formats.ts';
 import { withoutGrowingCopies } from '../recognise/recognise.ts';
 import type { Place } from '../sources/place.ts';
 import { nameEncryption } from './try-file.ts';
+import { hasBackupName } from '../names/endings.ts';
 
 const MOST_BACKUPS = 20;
 const MOST_LOOKED_AT = 500;

@@ -1,4 +1,4 @@
-/** When a backup was made: as it says itself, else as its name says, else by its file's time, which a copy may have changed. */
+/** The one rule that dates a backup: by its own content, else by its name, else by its file's time, which copying may reset. */
 import { parseTimeInName } from '../../base/files/date-in-name.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
 
@@ -30,6 +30,17 @@ const SLACK_MS = 120_000;
 const [BEHIND_MS, AHEAD_MS] = [12 * HOUR_MS, 14 * HOUR_MS];
 /** A backup that began late in the day may have ended on the next. */
 const NIGHT_MS = 6 * HOUR_MS;
+
+/**
+ * The date can be in the name of a folder below the series, or in folders around it whose names are only a date. Other folders
+ * around it do not count: `release-2019-01-01/db.sql` may be overwritten every night.
+ * @param at its whole path @param name its path below the folder of its series
+ */
+export function nameWithDate(at: string, name: string): string {
+  const own = name.replaceAll('/', '-');
+  const around = /(?<=\/)(?:[\d\-_.T:]+\/)+(?=[^/]+$)/u.exec(at)?.[0] ?? '';
+  return parseTimeInName(own) === null ? `${around.replaceAll('/', '-')}${at.slice(at.lastIndexOf('/') + 1)}` : own;
+}
 
 /** @param fileMs when the file was last written, or stored */
 export function dateBackup(about: { name: string; fileMs: number; stated?: StatedBackupTime | undefined }): BackupTime {

@@ -1,5 +1,6 @@
 /** Which of the things in one place are copies of the same backup: those whose names differ only in their date. */
 import { posix } from 'node:path';
+import { BACKUP_ENDINGS } from './endings.ts';
 
 const YEAR = String.raw`(?:19|20)\d\d`;
 const DATE = String.raw`${YEAR}[-_./]?[01]\d[-_./]?[0-3]\d|[0-3]\d[-_.]?[0-3]\d[-_.]?${YEAR}|(?:[23]\d[-_.]?(?:0[1-9]|1[0-2])[-_.]?[0-3]\d|[0-3]\d[-.][0-3]\d[-.][23]\d)(?![-_.]?${YEAR}[-_.]?[01]\d[-_.]?[0-3]\d)|${YEAR}-W?\d\d|20[23]\d(?:_?[WK]W?|_)?(?:[0-4]\d|5[0-3])`;
@@ -13,13 +14,9 @@ const STAMPS = new RegExp(String.raw`(?:${STAMP})(?:[-_. ]?(?:${STAMP}))*|(?<=\.
 /** The version of the application, or a random id, which some programs put beside the date. */
 const TAGS =
   /(?<![a-z\d]|\d\.)(?:(?:v|pg)\d+(?:\.\d+)*|\d+\.\d+\.\d+|(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{6,})(?![a-z\d]|\.\d)/giu;
-const EXTENSIONS =
-  /(?:\.(?:sql|dump|dmp|pgdump|pgc|backup|bak|db|rdb|snap|sqlite3?|archive|bundle|tar|tgz|gz|zst|xz|bz2|lz4|lz|zip|7z|age|gpg|pgp|enc))+$/iu;
 
 export const isPattern = (text: string): boolean => /[*?[{]/u.test(text);
 export const escapePattern = (text: string): string => text.replace(/[*?[]/gu, '[$&]').replace(/[{}]/gu, '?');
-/** Only decides whether a file that is no backup is reported or passed over. */
-export const hasBackupName = (name: string): boolean => EXTENSIONS.test(name);
 export const isDated = (name: string): boolean => name.search(STAMPS) >= 0;
 
 /** The same for all copies of a backup: `shop-*.dump`. */
@@ -62,7 +59,7 @@ export function backupName(path: string): string {
       part
         .replace(/\.+/gu, '.')
         .replace(/\.$/u, '')
-        .replace(EXTENSIONS, '')
+        .replace(BACKUP_ENDINGS, '')
         .replace(/([-_. ])[-_. ]+/gu, '$1')
         .replace(/^[-_. ]+|[-_. ]+$/gu, ''),
     );

@@ -1,5 +1,6 @@
 /** Which restored files hold an application's settings or keys. */
 import { type RestoredFile, commonFolder } from '../core/restored-files.ts';
+import { FOREIGN_FOLDERS } from './folders.ts';
 
 const MOST_BYTES = 256 * 1024;
 /** Levels below the folder that all files have in common. */
@@ -10,7 +11,9 @@ const SETTINGS =
   /(?:^|\/)(?:\.env(?:\.(?!example|sample|dist|template)[\w-]+)?|[^/]+\.env|app\.ini|airflow\.cfg|gitlab\.rb|[\w.-]*(?:config|configuration|settings|secrets?|compose)(?:\.[\w-]+)?\.(?:php|json|ya?ml|toml|ini|conf|py|xml)|[^/]+\.(?:conf|key|pem|p12|pfx|jks|keytab)|rsa_key[^/]*|id_(?:rsa|ed25519|ecdsa))$/iu;
 /** Programs bring such files of their own, and people upload them. Certificates are renewed all the time. */
 const NOT_OURS =
-  /(?:^|\/)(?:uploads?|attachments?|filestore|media|documents|downloads|node_modules|vendor|site-packages|plugins|themes|apps|\.git|[^/]+\.git|\.?cache|tmp|tests?|fixtures|examples?|letsencrypt|acme[^/]*|certs?|certificates|files)\/|(?:^|\/)(?:(?:full)?chain|cert|ca)[^/]*\.pem$/iu;
+  /(?:^|\/)(?:plugins|themes|apps|[^/]+\.git|tmp|letsencrypt|acme[^/]*|certs?|certificates|files)\/|(?:^|\/)(?:(?:full)?chain|cert|ca)[^/]*\.pem$/iu;
+
+const isOurs = (path: string): boolean => !FOREIGN_FOLDERS.test(path) && !NOT_OURS.test(path);
 
 /** By itself alone, so that it can be asked while an archive streams. */
 export const mayBeSettings = ({ name, size }: Pick<RestoredFile, 'name' | 'size'>): boolean =>
@@ -21,7 +24,7 @@ export function findSettingsFiles(list: readonly RestoredFile[]): RestoredFile[]
   const common = commonFolder(list);
   const depthOf = ({ name }: RestoredFile): number => name.slice(common.length).split('/').length;
   return list
-    .filter((file) => mayBeSettings(file) && depthOf(file) <= DEEPEST && !NOT_OURS.test(file.name.slice(common.length)))
+    .filter((file) => mayBeSettings(file) && depthOf(file) <= DEEPEST && isOurs(file.name.slice(common.length)))
     .toSorted((a, b) => depthOf(a) - depthOf(b))
     .slice(0, MOST_FILES);
 }

@@ -162,7 +162,7 @@ async function openInner(opening: Opening, files: RestoredFiles): Promise<PartNo
   };
   const parts = await openParts(files, await taker.takeFiles(files, context.signal), { depth, opened, open }, context);
   const { listed } = judgeParts(parts, judgeNode);
-  const names = listed.map(({ shown }) => shown.name);
+  const names = listed.flatMap(({ found, shown }) => (found.role === 'listed' ? [] : shown.name));
   await tally?.noteFiles(files, names);
   await taker.takeParts(files, listed);
   return parts;

@@ -14,11 +14,17 @@ import { FORMATS } from '../formats/formats.ts';
 import { findParts, type FoundPart } from '../parts/find-parts.ts';
 import { type BackupNode, closedNode, type PartNode } from '../tree/node.ts';
 import { hasOwnKey, specsOfRepository } from './open-repository.ts';
+import { pluralize } from '../../../contract/wording.ts';
+import { BACKUP_WORD } from '../names/part-names.ts';
+import { isDated } from '../names/series.ts';
+import { MOST_SHARE } from '../parts/role-of-part.ts';
 
 /** Nested archives, counting the backup itself. */
 const DEEPEST = 6;
 /** Per backup, at any depth. */
 const MOST_PARTS = 100;
+/** Further dumps that are not opened are only counted. */
+const MOST_LISTED = 20;
 
 export interface PartOpener {
   /** Of the backup that contains the parts: 1 for the outermost. */
@@ -62,13 +68,29 @@ export async function* identifyParts(
   limits: Pick<PartOpener, 'depth' | 'opened'>,
   context: BackupContext,
 ): AsyncGenerator<IdentifiedPart | PartNode> {
-  for (const found of await findParts(files, layouts)) {
+  const masked = <Part extends { name: string }>(part: Part): Part => ({
+    ...part,
+    name: context.redactor.text(part.name),
+  });
+  const all = await findParts(files, layouts);
+  for (const found of all.filter(({ role }) => role !== 'listed')) {
     const parts = await identifyPart(found, limits, context).catch((thrown: unknown) => [
       closedPart(found, findingOf(thrown, context.signal)),
     ]);
-    for (const part of parts) yield { ...part, name: context.redactor.text(part.name) };
+    yield* parts.map(masked);
     context.signal.throwIfAborted();
   }
+  yield* listOnly(all.filter(({ role }) => role === 'listed')).map(masked);
+}
+
+function listOnly(all: readonly FoundPart[]): PartNode[] {
+  const why =
+    'It looks like a dump, but it is among the files of users or programs. To test it, restore it and name it.';
+  return all.slice(0, MOST_LISTED).map((found, index) => {
+    const more = index === MOST_LISTED - 1 ? all.length - MOST_LISTED : 0;
+    const rest = more === 0 ? '' : ` The same applies to ${pluralize(more, 'smaller file', 'smaller files')}.`;
+    return closedPart(found, unknown('incidental', why + rest), 'Dump');
+  });
 }
 
 async function openPart(part: IdentifiedPart, opener: PartOpener): Promise<PartNode> {
@@ -119,10 +141,13 @@ async function identifyPart(
   });
 }
 
-/** Deep in the tree, a name alone is not enough: the bytes must show a format or a fault. */
-function isReported({ isOwn, named, layout }: FoundPart, { engine, advice, needs, fault }: IdentifiedCopy): boolean {
-  const isKnown = engine !== null || advice !== undefined || needs !== undefined;
-  return isKnown || layout !== undefined || (isOwn ? named !== null : fault !== undefined);
+/** A name alone does not make a part of a text file or of a file deep in the tree: its bytes must show a format or a fault. */
+function isReported(found: FoundPart, { engine, advice, needs, fault }: IdentifiedCopy): boolean {
+  const { name, role, named, layout, sniffed, share } = found;
+  if (engine !== null || advice !== undefined || needs !== undefined || layout !== undefined) return true;
+  if (fault !== undefined) return named !== null;
+  const isOfJob = share > MOST_SHARE || BACKUP_WORD.test(name) || isDated(name);
+  return role === 'main' && named !== null && (sniffed !== 'text' || isOfJob);
 }
 
 /** An application writes its parts in a known format, so one of no format is corrupt. */

@@ -52,7 +52,7 @@ async function readByLocation(task: ReadTask, isPart: boolean): Promise<Verdict 
   if (isRemoteAddress(spec.at)) return readRemote(task, format);
   if ('repository' in format) return format.repository.read(task);
   if (isS3Address(spec.at)) return readInS3(task, format);
-  const found = await findCopies(toSlashes(context.resolve(spec.at)), THIS_LAPTOP, spec.engine);
+  const found = await findCopies(toSlashes(context.resolve(spec.at)), THIS_LAPTOP, spec);
   // A part has no other copies, and nothing is still writing it.
   const [part] = isPart ? found.copies : [];
   if (part === undefined) return readNewest(task, { place: THIS_LAPTOP, found, take: takeLocalCopy }, format);

@@ -39,7 +39,7 @@ export async function readInS3(task: ReadTask, format: FileFormat): Promise<Verd
   const unproven = nothingProven(spec);
   return withS3(spec, address, context, reading.facts, async (store) => {
     const place = placeInStore(store, context);
-    const found = await findCopies(writeS3Address(address), place, spec.engine);
+    const found = await findCopies(writeS3Address(address), place, spec);
     const gone = await deletedSince(store, address, found.copies[0], format.marks);
     if (gone !== null) return backupFailed('deleted', gone, unproven);
     const taking = { store, unproven, context };

@@ -17,7 +17,7 @@ import type { ReadTask } from '../core/reading.ts';
 export async function readRemote(task: ReadTask, format: Format): Promise<Verdict | null> {
   const { spec, context, reading } = task;
   const place = new RemotePlace(spec.credentials, context);
-  const found = await findCopies(spec.at, place, spec.engine);
+  const found = await findCopies(spec.at, place, spec);
   const take = (copy: FoundCopy): TakenCopy => takeRemoteCopy(copy, spec.credentials);
   if (!('repository' in format)) return readNewest(task, { place, found, take }, format);
   const repository = found.copies.find(({ folder }) => folder !== undefined);

@@ -34,6 +34,7 @@ export async function buildSpec(
   const probeOf = (engine: BackupEngine, at: string, answer: RecognisedBackup['cipher']): BackupSpec => ({
     ...specFor({ ...backup.source, at }, engine),
     ...check,
+    listedAs: copy.name,
     level: key === undefined ? 'restored' : 'key-proven',
     key,
     full_size: typeof fullSize === 'number' ? `${fullSize}B` : fullSize,

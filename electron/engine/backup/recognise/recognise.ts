@@ -25,10 +25,12 @@ import { identifyCopy } from '../copies/identify-copy.ts';
 import type { Place } from '../sources/place.ts';
 import { withPlace, normalizeAddress } from '../copies/with-place.ts';
 import { recogniseRepository } from './recognise-repository.ts';
-import { backupName, hasBackupName } from '../names/series.ts';
+import { backupName } from '../names/series.ts';
 import { FORMATS, KINDS_READ } from '../formats/formats.ts';
 import { warnOfMissingCopies, warnOfStoppedJob } from '../copies/missing-copies.ts';
 import { InconclusiveError } from '../core/outcome.ts';
+import { joinPlainFolders } from '../copies/plain-folders.ts';
+import { hasBackupName } from '../names/endings.ts';
 
 /** Of files whose names say nothing, only so many are opened. */
 const MOST_OPENED = 500;
@@ -76,8 +78,13 @@ async function recogniseAt(
   context: BackupContext,
   engine: BackupEngine | undefined,
 ): Promise<RecognisedBackup> {
-  const found = await withoutGrowingCopies(await findCopies(source.at, place, engine), place);
-  const all = await groupSeries(found, place);
+  const listed = await findCopies(source.at, place, engine && { engine });
+  const { plain, ...joined } =
+    place.isLocal && engine === undefined ? joinPlainFolders(listed) : { ...listed, plain: [] };
+  const found = await withoutGrowingCopies(joined, place);
+  const isPlain = ({ newest }: CopySeries): boolean => plain.some(({ at }) => at === newest.at);
+  // A plain folder beside a dump is tested too, but the dump stays the backup that the address means.
+  const all = (await groupSeries(found, place)).toSorted((a, b) => Number(isPlain(a)) - Number(isPlain(b)));
   const { backups, passed } = await onlyBackups(all, found, place, context);
   // One that cannot be opened is named among the others, and says why when its turn comes.
   const errors: unknown[] = [];
@@ -89,7 +96,11 @@ async function recogniseAt(
     // The place itself has no turn of its own.
     if (backup === undefined && found.isNamedAlone) break;
     if (backup === undefined) continue;
-    const rest = backups.filter((other) => other !== series);
+    const isFurther = (other: CopySeries): boolean => isPlain(other) && !isPlain(series);
+    const { rest = [], further = [] } = Object.groupBy(
+      backups.filter((other) => other !== series),
+      (other) => (isFurther(other) ? 'further' : 'rest'),
+    );
     const unfinished = found.unfinished.filter((file) => isUnfinishedOf(file, series.newest));
     const warnings = [
       ...(found.isNamedAlone ? [] : await warnOfMissingCopies(series, unfinished, rest, place)),
@@ -104,6 +115,7 @@ async function recogniseAt(
     return {
       ...backup,
       others: [...rest.map(({ pattern }) => pattern), ...closed.map(({ at }) => at)],
+      ...(further.length === 0 ? {} : { other_folders: further.map(({ pattern }) => pattern) }),
       ...(warnings.length === 0 ? {} : { warnings }),
       ...(passedOver.length === 0 ? {} : { passed_over: passedOver }),
     };

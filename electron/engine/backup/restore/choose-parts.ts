@@ -13,6 +13,7 @@ import { matchesPath, tableAskedOf } from '../names/selection.ts';
 import { type IdentifiedPart, identifyParts } from '../open/open-parts.ts';
 import { closedNode, type PartNode } from '../tree/node.ts';
 import type { Level, RestoreOrder } from './staged.ts';
+import { isEssential } from '../parts/find-parts.ts';
 
 /** With `node` if it cannot be opened. */
 export type InnerBackup = IdentifiedPart | PartNode;
@@ -32,7 +33,7 @@ export async function listParts(
   for await (const part of identifyParts(files, layouts, limits, context)) {
     const { found, name, title, looksLikeDatabase } = part;
     if ('spec' in part && !('repository' in FORMATS[part.spec.engine])) parts.push(part);
-    else if (found.isOwn) {
+    else if (isEssential(found)) {
       const node = 'node' in part ? part.node : closedNode(unknown('unsupported', REPOSITORY));
       parts.push({ found, name, title, looksLikeDatabase, node });
     }
@@ -64,7 +65,7 @@ export function chooseParts(all: readonly InnerBackup[], above: string, order: R
   };
   if (database !== undefined) prefer(({ name }) => name.includes(database));
   if (only === null || named.length > 0) {
-    prefer(({ found }) => found.isOwn);
+    prefer(({ found }) => isEssential(found));
     prefer(({ name }) => !hasServersOwnName(name));
     if (databases.length > 1) throw severalDatabases(databases.map(({ name }) => `${above}${name}`));
   }

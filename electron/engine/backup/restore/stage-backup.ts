@@ -21,6 +21,7 @@ import type { OpenCopy } from '../core/reading.ts';
 import { judgeNode } from '../judge/judge-node.ts';
 import { openForRestore } from '../open/open-for-restore.ts';
 import type { BackupNode } from '../tree/node.ts';
+import { isEssential } from '../parts/find-parts.ts';
 
 /** The verdict on the backup itself (`part` is empty) or on a part. */
 export interface LevelFinding extends Verdict {
@@ -153,7 +154,7 @@ async function stageFiles({ work, way, folder, keep }: LevelInWork, files: Resto
     void work.nodes.push({ part: `${above}${found.name}`, node });
   if (order.target.kind === 'folder') {
     // A dump among the files can be damaged although the archive around it is sound.
-    for (const part of parts.filter(({ found }) => found.isOwn && isWanted(found.name)))
+    for (const part of parts.filter(({ found }) => isEssential(found) && isWanted(found.name)))
       if ('node' in part) note(part, part.node);
       else note(part, await openForRestore({ spec: { ...part.spec, level: 'listed' }, context, isPart: true }));
     const isAny = order.step !== undefined && files.list.some(({ name }) => isWanted(name));

@@ -65,7 +65,7 @@ export class InventoryTaker {
     const { inventory } = this;
     for (const { found, shown, isDatabase } of parts) {
       const { outcome } = shown;
-      if (!found.isOwn || (outcome !== 'fail' && outcome !== 'unknown')) continue;
+      if (found.role !== 'main' || (outcome !== 'fail' && outcome !== 'unknown')) continue;
       inventory.unproven.push({ at: found.name, outcome, isDatabase });
       inventory.hasUnlistedFiles ||= !isDatabase;
     }

@@ -33,7 +33,13 @@ async function proveSource(named: NamedBackup, context: BackupContext, prove: Pr
   if ('outcome' in found) return found;
   // The schedule is judged on all copies, unless one file was named.
   const at = copy.at === backup.source.at ? copy.at : backup.pattern;
-  const spec: BackupSpec = { ...named, at, engine: found.engine, cipher: found.cipher };
+  const spec: BackupSpec = {
+    ...named,
+    at,
+    engine: found.engine,
+    cipher: found.cipher,
+    listedAs: at === copy.at ? copy.name : undefined,
+  };
   const request = { name: copy.name, isCheck: spec.rows === undefined };
   return withStoredCredentials(spec, context, (withKeys) => prove(spec, withKeys, request));
 }

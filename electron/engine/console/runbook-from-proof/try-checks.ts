@@ -71,7 +71,7 @@ export async function tryChecks(
       runbook: system.runbook,
       assert,
       key,
-      check: { max_age: max_age ?? system.rpo ?? undefined, holds },
+      check: { max_age, rpo: system.rpo ?? undefined, holds },
       isTimed: true, // for the time limits of the runbook's steps
       whileRestored: async (query) => void layouts.push(await readDumpLayout(backup, query)),
     });

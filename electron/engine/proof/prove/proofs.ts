@@ -11,7 +11,6 @@ import type { AmendedProof, ProvenSystem } from './proven-system.ts';
 import { findProof, PROOF_ENDED, PROOF_STARTED, readProofs } from './read-proofs.ts';
 import { recogniseBackup } from '../../backup/recognise/recognise.ts';
 import { type ProofRequest, restoreCopy } from './restore-copy.ts';
-import { BY_FILE_TIME } from '../../backup/names/made-at.ts';
 import { KeptCounts } from '../../backup/comparison/kept-counts.ts';
 import { recordKeyUse } from '../../backup/key-trial/record-key-use.ts';
 import { BACKUP_SECRET } from '../../backup/core/spec.ts';
@@ -116,7 +115,7 @@ export class BackupProofs {
       },
     });
     const { database, ...result } = await restoreCopy(request, copy, context);
-    const { level, made_at: madeAt, dated_by: datedBy, size } = result.evidence;
+    const { level, made_at: madeAt, size } = result.evidence;
     const proof = BackupProof.parse({
       ...result,
       id: about.id,
@@ -125,7 +124,7 @@ export class BackupProofs {
       copy: {
         ...copy,
         size: size ?? copy.size,
-        made_at: datedBy === BY_FILE_TIME ? copy.made_at : (madeAt ?? copy.made_at),
+        made_at: madeAt ?? copy.made_at,
       },
       choice,
       by,

@@ -11,7 +11,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import { formatUtcDateTime, iso } from '../../../contract/wording.ts';
 import { parseCapturedValue } from '../../base/assertion/capture.ts';
-import { dateBackup } from '../../backup/names/made-at.ts';
+import { dateBackup, nameWithDate } from '../../backup/names/made-at.ts';
 import { type NamedBackup, sourcesOf } from '../../backup/recognise/recognise-named.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
@@ -150,7 +150,12 @@ function describeFile(at: string): DatedCopy[] {
   if (file === undefined) return [];
   const name = basename(at);
   return [
-    { name, at, size: file.isFile() ? file.size : 0, made_at: iso(dateBackup({ name, fileMs: file.mtimeMs }).at) },
+    {
+      name,
+      at,
+      size: file.isFile() ? file.size : 0,
+      made_at: iso(dateBackup({ name: nameWithDate(at, name), fileMs: file.mtimeMs }).at),
+    },
   ];
 }
 

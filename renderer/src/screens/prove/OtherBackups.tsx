@@ -12,12 +12,17 @@ import { CHOSEN } from './texts.ts';
 
 /** A proof keeps only the files that were passed over. */
 type BackupPlace = Pick<RecognisedBackup, 'source'> &
-  Partial<Pick<RecognisedBackup, 'others' | 'other_stanzas' | 'passed_over'>>;
+  Partial<Pick<RecognisedBackup, 'others' | 'other_folders' | 'other_stanzas' | 'passed_over'>>;
 
 export function OtherBackups({ dropped = [], backup }: { dropped?: readonly string[]; backup: BackupPlace | null }) {
   const { endpoint, region, credentials } = backup?.source ?? {};
   const sources: BackupSource[] = [
-    ...[...new Set([...dropped, ...(backup?.others ?? [])])].map((at) => ({ at, endpoint, region, credentials })),
+    ...[...new Set([...dropped, ...(backup?.others ?? []), ...(backup?.other_folders ?? [])])].map((at) => ({
+      at,
+      endpoint,
+      region,
+      credentials,
+    })),
     ...(backup?.other_stanzas?.map((stanza) => ({ ...backup.source, stanza })) ?? []),
   ];
   const passedOver = backup && describePassedOver(backup);

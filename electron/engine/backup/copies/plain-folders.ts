@@ -1,0 +1,105 @@
+/** A folder of plain files without a date, such as a mirror on a NAS, is a backup too. Only folders on this laptop are found. */
+import { posix } from 'node:path';
+import { isFolder } from '../../base/files/file-access.ts';
+import { hasUnfinishedName } from '../../base/files/unfinished.ts';
+import { ANY_BACKUP_ENDING, endsIn, kindOfEnding } from '../names/endings.ts';
+import { FOREIGN_FOLDERS } from '../names/folders.ts';
+import { hasSourceName, marksProject } from '../names/part-names.ts';
+import { isDated, seriesPattern } from '../names/series.ts';
+import { beginsAsBackup, FEWEST_FILES, JOB_FILES } from './dated-folders.ts';
+import { type FoundCopies, type FoundCopy, placeCopy } from './find-copies.ts';
+import { looksLikeBackup } from './passed-over.ts';
+import { THIS_LAPTOP } from './this-laptop.ts';
+import { measureFolder } from './folder-time.ts';
+
+/** The first bytes of this many of the largest files without a telling name are read. */
+const MOST_SNIFFED = 20;
+const [DOCUMENT, SOURCE_FILE] = [endsIn('document'), endsIn('source')];
+/** Few of these alone are the notes of a job, not its data. */
+const NOTE = /\.(?:txt|md|json|html?|xml|py)$|(?:^|\/)[A-Z]+$/u;
+/** `shop.sql.gz.locked` */
+const RENAMED_BACKUP = new RegExp(`${ANY_BACKUP_ENDING}\\.[^/]+$`, 'iu');
+
+/** `backup`: a job made it. `packed`: a zip, a database or a script that people keep among their files. */
+type FileKind = 'backup' | 'packed' | 'plain' | 'job';
+
+/** Each plain folder replaces the files in it. @returns `plain`: the folders, which are also among the copies */
+export function joinPlainFolders(found: FoundCopies): FoundCopies & { plain: FoundCopy[] } {
+  const { at, base, isNamedAlone, copies, unfinished, others } = found;
+  const files = [...copies, ...unfinished, ...others].filter(({ closed }) => closed === undefined);
+  const folders = isNamedAlone || !isFolder(at) ? [] : findPlainFolders(at, files, true);
+  const plain = folders.map((folder) => {
+    const item = { at: folder, ...measureFolder(folder), folder: { engine: 'folder' as const, marks: [] } };
+    return placeCopy(item, folder === at ? posix.dirname(at) : base, THIS_LAPTOP);
+  });
+  const isOutside = (file: FoundCopy): boolean => !folders.some((folder) => file.at.startsWith(`${folder}/`));
+  return {
+    ...found,
+    ...(folders[0] === at ? { base: posix.dirname(at), isNamedAlone: true } : {}),
+    copies: [...copies.filter(isOutside), ...plain],
+    unfinished: unfinished.filter(isOutside),
+    others: others.filter(isOutside),
+    plain,
+  };
+}
+
+function findPlainFolders(folder: string, files: readonly FoundCopy[], isNamed: boolean): string[] {
+  if (isPlain(folder, files, isNamed)) return [folder];
+  const inner = Map.groupBy(files, ({ at }) => at.slice(0, Math.max(0, at.indexOf('/', folder.length + 1))));
+  return [...inner].flatMap(([path, inside]) =>
+    path === '' || isDated(posix.basename(path)) ? [] : findPlainFolders(path, inside, false),
+  );
+}
+
+/** @param isNamed the user named this folder, so even a few documents are meant as a backup */
+function isPlain(folder: string, files: readonly FoundCopy[], isNamed: boolean): boolean {
+  if (files.length < FEWEST_FILES && !isNamed) return false;
+  const pathOf = ({ at }: FoundCopy): string => at.slice(folder.length + 1);
+  const isProject = files.some(({ at }) => marksProject(posix.basename(at)) || SOURCE_FILE.test(at));
+  const {
+    backup = [],
+    packed = [],
+    plain = [],
+  } = Object.groupBy(files, (file) => kindOf(file, pathOf(file), isProject));
+  // Deeper in the tree, a backup without a date is a part of the folder around it.
+  const standsAlone = (file: FoundCopy): boolean =>
+    pathOf(file).split('/').length <= 2 || file.folder !== undefined || isDated(pathOf(file));
+  if (backup.some(standsAlone) || plain.length <= 2 * (backup.length + packed.length)) return false;
+  const isFew = isNamed && packed.length === 0 && plain.some(({ at }) => DOCUMENT.test(at) && !NOTE.test(at));
+  if ((plain.length < FEWEST_FILES && !isFew) || hasDatedCopies(plain.map(pathOf))) return false;
+  const unclear = plain.filter((file) => !DOCUMENT.test(file.at) && pathOf(file).split('/').length <= 2);
+  return !unclear
+    .toSorted((a, b) => b.size - a.size)
+    .slice(0, MOST_SNIFFED)
+    .some((file) => beginsAsBackup(file));
+}
+
+function kindOf(file: FoundCopy, path: string, isProject: boolean): FileKind {
+  if (file.folder !== undefined) return 'backup';
+  if (JOB_FILES.test(path)) return 'job';
+  if (DOCUMENT.test(path) || SOURCE_FILE.test(path) || FOREIGN_FOLDERS.test(path)) return 'plain';
+  const ending = kindOfEnding(path);
+  const isTop = !path.includes('/');
+  if (ending === null) return looksLikeBackup(file) || isLeftByJob(path) ? 'backup' : 'plain';
+  if (isDated(posix.basename(path))) return /\.zip$/iu.test(path) && !isTop ? 'packed' : 'backup';
+  if (ending === 'archive') return /\.(?:zip|7z)$/iu.test(path) || isProject ? 'packed' : 'backup';
+  if (ending === 'dump') return isProject && (!isTop || hasSourceName(path)) ? 'packed' : 'backup';
+  return isTop && !isProject && !/thumbs\.db$|\.bak$/iu.test(path) ? 'backup' : 'packed';
+}
+
+/** A backup that is compressed, unfinished, renamed by ransomware, or of a format that Blackstart does not know. */
+function isLeftByJob(path: string): boolean {
+  if (RENAMED_BACKUP.test(path)) return true;
+  return (
+    !path.includes('/') && (isDated(path) || hasUnfinishedName(path) || endsIn('compression', 'encryption').test(path))
+  );
+}
+
+/** Dated folders with the same file names are copies, of which only the latest counts. Albums by date have different names. */
+function hasDatedCopies(paths: readonly string[]): boolean {
+  const dated = paths.flatMap((path) => {
+    const [folder, name] = [posix.dirname(path), posix.basename(path)];
+    return isDated(folder) ? [`${seriesPattern(folder)}/${name}`] : [];
+  });
+  return dated.length - new Set(dated).size > paths.length / 3;
+}
