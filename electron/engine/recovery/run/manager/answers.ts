@@ -62,10 +62,10 @@ const hasValue = (value: unknown): boolean =>
 
 /**
  * A tabletop waits for nobody, so a file that was not saved would record an exercise that never took place.
- * @throws EngineError `refused` if the file has no answer at all
+ * @throws EngineError `refused` if the file is empty, or has only an empty `exercise`
  */
-export function requireTabletopAnswers(answers: Answers, path: string): void {
-  if (!hasValue(answers))
+export function requireTabletopAnswers({ exercise, ...others }: Answers, path: string): void {
+  if (!hasValue(exercise) && Object.keys(others).length === 0)
     throw new EngineError('refused', `The answers file ${path} is empty, so no tabletop was recorded.`, {
       hint: 'Enter the participants and ratings under "exercise:", save the file, and run the command again.',
     });
