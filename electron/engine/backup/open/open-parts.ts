@@ -77,10 +77,10 @@ export async function* identifyParts(
     const parts = await identifyPart(found, limits, context).catch((thrown: unknown) => [
       closedPart(found, findingOf(thrown, context.signal)),
     ]);
-    yield* parts.map(masked);
+    yield* parts.map((part) => masked(part));
     context.signal.throwIfAborted();
   }
-  yield* listOnly(all.filter(({ role }) => role === 'listed')).map(masked);
+  yield* listOnly(all.filter(({ role }) => role === 'listed')).map((part) => masked(part));
 }
 
 function listOnly(all: readonly FoundPart[]): PartNode[] {
