@@ -34,7 +34,7 @@ const VERDICT = {
   changes: Count,
   /** The id that accepts these changes, and the verdict without them. */
   comparison: Text,
-  if_accepted: z.object({ outcome: Text, fault: BackupFault.exactOptional() }),
+  if_accepted: z.object({ outcome: Text, rungs: z.array(LevelRecord), fault: BackupFault.exactOptional() }),
   /** With signs of ransomware, the time of the last clean backup. */
   last_clean_at: Text.nullable(),
   /** Sentences on the limits of the test. They are not a warning. */

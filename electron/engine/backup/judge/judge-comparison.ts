@@ -1,9 +1,24 @@
 /** What the changes since the previous backup mean for the verdict. */
-import { type Comparison, describeAlarm, describeLeftOut, hasRansomware } from '../../../contract/comparison.ts';
+import {
+  type Comparison,
+  describeAlarm,
+  describeLeftOut,
+  hasRansomware,
+  RANSOMWARE,
+} from '../../../contract/comparison.ts';
+import type { LevelRecord } from '../../../contract/backup-facts.ts';
 import { isProven } from '../../../contract/nightly.ts';
 import { hasLostMuch } from '../comparison/change.ts';
 import { describeChanges, markChangedParts } from '../comparison/hold-against-before.ts';
 import type { NodeVerdict } from './node-verdict.ts';
+
+const FAILED_CONTENT = { level: 'asserted', ok: false, by: 'comparison', detail: RANSOMWARE.toLowerCase() };
+
+/** The level of the content must not stay green beside the alarm. */
+const withFailedContent = (rungs: readonly LevelRecord[]): LevelRecord[] => [
+  ...rungs.filter(({ level }) => level !== FAILED_CONTENT.level),
+  FAILED_CONTENT,
+];
 
 /** @param name of the backup that was tested */
 export function judgeComparison(verdict: NodeVerdict, comparison: Comparison, name: string): NodeVerdict {
@@ -12,11 +27,13 @@ export function judgeComparison(verdict: NodeVerdict, comparison: Comparison, na
   const note = emptied === null ? '' : ` ${emptied}`;
   if (changes.length === 0 || comparison.is_accepted) return { ...verdict, summary: `${verdict.summary}${note}` };
   const { outcome, summary } = verdict;
-  const { fault } = verdict.evidence;
+  const { fault, rungs = [] } = verdict.evidence;
   const evidence = {
     ...verdict.evidence,
     changes: changes.length,
-    ...(id === null ? {} : { comparison: id, if_accepted: { outcome, ...(fault === undefined ? {} : { fault }) } }),
+    ...(id === null
+      ? {}
+      : { comparison: id, if_accepted: { outcome, rungs, ...(fault === undefined ? {} : { fault }) } }),
   };
   const parts = markChangedParts(verdict.parts, changes);
   if (!hasRansomware(comparison)) {
@@ -34,7 +51,7 @@ export function judgeComparison(verdict: NodeVerdict, comparison: Comparison, na
     ...verdict,
     outcome: 'fail',
     summary: [describeAlarm(name, alarm), describeChanges(changes), ...(isProven(outcome) ? [] : [summary])].join(' '),
-    evidence: { ...evidence, ...alarm, fault: 'ransomware' },
+    evidence: { ...evidence, ...alarm, fault: 'ransomware', rungs: withFailedContent(rungs) },
     parts,
   };
 }

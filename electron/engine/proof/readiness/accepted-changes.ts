@@ -1,11 +1,16 @@
 /** A recorded result after an operator has accepted the changes that its comparison found. Pure. */
 import { z } from 'zod';
+import { LevelRecord } from '../../../contract/backup-facts.ts';
 import { BackupFault, ProbeResult } from '../../../contract/readiness.ts';
 import type { JournalEvent } from '../../record/journal/journal.ts';
 
 export const CHANGES_ACCEPTED = 'proof.accepted';
 
-const WithoutChanges = z.object({ outcome: ProbeResult.shape.outcome, fault: BackupFault.optional() });
+const WithoutChanges = z.object({
+  outcome: ProbeResult.shape.outcome,
+  fault: BackupFault.optional(),
+  rungs: z.array(LevelRecord),
+});
 
 /** @returns null if the event is about another comparison */
 export function afterAccepting(
@@ -20,12 +25,13 @@ export function afterAccepting(
     last_clean_at: _clean,
     ...rest
   } = evidence;
-  if (comparison === undefined || comparison !== data['id']) return null;
-  const { outcome, fault } = WithoutChanges.parse(verdict);
+  const without = WithoutChanges.safeParse(verdict).data;
+  if (without === undefined || comparison !== data['id']) return null;
+  const { outcome, fault, rungs } = without;
   const more = outcome === 'pass' ? '' : ' The test had other findings too. Test the backup again to see them.';
   return {
     outcome,
     summary: `${actor} accepted the changes in this backup.${more}`,
-    evidence: fault === undefined ? rest : { ...rest, fault },
+    evidence: { ...rest, rungs, ...(fault === undefined ? {} : { fault }) },
   };
 }

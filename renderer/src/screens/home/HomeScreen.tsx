@@ -64,7 +64,9 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
     );
   const { systems, incidents = [], examples } = view;
   const steps = listFirstSteps(view);
-  const next = incidents.length + view.open_runs.length > 0 ? undefined : nextFirstStep(steps, systems.length > 0);
+  const hasAlarm = systems.some(({ ransomware, recoverable }) => ransomware !== undefined || recoverable === 'down');
+  const next =
+    hasAlarm || incidents.length + view.open_runs.length > 0 ? undefined : nextFirstStep(steps, systems.length > 0);
   const isFirstStart = next !== undefined && view.setup.people.length === 0 && !steps.some(({ isDone }) => isDone);
   const urgent = mostUrgentWork(incidents[0], view.open_runs[0]);
   const outage = urgent !== null && 'incident' in urgent ? urgent.incident : null;

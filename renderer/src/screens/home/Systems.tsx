@@ -47,12 +47,14 @@ export function Systems({ label, systems }: { label: string; systems: readonly S
             <td>
               <StatusWord state={{ ...ANSWER_LOOKS[row.recoverable], word: escapeInvisible(row.answer) }} />
               <div className="why">{escapeInvisible(row.because)}</div>
-              <MarkUpButton row={row} />
             </td>
             <Figure value={row.takes_s} target={row.rto_s} note={SYSTEMS.target} />
             <Figure value={row.lost_s} target={row.rpo_s} note={SYSTEMS.allowed} />
             <td className="num">
-              <RecoverButton row={row} titles={titles} />
+              <div className="row system-actions">
+                <MarkUpButton row={row} />
+                <RecoverButton row={row} titles={titles} />
+              </div>
             </td>
           </tr>
         ))}
