@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import type { ScratchSpec } from '../../../../contract/front-matter.ts';
 import type { RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import { findSandbox } from '../../../backup/contents/isolation.ts';
-import { restrictToOrdinaryRole } from '../../../backup/contents/postgres/restricted-role.ts';
+import { restrictToOrdinaryRole } from '../../../backup/formats/postgres-dump/restricted-role.ts';
 import { startScratchPostgres } from '../../../backup/contents/postgres/scratch-postgres.ts';
 import { startScratchMariaDb } from '../../../backup/contents/mariadb/scratch-mariadb.ts';
 import type { ScratchHost } from '../../../backup/contents/scratch-server.ts';

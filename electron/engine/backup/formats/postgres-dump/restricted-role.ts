@@ -3,8 +3,8 @@
  * load code or use the server's files. Unlike that role, it is used by stock clients, so the server itself provides what they need.
  */
 import { sqlText } from '../../../../contract/quoting.ts';
-import { isLanguageExtension, isNetworkExtension } from '../../formats/postgres-dump/stand-ins.ts';
-import type { ScratchPostgres } from './scratch-postgres.ts';
+import { isLanguageExtension, isNetworkExtension } from './stand-ins.ts';
+import type { ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
 
 const ROLE = 'postgres';
 
