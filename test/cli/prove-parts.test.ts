@@ -130,6 +130,21 @@ describe('the parts of a backup', () => {
     expect((await prove(`${name}.tar.gz`)).proof).toMatchObject({ outcome: 'pass' });
   });
 
+  it.each([
+    ['no rows', 'sqlite3 wiki.db "DELETE FROM orders"'],
+    ['no bytes', ': > wiki.db'],
+  ])('are a warning if a small database deep inside had rows before, and has %s now', async (what, empty) => {
+    const name = `emptied-${what.replace(' ', '-')}`;
+    const night = (day: number, script: string): void =>
+      shell(`cd ${name}; (cd site/srv/wiki; ${script}); tar -czf nas/site-2020-03-0${day}.tgz site`);
+    shell(`mkdir -p ${name}/site/srv/wiki ${name}/nas; seq 90000 > ${name}/site/list.txt`);
+    night(1, 'cp ../../../../orders wiki.db');
+    expect((await prove(`${name}/nas`)).outcome).toBe('pass');
+    night(2, empty);
+    const { proof } = await prove(`${name}/nas`);
+    expect([proof.outcome, proof.comparison?.changes[0]?.path]).toEqual(['warn', ['site/srv/wiki/wiki.db']]);
+  });
+
   it('are a warning if an archive holds no file, but not if a git repository is new', async () => {
     const script = 'cp ../full app.db; mkdir up; tar -czf uploads.tgz up; git init -q --bare new.git';
     const { proof } = await prove(pack('unmounted', script));
@@ -242,8 +257,8 @@ describe('a folder of plain files', () => {
 
   it('is one backup, also with a zip, an unused database and a dated folder in it', async () => {
     shell(`${documents('mirror/Accounts')}; ${documents('mirror/Office')}; ${documents('mirror/Office/2020-03-01', 2)}
-      zip -q mirror/Office/old.zip page; mkdir -p mirror/dev/a; cp unused mirror/dev/a/db.sqlite3`);
-    expect(await found('mirror')).toEqual(['mirror folder 20 pass']);
+      zip -q mirror/Office/old.zip page; seq 999 | gzip > mirror/Office/access.2.gz; mkdir -p mirror/dev/a; cp unused mirror/dev/a/db.sqlite3`);
+    expect(await found('mirror')).toEqual(['mirror folder 21 pass']);
   });
 
   it('is tested beside a dump, which stays what the address means for a restore', async () => {

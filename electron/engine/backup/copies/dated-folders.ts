@@ -4,9 +4,10 @@ import { posix } from 'node:path';
 import { type FoundFile, isFolder, listFiles } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
+import { readHead } from '../core/restored-files.ts';
 import { detectEngine } from '../formats/formats.ts';
-import { detectCompression } from '../layers/compression.ts';
-import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
+import { detectCompression, uncompressedHead } from '../layers/compression.ts';
+import { detectEncryption } from '../layers/detect-encryption.ts';
 import type { PlacedFile } from '../sources/place.ts';
 import { detectUnopenedKind } from '../formats/unopened-kinds.ts';
 import { ROTATED, timeOfFolder, measureFolder } from './folder-time.ts';
@@ -114,11 +115,12 @@ function listNight(folder: string): Item[] {
   );
 }
 
-/** Documents of office programs are zips too. */
+/** Office documents are zip files, and logs are compressed with gzip, so the compression alone says nothing. */
 export function beginsAsBackup({ at }: Item): boolean {
-  const head = attempt(() => firstBytes(at));
-  if (head === null || detectCompression(head) === 'zip') return false;
-  return (detectCompression(head) ?? detectEngine(head) ?? detectUnopenedKind(head) ?? detectEncryption(at)) !== null;
+  const outer = readHead(at);
+  if (outer === null || detectCompression(outer) === 'zip') return false;
+  const head = uncompressedHead(outer);
+  return head === null || (detectEngine(head) ?? detectUnopenedKind(head) ?? detectEncryption(at)) != null;
 }
 
 function holdsFiles(folder: string): boolean {

@@ -1,4 +1,6 @@
 /** Compressions, recognised by the bytes that a file begins with and never by its name. */
+import { constants, gunzipSync } from 'node:zlib';
+import { attempt } from '../../base/platform/attempt.ts';
 
 export const COMPRESSIONS = ['gzip', 'zstd', 'xz', 'lzma', 'bzip2', 'lz4', 'lzip', 'zip', '7z', 'rar'] as const;
 export type Compression = (typeof COMPRESSIONS)[number];
@@ -24,6 +26,13 @@ const MARKS: readonly [Compression, RegExp][] = [
 export function detectCompression(head: Buffer): Compression | null {
   const hex = head.toString('hex');
   return MARKS.find(([, mark]) => mark.test(hex))?.[0] ?? null;
+}
+
+/** The first bytes below the compression. @returns null if that needs more of the file, as every compression but gzip does */
+export function uncompressedHead(head: Buffer): Buffer | null {
+  const compression = detectCompression(head);
+  if (compression === null) return head;
+  return compression === 'gzip' ? attempt(() => gunzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH })) : null;
 }
 
 /** Frames of zstd and lz4 that readers pass over: 0x184D2A50 to 0x184D2A5F, then the length (RFC 8878, 3.1.2). @returns their whole length, or 0 */

@@ -2,6 +2,7 @@
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { Tally } from '../comparison/tally.ts';
+import { SQLITE_TABLES } from '../contents/content.ts';
 import { forPeople } from '../contents/count-tables.ts';
 import { fileReadBy } from '../contents/folder-query.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -163,6 +164,9 @@ async function openInner(opening: Opening, files: RestoredFiles): Promise<PartNo
   const parts = await openParts(files, await taker.takeFiles(files, context.signal), { depth, opened, open }, context);
   const { listed } = judgeParts(parts, judgeNode);
   const names = listed.flatMap(({ found, shown }) => (found.role === 'listed' ? [] : shown.name));
+  // A database of 0 bytes is not opened. It still counts as emptied if it had rows before.
+  for (const { found, name, node } of listed)
+    if (found.mayBeUnused && node.state === 'broken' && node.fault === 'empty') tally?.part(name).noteTables(SQLITE_TABLES, []);
   await tally?.noteFiles(files, names);
   await taker.takeParts(files, listed);
   return parts;

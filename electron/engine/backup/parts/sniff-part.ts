@@ -1,11 +1,9 @@
 /** What a restored file is, by its first bytes. Nothing is written to the disk for this. */
-import { constants, gunzipSync } from 'node:zlib';
 import type { BackupEngine } from '../../../contract/check.ts';
-import { attempt } from '../../base/platform/attempt.ts';
 import type { JoinedItem } from '../copies/join-folders.ts';
 import { detectEngine, FORMATS } from '../formats/formats.ts';
 import { detectUnopenedKind } from '../formats/unopened-kinds.ts';
-import { detectCompression } from '../layers/compression.ts';
+import { detectCompression, uncompressedHead } from '../layers/compression.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
 import { endsIn, kindOfEnding } from '../names/endings.ts';
 import { BACKUP_WORD } from '../names/part-names.ts';
@@ -34,8 +32,7 @@ export function sniffPart({ size, folder, split }: JoinedItem, name: string, fil
   // Office documents are zip files, and people encrypt their own files.
   if (ENCRYPTED.test(whole) || compression === 'zip' || compression === '7z' || compression === 'rar')
     return kindOfEnding(whole) !== null || (ENCRYPTED.test(whole) && BACKUP_WORD.test(whole)) ? 'hidden' : 'other';
-  if (compression !== null && compression !== 'gzip') return 'hidden';
-  const head = compression === null ? outer : attempt(() => gunzipSync(outer, { finishFlush: constants.Z_SYNC_FLUSH }));
+  const head = uncompressedHead(outer);
   return head === null ? 'hidden' : sniffHead(head, size <= outer.length);
 }
 
