@@ -53,11 +53,12 @@ export async function runInTerminal(
   session: Session,
   folder: DataFolder,
   options: RunInTerminalOptions,
-  begin: (answers: Answers) => Promise<LiveRun>,
+  begin: (answers: Answers, text: string) => Promise<LiveRun>,
 ): Promise<ExitStatus> {
   const { io, terminal } = session;
   const file = options.answers;
-  const answers = file === undefined ? {} : parseAnswers(session.readText(file), file);
+  const text = file === undefined ? '' : session.readText(file);
+  const answers = file === undefined ? {} : parseAnswers(text, file);
   const stop = new AbortController();
   const interrupt = (signal: NodeJS.Signals): void => {
     // of Ctrl-C alone somebody waits to see what it does
@@ -68,7 +69,7 @@ export async function runInTerminal(
   const unwatch = watch(session, folder, options, questions);
   process.once('SIGINT', interrupt).once('SIGTERM', interrupt).once('SIGHUP', interrupt);
   try {
-    const live = await begin(answers);
+    const live = await begin(answers, text);
     terminal.progress(`Run ${live.id}`);
     const isAsked = isInteractiveSession(session) && live.runState.exercise === null;
     const prompt = { folder, terminal, questions, path: session.typedPath, signal: stop.signal };

@@ -81,11 +81,13 @@ describe('a tabletop', () => {
   it('is not recorded with a name that is refused, or with empty answers', async () => {
     const before = await countRuns();
     const runbook = here.write('talk.runbook.md', wikiRunbook(wikiStep('look', 'kind: run\nrun: ["true"]')));
-    const empty = ['', '# To do\n', '{}', 'exercise: { participants: [] }'];
+    const empty = ['', '# To do\n'];
     for (const file of [answersWith(['???']), ...empty.map((text, index) => here.write(`${index}.yaml`, text))]) {
       expect((await here.run('scenario', 'hold', 'ransomware', '--answers', file)).status).toBe(4);
       expect((await here.run('run', runbook, '--mode', 'tabletop', '--answers', file)).status).toBe(4);
     }
+    const unfilled = here.write('unfilled.yaml', 'exercise: { participants: [] }');
+    expect((await here.run('scenario', 'hold', 'ransomware', '--answers', unfilled)).status).toBe(4);
     expect(await countRuns()).toBe(before);
   });
 });

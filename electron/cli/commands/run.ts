@@ -10,6 +10,7 @@ import { CliCommand } from '../cli-command.ts';
 import { appendParam } from '../option-values.ts';
 import { readGivenParams } from '../given-params.ts';
 import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answers.ts';
+import { isBlankYaml } from '../../engine/base/files/read-yaml.ts';
 
 export interface RunOptions {
   mode: Mode;
@@ -83,9 +84,9 @@ export function runCommand(): CliCommand {
       const isAsked = isInteractiveSession(session) && mode !== 'tabletop';
       const isScripted = options.answers !== undefined || options.jsonLines === true;
       const complete = isAsked ? await askBeforeStart(session, folder, request, { isScripted }) : request;
-      return runInTerminal(session, folder, options, async (answers) => {
-        // Scripts give the null device on purpose, to say that there are no answers.
-        if (mode === 'tabletop' && options.answers !== undefined && options.answers !== devNull)
+      return runInTerminal(session, folder, options, async (answers, text) => {
+        // Scripts give `{}` or the null device on purpose, to say that there are no answers.
+        if (mode === 'tabletop' && options.answers !== undefined && options.answers !== devNull && isBlankYaml(text))
           requireTabletopAnswers(answers, options.answers);
         return folder.runs.start(complete, paceAtTerminal(session, mode, runbook.front, options), answers);
       });

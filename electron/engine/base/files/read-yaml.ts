@@ -22,6 +22,9 @@ export function checkYaml<S extends z.ZodType>(
   return checked.ok ? { ok: true, value: checked.value } : { ok: false, faults: sortAndDeduplicate(checked.findings) };
 }
 
+/** True if the text has only comments and blank lines. */
+export const isBlankYaml = (text: string): boolean => text.replace(/^(?:---|[ \t]*#.*)/gmu, '').trim() === '';
+
 /** A file that was copied out of a chat or a wiki with the marks around it; its lines keep their numbers. */
 export function withoutFence(text: string): string {
   return text.replace(/^(\s*)(`{3,}|~{3,})[^\n`]*(\n[\s\S]*?\n)\2[`~]*\s*$/u, '$1$3');

@@ -13,6 +13,7 @@ import type { FieldLocator } from '../draft.ts';
 import { digestOf, type ReadBeside } from '../includes.ts';
 import { checkSystem } from './system-rules.ts';
 import type { System } from './system.ts';
+import { isBlankYaml } from '../../../base/files/read-yaml.ts';
 
 export const SYSTEM_FILE = 'system.yaml';
 export const FORMER_FILE = 'former.yaml';
@@ -66,8 +67,7 @@ export function findSystem(name: unknown, readBeside: ReadBeside): SystemLookup 
 
 function explainIgnored(file: string, text: string, id: string): SystemLookup['ignored'] {
   const because = (reason: string, fix: string) => ({ message: `The system file ${file} ${reason}.`, fix });
-  if (text.replace(/^(?:---|[ \t]*#.*)/gmu, '').trim() === '')
-    return because('is empty', 'Restore its content, or delete the file.');
+  if (isBlankYaml(text)) return because('is empty', 'Restore its content, or delete the file.');
   const stated = STATED_SYSTEM.exec(text)?.[1];
   if (file === SYSTEM_FILE && stated?.toLowerCase() !== id) return undefined;
   return stated === undefined || stated === id
