@@ -5,6 +5,8 @@ import { expect, it } from 'vitest';
 import { z } from 'zod';
 import { LATE_COPY } from '../../electron/contract/copies.ts';
 import { copyOfDay, KIM, prepareDatedCopies } from '../support/dated-copies.ts';
+import { sitAt } from '../support/at-terminal.ts';
+import { isLongRun } from '../support/property-seed.ts';
 
 const Status = z.object({ run: z.object({ rpo: z.unknown() }) });
 const Home = z.object({ systems: z.array(z.object({ recoverable: z.string(), lost_s: z.number().nullable() })) });
@@ -49,4 +51,31 @@ it('shows a system as down after its incident is closed, until it is marked as u
   expect([await close('no'), await close('yes'), await close('no')]).toEqual([true, false, true]);
   expect((await cli.run('incident', 'mark-up', 'shop', ...by)).status).toBe(0);
   expect(await isDown()).toBe(false);
+});
+
+it.runIf(isLongRun)('repeats the restore by default when another backup is selected in the terminal', async () => {
+  const check = { id: 'check', kind: 'run', on: 'live', run: ['grep', '-q', 'day 1', 'day.txt'], budget: '1m' };
+  const cli = await prepareDatedCopies({ replace: true }, [check]);
+  const start = ['run', 'restore-files', '--mode', 'live', '--operator', KIM.name, '--outage-at', '1 h ago'];
+  const seat = sitAt([...start, '--what', 'An attack', '--data-dir', cli.data], {
+    env: { PATH: process.env['PATH'] ?? '' },
+    cwd: cli.folder,
+    patienceMs: 20_000,
+  });
+  await seat.at('Passphrase of', KIM.passphrase);
+  await seat.at('Type yes to start', 'yes');
+  for (const [copy, answer] of [
+    ['2', 'n'],
+    ['3', ''],
+  ] as const) {
+    await seat.at('What now?', 'b');
+    await seat.at('Number or name', copy);
+    await seat.at('Do it again? y or n (Enter for yes)', answer);
+    await seat.at('Reason', 'It is from after the attack');
+    await seat.at(`Warning: The server still holds ${copyOfDay(3)}`);
+  }
+  await seat.at('Type yes to start', 'yes');
+  await seat.at('work again?', '');
+  await seat.end();
+  expect(readFileSync(join(cli.folder, 'live', 'day.txt'), 'utf8')).toBe('day 1');
 });

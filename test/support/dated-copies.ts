@@ -10,7 +10,7 @@ export const KIM = { name: 'Kim Lee', passphrase: 'a long passphrase of kim' };
 export const copyOfDay = (day: number): string => `files-2026-03-0${day}.tar`;
 
 /** `restore-files` restores by itself, and `after-attack` calls it. */
-export async function prepareDatedCopies(restore: object = {}): Promise<CommandFolder> {
+export async function prepareDatedCopies(restore: object = {}, after: object[] = []): Promise<CommandFolder> {
   const cli = commandFolder({ PASS: KIM.passphrase });
   onTestFinished(() => cli.remove());
   const at = (name: string): string => join(cli.folder, name);
@@ -29,7 +29,7 @@ export async function prepareDatedCopies(restore: object = {}): Promise<CommandF
   };
   const step = { id: 'restore', kind: 'restore', backup: 'files', on: 'live', before: '{{last_good}}' };
   writeSystem(at('shop'), system, {
-    'restore-files': runbookText('restore-files', [{ ...step, replace: false, ...restore }]),
+    'restore-files': runbookText('restore-files', [{ ...step, replace: false, ...restore }, ...after]),
     'after-attack': runbookText('after-attack', [
       { id: 'files', kind: 'call', runbook: 'restore-files', budget: '1m' },
     ]),
