@@ -6,7 +6,7 @@ import { choiceFile, findProgramsDir } from '../engine/base/platform/data-dir.ts
 import { VERSION } from '../engine/base/platform/version.ts';
 import { findInstallation } from '../engine/base/tool/installation.ts';
 import type { ProcessContext } from './terminal.ts';
-import { stopWithLauncher } from './watch-launcher.ts';
+import { restoreProcessName, stopWithLauncher } from './watch-launcher.ts';
 
 /** The reader of the output may leave (`| head`); a run goes on without a listener, and a full disk under the output is reported. */
 function onBrokenOutput(error: NodeJS.ErrnoException): void {
@@ -68,6 +68,7 @@ async function run(io: ProcessContext): Promise<ExitStatus> {
 
 const argv = process.argv.slice(2);
 await handOverToChosenVersion(argv);
+restoreProcessName();
 stopWithLauncher();
 process.stdout.on('error', onBrokenOutput);
 process.stderr.on('error', () => undefined);

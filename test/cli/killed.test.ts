@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { livingProcesses } from '../../electron/engine/base/tool/process-table.ts';
+import { livingProcesses, readProcess } from '../../electron/engine/base/tool/process-table.ts';
 import { BLACKSTART, ROOT, RunAnswer } from '../integration/command-line.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';
 
@@ -14,9 +14,15 @@ const FIRST = `kind: run
 cwd: .
 run: [sh, -c, 'test -e pids && exit; setsid sleep 120 & echo $$ $! > new; mv new pids; wait']`;
 
+function isBelow(pid: number, ancestor: number | undefined): boolean {
+  const parent = readProcess(pid)?.parent ?? 0;
+  return parent !== 0 && (parent === ancestor || isBelow(parent, ancestor));
+}
+
 it.each([
   ['the launcher of the package', [BLACKSTART], 'unknown'],
   ['the npm command under a Node without execve', [...LIKE_NODE_20, join(ROOT, 'electron/setup/bin.mjs')], 'failed'],
+  ['npm run', ['npm', '--prefix', ROOT, 'run', '-s', 'blackstart', '--'], 'failed'],
 ])('stops a live run when %s is killed, and resumes it', async (_, [program = '', ...launcherArgs], state) => {
   const cli = commandFolder({ PASS: 'a long passphrase of Kim' });
   onTestFinished(cli.remove);
@@ -28,7 +34,7 @@ it.each([
   const started = spawn(program, [...launcherArgs, ...args], { stdio: 'ignore' });
   await expect.poll(() => existsSync(join(cli.folder, 'pids')), PATIENCE).toBe(true);
   const pids = readFileSync(join(cli.folder, 'pids'), 'utf8').trim().split(' ').map(Number);
-  const engine = livingProcesses().filter(({ parent }) => parent === started.pid);
+  const engine = livingProcesses().filter(({ pid }) => isBelow(pid, started.pid));
   const watched = [...pids, ...(state === 'failed' ? engine.map(({ pid }) => pid) : [])];
 
   started.kill('SIGKILL');

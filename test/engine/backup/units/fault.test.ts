@@ -60,6 +60,7 @@ describe('what a damaged file contains', () => {
     ['a row that looks like an error', 'payment failed\tAda Okafor\n'],
     ['rows before the dump', `7\tAda Okafor\n${WHOLE}`],
     ['a command of psql', `${BEGINNING}\\! echo Ada Okafor\n${END}`],
+    ['a second command of psql on one line', `${BEGINNING}\\echo done \\! echo Ada Okafor\n${END}`],
   ])('is quoted only where data may be shown: %s', async (_what, content) => {
     expect((await check('a.sql', content)).summary).toContain('Ada Okafor');
     const hidden = await check('a.sql', content, {}, true);
