@@ -7,7 +7,7 @@ const ROOMS = {
   runbooks: 'format kit own-runbooks authoring starters',
   escrow: '',
   backup: [
-    'servers core names stock layers contents sources streamed formats copies recognise applications parts together',
+    'servers core names stock layers file-types contents sources streamed formats copies recognise applications parts together',
     'comparison tree read judge open verify restore key-trial',
   ].join(' '),
   proof: 'readiness prove application',

@@ -47,6 +47,7 @@ const PACKAGES = [
   ],
   ...['7zip', 'zip', 'borgbackup', 'duplicity'],
   'mydumper',
+  ...['git-lfs', 'qemu-utils'],
   ...['bubblewrap', 'curl'],
   // keytar has no prebuilt binary: its tests build it
   ...['libsecret-1-dev', 'pkg-config', 'make', 'g++'],

@@ -129,6 +129,8 @@ const MISSING = {
 const OF_FORMATS = {
   files: Count,
   is_increment: z.boolean(),
+  /** The paths or addresses of the earlier backups that an increment needs, the oldest first. */
+  depends_on: z.array(Text),
   newest_file: Text,
   left_out: Count,
   snapshot: Text,

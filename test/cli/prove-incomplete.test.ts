@@ -48,8 +48,8 @@ describe('a backup', () => {
     ['with a link to its own uploads', 'pass', `ln -s /srv/site/uploads site/media; ${PACK}`],
     ['that begins a chain of tar', 'pass', 'tar -g state -cf nas/site.tar site'],
     [
-      'that is an increment',
-      'warn',
+      'that is an increment without its full archive',
+      'fail',
       'tar -g state -cf full.tar site; sleep 0.1; echo new > site/new.txt; tar -g state -cf nas/site.tar site',
     ],
     [

@@ -100,14 +100,14 @@ describe('a change', () => {
   });
 });
 
-it('noise is random bytes without the mark of a picture or an archive', () => {
+it('noise is random bytes without the mark of a picture or an archive', async () => {
   const heads = [
     randomBytes(1024),
     gzipSync(randomBytes(2000)).subarray(0, 1024),
     Buffer.from(randomBytes(768).toString('base64')),
   ];
   heads[0]?.write('Salted__');
-  expect(heads.map(looksLikeNoise)).toEqual([true, false, false]);
+  expect(await Promise.all(heads.map(looksLikeNoise))).toEqual([true, false, false]);
 });
 
 it('names the tables that it does not judge, and judges the total', () => {

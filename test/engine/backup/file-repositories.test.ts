@@ -200,11 +200,6 @@ describe('git', () => {
     const { proof } = await proveIn(here, 'lost.git');
     expect([proof.outcome, proof.summary]).toEqual(['warn', expect.stringContaining('default branch is missing')]);
   });
-
-  it('does not blame a bundle that needs an earlier one', async () => {
-    runIn(at('work'), ['git', 'bundle', 'create', at('later.bundle'), 'main~3..main']);
-    expect((await proveIn(here, 'later.bundle')).outcome).toBe('unknown');
-  });
 });
 
 describe('folders of plain files', () => {

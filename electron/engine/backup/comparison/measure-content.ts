@@ -1,4 +1,4 @@
-/** Estimates from a sample of the files how many are encrypted, and counts ransom notes. Pure. */
+/** Estimates from a sample of the files how many are encrypted, and counts ransom notes. */
 import { type SampledFile, SMALLEST_SAMPLED } from '../core/file-sample.ts';
 import { isBlank, looksLikeNoise } from '../core/looks-like-noise.ts';
 import type { RestoredFile } from '../core/restored-files.ts';
@@ -31,12 +31,13 @@ function isRansomNote({ name, head }: SampledFile): boolean {
   return hasDemand || (hasThreat && (CONTACT.test(text) || /\b(?:been|were)\b/iu.test(text)));
 }
 
-export function measureContent(
+export async function measureContent(
   files: readonly RestoredFile[],
   sample: readonly SampledFile[],
-): Pick<FileCounts, 'sampled' | 'noise' | 'blank' | 'content'> {
+): Promise<Pick<FileCounts, 'sampled' | 'noise' | 'blank' | 'content'>> {
   const sized = sample.filter(({ head }) => head.length >= SMALLEST_SAMPLED);
-  const noise = new Set(sized.filter(({ head }) => looksLikeNoise(head)));
+  const noise = new Set<SampledFile>();
+  for (const file of sized) if (await looksLikeNoise(file.head)) noise.add(file);
   const sampledOf = Map.groupBy(sized, ({ name }) => groupOfFile(name));
   const groups = [...Map.groupBy(files, ({ name }) => groupOfFile(name))].map(([name, all]) => {
     const sampled = sampledOf.get(name) ?? [];

@@ -32,10 +32,10 @@ export async function measureFiles(files: RestoredFiles, parts: readonly string[
         .update(readFileSync(join(folder, name)))
         .digest('hex'),
     })),
-    ...measureContent(
+    ...(await measureContent(
       own.flatMap(([, all]) => all),
       sample,
-    ),
+    )),
   };
 }
 

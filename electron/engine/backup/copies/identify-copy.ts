@@ -30,6 +30,8 @@ const BEGINNING_BYTES = 6 * 1024 * 1024;
 
 export interface IdentifiedCopy extends DetectedContent {
   cipher?: KnownAnswer;
+  /** Of a file in an unknown format: a sentence on what was verified. */
+  checked?: string;
 }
 
 /** @param secret the name of what opens it, if it is encrypted */
@@ -135,7 +137,11 @@ export function resultOfUnopened(
   const isOdd = isLikeOthers && kind.advice === undefined;
   const found = kind.fault ?? (isOdd ? faultDamaged('it is damaged: it does not begin as the other copies do') : null);
   if (found === null)
-    return unknown('unsupported', `${copy.name ?? 'It'} was not restored. ${kind.advice ?? KINDS_READ}`, seen);
+    return unknown(
+      'unsupported',
+      [`${copy.name ?? 'It'} was not restored.`, kind.checked ?? [], kind.advice ?? KINDS_READ].flat().join(' '),
+      seen,
+    );
   const { fault, detail } = found;
   return backupFailed(fault, describeFault(copy.name, detail), {
     ...seen,

@@ -29,6 +29,8 @@ export interface BackupContext {
   streamsFiles?: boolean | undefined;
   /** Restored files are going to stay, so they keep their modes and links, and under root their owners. */
   keepsFiles?: boolean;
+  /** Lists the files outside a git repository that may be its LFS objects. `isPart`: they are those of the backup around it. */
+  lfsStore?: { isPart: boolean; list(): Promise<readonly { name: string; size: number }[]> } | undefined;
   /** A recovered PostgreSQL data folder is copied to this path before the temporary server changes it. */
   dataFolderTo?: string | undefined;
   /** Whole environment of a tool; its PATH already begins with the kit's toolbox. */

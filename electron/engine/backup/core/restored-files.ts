@@ -4,9 +4,9 @@ import { join, relative, sep } from 'node:path';
 import { listFiles, readAt, withFile } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { FileSample, type SampledFile } from './file-sample.ts';
+import type { FileScan } from './file-scan.ts';
 
 export const HEAD_BYTES = 1024;
-export const MOST_SAMPLED = 400;
 
 export interface RestoredFile {
   /** Relative, with slashes. */
@@ -37,6 +37,8 @@ export interface RestoredFiles {
   head(name: string): Buffer | null;
   /** The first bytes of a sample of each type of file. */
   sample(): SampledFile[];
+  /** The checks that ran while the files were streamed, by file name. Absent if the files are on the disk. */
+  readonly scanned?: ReadonlyMap<string, FileScan>;
   /** Makes these files lie on the disk. @returns the folder in which they have their names, the same each time */
   onDisk(names: readonly string[]): Promise<string>;
 }

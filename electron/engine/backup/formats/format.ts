@@ -11,6 +11,7 @@ import type { StockCommand, StockInput, StockPlaces, StockProgram } from '../sto
 import type { ServerVersion, RestoredBackup } from '../core/restored.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
+import type { Chain, ChainSource } from './chain.ts';
 import type { Verdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
 
@@ -50,6 +51,12 @@ export interface BackupReader {
   statedTime?(folder: string): StatedBackupTime | undefined;
   /** What `inspect` would find if the restore succeeds, for a backup of which the restore checks every byte anyway; else null. */
   preview?(path: string, context: BackupContext): Promise<BackupInspection | null>;
+  /** Of a format with increments: the earlier backups that this one needs. @returns null if it needs none */
+  findChain?(
+    path: string,
+    source: ChainSource,
+    context: BackupContext,
+  ): Promise<Chain<BackupReader> | FoundFault | null>;
   inspect(path: string, context: BackupContext): Promise<BackupInspection>;
   /** Of a backup of files that can be proven without writing them. Its pass finds what `inspect` would. */
   stream?(path: string): FilePass<BackupInspection>;

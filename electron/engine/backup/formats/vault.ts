@@ -17,7 +17,7 @@ import { faultDamaged, type FoundFault } from '../core/fault.ts';
 import { type FileFormat, notListed } from './format.ts';
 import { levelProven } from '../core/ladder.ts';
 import { readDelimited, readEntryKey } from './protobuf.ts';
-import { describeTarFault, readTarOrFault } from './tar/tar.ts';
+import { describeTarFault, readTarOrFault } from './tar/read-tar.ts';
 import { withPlainFile } from '../stock/stock-command.ts';
 import { readCompressed } from '../layers/read-compressed.ts';
 import { RestoreFailed } from '../core/restored.ts';

@@ -10,6 +10,7 @@ import type { BackupNode, NodeContent, OpenedNode } from '../tree/node.ts';
 import { type AgeDemands, withAge } from './judge-age.ts';
 import { factsOfAnswers, judgeAsserted, type JudgedCounts, withCounts } from './judge-content.ts';
 import { factsWithLevels, judgeLevels, type Wording } from './judge-levels.ts';
+import { judgeMainFiles } from './judge-main-files.ts';
 import { type JudgedParts, judgeParts } from './judge-parts.ts';
 import { type NodeVerdict, withoutContent } from './node-verdict.ts';
 
@@ -54,10 +55,11 @@ export function judgeNode(node: BackupNode, wording: Wording = { isPart: true },
 function judgeRestored(
   node: OpenedNode & { content: NodeContent },
   counts: JudgedCounts,
-  { verdict: ofParts }: JudgedParts,
+  parts: JudgedParts,
   wording: Wording,
 ): Verdict {
   const { content } = node;
+  const ofParts = parts.verdict;
   const { unproven, key } = content;
   const climb = { ...node, levels: { ...node.levels }, facts: { ...node.facts } };
   const inconclusive = (reason: string, message: string, facts = {}): Verdict =>
@@ -74,13 +76,19 @@ function judgeRestored(
     setRestored(levelFailed('its parts', { fault: ofParts.fault, detail: ofParts.text }));
     return judgeLevels(climb, wording);
   }
+  const ofFiles = judgeMainFiles(content.mainFiles, parts.hasRows);
+  if (ofFiles.fault !== undefined) {
+    setRestored(levelFailed('its main files', ofFiles.fault));
+    return judgeLevels(climb, wording);
+  }
+  if (ofFiles.note !== undefined) climb.facts.note = [climb.facts.note ?? [], ofFiles.note].flat().join(' ');
   if (ofParts?.outcome === 'unknown') {
     setRestored(levelUnprovable('its parts', ofParts.text));
     const message = `The files came back, but not the data in them. ${ofParts.text}`;
     return inconclusive('part-not-opened', message, { reason_of_part: ofParts.reason });
   }
   const { restored } = node.levels;
-  if (restored !== undefined) setRestored(withWarnings(restored, [...content.gaps, ofParts?.text]));
+  if (restored !== undefined) setRestored(withWarnings(restored, [ofFiles.warning, ...content.gaps, ofParts?.text]));
   // If this laptop could restore only some of the content, a failed query says nothing about the backup.
   if (unproven?.isPartial !== true) {
     const asserted = judgeAsserted(content, counts, wording);

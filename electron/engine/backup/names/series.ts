@@ -15,13 +15,18 @@ const STAMPS = new RegExp(String.raw`(?:${STAMP})(?:[-_. ]?(?:${STAMP}))*|(?<=\.
 const TAGS =
   /(?<![a-z\d]|\d\.)(?:(?:v|pg)\d+(?:\.\d+)*|\d+\.\d+\.\d+|(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{6,})(?![a-z\d]|\.\d)/giu;
 
+/** Says whether a backup is a full one or an increment. */
+export const LEVEL_WORD = String.raw`(?<![a-z])(?:full|base|inc(?:r(?:ement(?:al)?)?)?s?|diff(?:erential)?s?|(?:level|lvl|l)[-_]?\d)(?![a-z])`;
+const LEVEL_OF_CHAIN = new RegExp(String.raw`(?!base)${LEVEL_WORD}(?=[^/]*\.(?:tar|tgz|bundle)\b)`, 'giu');
+
 export const isPattern = (text: string): boolean => /[*?[{]/u.test(text);
 export const escapePattern = (text: string): string => text.replace(/[*?[]/gu, '[$&]').replace(/[{}]/gu, '?');
 export const isDated = (name: string): boolean => name.search(STAMPS) >= 0;
 
-/** The same for all copies of a backup: `shop-*.dump`. */
+/** The same for all copies of a backup: `shop-*.dump`. The full archives and increments of a chain are one series. */
 export function seriesPattern(name: string): string {
-  return withoutDates(escapePattern(name));
+  const pattern = withoutDates(escapePattern(name));
+  return isDated(name) ? pattern.replace(LEVEL_OF_CHAIN, '*').replace(/\*{2,}/gu, '*') : pattern;
 }
 
 export const withoutDates = (pattern: string): string =>

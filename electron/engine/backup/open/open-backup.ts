@@ -15,6 +15,7 @@ import { judgeParts } from '../judge/judge-parts.ts';
 import { judgeNode } from '../judge/judge-node.ts';
 import type { WantedPaths } from '../judge/judge-demands.ts';
 import { findGapsInFiles } from '../parts/gaps-in-files.ts';
+import { checkMainFiles } from '../parts/main-files.ts';
 import { readCopy } from '../read/read-copy.ts';
 import { InventoryTaker } from '../together/inventory-taker.ts';
 import type { Inventory } from '../together/inventory.ts';
@@ -126,10 +127,12 @@ async function examine(opening: Opening, whole: RestoredContent): Promise<NodeCo
   const cut = await taker.takeDatabase(content, { query, databases }, tables);
   const parts = files === undefined ? [] : await openInner(opening, files);
   const gaps = files === undefined ? [] : await findGapsInFiles(files, context);
+  const tested = parts.map(({ found }) => found.name);
+  const mainFiles = files && (await checkMainFiles(files, tested, context));
   const ms = Math.round(context.clock.uptime() - start);
   const mayTryKey = isAtLeast(spec.level, 'asserted') && answers.every(({ ok }) => ok);
   const key = spec.key !== undefined && mayTryKey ? await tryKey(spec.key, query, context) : null;
-  return { name: request.name ?? spec.at, counts, answers, leftOut, cut, key, gaps, parts, unproven, ms };
+  return { name: request.name ?? spec.at, counts, answers, leftOut, cut, key, gaps, mainFiles, parts, unproven, ms };
 }
 
 async function askQueries(
@@ -151,10 +154,11 @@ async function openInner(opening: Opening, files: RestoredFiles): Promise<PartNo
   const { context, request, taker, depth, opened, above, madeMs } = opening;
   const { tally, wantedPaths } = request;
   wantedPaths?.see(files.list, above);
+  const list = async () => [...files.list, ...((await context.lfsStore?.list()) ?? [])];
   const open: PartOpener['open'] = async (spec, { name, mtimeMs }) => {
     const { tree, inventory } = await openBackup(
       spec,
-      { ...context, hidesData: true, streamsFiles: true },
+      { ...context, hidesData: true, streamsFiles: true, lfsStore: { isPart: true, list } },
       { name, isOneOfSeveral: true, tally: tally?.part(context.redactor.text(forPeople(name))), wantedPaths },
       { depth: depth + 1, opened, above: `${above}${name}/`, madeMs },
     );

@@ -1,6 +1,7 @@
 /** Opens the dumps, databases and archives among the files of a backup, with the same code as the backup itself. */
 import type { FoundLayout } from '../applications/find-layouts.ts';
 import { forPeople } from '../contents/count-tables.ts';
+import { checkUnopened } from '../copies/check-unopened.ts';
 import { type IdentifiedCopy, identifyCopy, resultOfUnopened } from '../copies/identify-copy.ts';
 import { THIS_LAPTOP } from '../copies/this-laptop.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -126,7 +127,8 @@ async function identifyPart(
     return [closedPart(found, unknown('too-many', `Blackstart opens at most ${MOST_PARTS} parts of one backup.`))];
   if (engine === null || FORMATS[engine].content.isNumerous !== true) opener.opened.count += 1;
   if (kind.needs !== undefined) return [closedPart(found, hasOwnKey(), title)];
-  if (engine === null) return [withoutFormat(found, kind)];
+  if (engine === null)
+    return [withoutFormat(found, await checkUnopened(kind, found, { place: THIS_LAPTOP, context, isPart: true }))];
   const format = FORMATS[engine];
   const source = { at: found.at };
   const specs: BackupSpec[] | Verdict =

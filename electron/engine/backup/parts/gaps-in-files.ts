@@ -3,16 +3,12 @@ import { join, posix } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { BackupContext } from '../core/context.ts';
-import { MOST_SAMPLED, type RestoredFile, type RestoredFiles, commonFolder } from '../core/restored-files.ts';
+import { type RestoredFiles, commonFolder } from '../core/restored-files.ts';
 import { matchesChecksum, readChecksumFile } from '../core/sums.ts';
-import { isBlank } from '../core/looks-like-noise.ts';
 import { isChecksumList } from '../names/sums-beside.ts';
 import { forPeople } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
 
-/** No such file is ever empty. */
-const DOCUMENT = /\.(?:pdf|jpe?g|png|gif|webp|heic|docx?|xlsx?|pptx?|od[tsp]|mp[34]|mov)$/iu;
-const FEWEST_EMPTY = 3;
 const DATA_FOLDER =
   /(?:^|\/)(?:uploads?|attachments?|filestore|media|documents|storage|files|data|wp-content|photos)$/iu;
 const DEEPEST_LINK = 4;
@@ -22,35 +18,7 @@ const MOST_CHECKED_BYTES = 256 * 1024 * 1024;
 /** @returns warnings, each without its last full stop */
 export async function findGapsInFiles(files: RestoredFiles, context: BackupContext): Promise<string[]> {
   const common = commonFolder(files.list);
-  const documents = files.list.filter(({ name }) => DOCUMENT.test(name));
-  return [
-    ...findEmptyDocuments(documents),
-    ...findBlankDocuments(documents, files),
-    ...findLinksOut(files, common),
-    ...(await holdAgainstLists(files, common, context)),
-  ];
-}
-
-const isMost = (count: number, all: number): boolean => count >= FEWEST_EMPTY && count * 2 > all;
-
-function findEmptyDocuments(documents: readonly RestoredFile[]): string[] {
-  const empty = documents.filter(({ size }) => size === 0).length;
-  if (!isMost(empty, documents.length)) return [];
-  return [
-    `Of its ${countOf(documents.length, 'document or picture', 'documents and pictures')}, ${empty.toLocaleString('en-US')} are empty`,
-  ];
-}
-
-/** A broken disk or mount gives files of their full size that hold only zeros. A stream keeps the beginnings of the largest. */
-function findBlankDocuments(documents: readonly RestoredFile[], files: RestoredFiles): string[] {
-  const heads = documents
-    .filter(({ size }) => size > 0)
-    .sort((a, b) => b.size - a.size)
-    .slice(0, MOST_SAMPLED)
-    .flatMap(({ name }) => files.head(name) ?? []);
-  const blank = heads.filter(isBlank).length;
-  if (!isMost(blank, heads.length)) return [];
-  return [`Of its ${heads.length} largest documents and pictures, ${blank} begin with nothing but zeros`];
+  return [...findLinksOut(files, common), ...(await holdAgainstLists(files, common, context))];
 }
 
 /** Most programs pack a link, and not what it leads to. */

@@ -56,7 +56,8 @@ async function readByLocation(task: ReadTask, isPart: boolean): Promise<Verdict 
   // A part has no other copies, and nothing is still writing it.
   const [part] = isPart ? found.copies : [];
   if (part === undefined) return readNewest(task, { place: THIS_LAPTOP, found, take: takeLocalCopy }, format);
-  await readFile(task, { ...part, ...takeLocalCopy(part), name: basename(part.at), others: [] }, format);
+  const location = { copy: part, place: THIS_LAPTOP, take: takeLocalCopy, isPart };
+  await readFile(task, { ...part, ...takeLocalCopy(part), name: basename(part.at), others: [], location }, format);
   return null;
 }
 

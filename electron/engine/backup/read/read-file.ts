@@ -18,8 +18,9 @@ import { type BackupTime, dateBackup } from '../names/made-at.ts';
 import { shouldStream, useStreamed, withStreamedFiles } from '../streamed/read-streamed.ts';
 import { judgeFileSums } from './file-sums.ts';
 import { judgeFolderSums } from './folder-sums.ts';
+import { lfsStoreBeside, withChain } from './read-chain.ts';
 import { recordDatabaseRoom } from './record-database-room.ts';
-import type { FetchedBackup, TakenCopy } from './taken-copy.ts';
+import type { CopyLocation, FetchedBackup, TakenCopy } from './taken-copy.ts';
 
 export interface FoundBackup extends TakenCopy {
   name: string;
@@ -29,6 +30,7 @@ export interface FoundBackup extends TakenCopy {
   madeAt: BackupTime;
   /** When the other backups of its series were made. */
   others: number[];
+  location: CopyLocation;
 }
 
 export interface Dating {
@@ -48,6 +50,7 @@ interface LocalTask extends FileTask {
   path: string;
   /** What a checksum or authenticated encryption has verified of all its bytes. */
   outside: LevelResult | null;
+  chainWarning?: string | undefined;
 }
 
 /** @param next when the next older backup of the series was made */
@@ -57,8 +60,9 @@ export async function readFile(
   reader: BackupReader,
   next: BackupTime | null = null,
 ): Promise<Dating> {
-  const { spec, context, reading } = given;
-  const task = { ...given, reader, found, next, dating: { madeAt: found.madeAt, isOlderThanNext: false } };
+  const { spec, reading } = given;
+  const context = { ...given.context, lfsStore: given.context.lfsStore ?? lfsStoreBeside(found.location) };
+  const task = { ...given, context, reader, found, next, dating: { madeAt: found.madeAt, isOlderThanNext: false } };
   reading.label = found.name;
   reading.note(found.facts);
   noteTime(task, found.madeAt);
@@ -122,7 +126,7 @@ async function decrypt(task: LocalTask): Promise<void> {
 /** Readers that seek get an unpacked file. The others decompress as they read. */
 async function unpack(task: LocalTask): Promise<void> {
   const { reader, path, context, reading } = task;
-  if (reader.needsPlainFile !== true) return inspect(task);
+  if (reader.needsPlainFile !== true) return addChain(task);
   const fault = await readOrDescribeFault(
     () =>
       withUnpackedFile(
@@ -131,7 +135,7 @@ async function unpack(task: LocalTask): Promise<void> {
         async (plain) => {
           await unpackCompanions(path, plain, reader.beside ?? [], context);
           const proof = plain.checksummed ? intactByCompression(plain, '') : null;
-          await inspect({ ...task, path: plain.path, outside: task.outside ?? proof });
+          await addChain({ ...task, path: plain.path, outside: task.outside ?? proof });
           return null;
         },
         { keepsArchive: reader.isArchiveLayer === true },
@@ -140,6 +144,15 @@ async function unpack(task: LocalTask): Promise<void> {
     'backup',
   );
   if (fault !== null) reading.fail('listed', 'reading to the end', fault);
+}
+
+/** An increment is read together with the earlier backups that it needs. */
+function addChain(task: LocalTask): Promise<void> {
+  return withChain(task, task.found.location, (chain) => {
+    if (chain === null) return inspect(task);
+    const { reader = task.reader, path = task.path, isChecksummed, warning } = chain;
+    return inspect({ ...task, reader, path, outside: isChecksummed ? task.outside : null, chainWarning: warning });
+  });
 }
 
 /** A preview saves one pass. Only a successful restore confirms it; otherwise the backup is inspected after all. */
@@ -194,7 +207,7 @@ function noteInspection(task: LocalTask, inspection: BackupInspection): boolean 
   if (dumpedFrom !== undefined) reading.note({ dumped_from: `${dumpedFrom.name} ${dumpedFrom.series ?? ''}`.trim() });
   if (stated !== undefined) noteTime(task, dateBackup({ name: found.name, fileMs: found.mtimeMs, stated }));
   dating.isOlderThanNext = next !== null && dating.madeAt.atLatest < next.at;
-  if (!reading.set('listed', listed)) return false;
+  if (!reading.set('listed', { ...listed, warning: task.chainWarning ?? listed.warning })) return false;
   if (intact?.ok === false) return reading.set('intact', intact);
   if (reading.wants('intact') || outside !== null)
     reading.set(

@@ -12,15 +12,11 @@ import type { Reading, ReadTask } from '../core/reading.ts';
 import { type BackupSpec, nothingProven } from '../core/spec.ts';
 import type { BackupReader } from '../formats/format.ts';
 import { SPANNED_ZIP } from '../formats/unopened-kinds.ts';
-import type { Place } from '../sources/place.ts';
 import { readFile } from './read-file.ts';
-import type { TakenCopy } from './taken-copy.ts';
+import type { CopyLocation } from './taken-copy.ts';
 
-export interface CopySource {
-  place: Place;
+export interface CopySource extends Pick<CopyLocation, 'place' | 'take'> {
   found: FoundCopies;
-  /** @returns a verdict if the location cannot provide this backup */
-  take(copy: FoundCopy): TakenCopy | Promise<TakenCopy | Verdict>;
 }
 
 /** @returns why there is nothing to read, if so */
@@ -66,7 +62,7 @@ async function readFirstComplete(task: ReadTask, source: CopySource, reader: Bac
     Object.assign(reading, { levels: {}, facts: { ...placeFacts } });
     const { madeAt, isOlderThanNext } = await readFile(
       task,
-      { ...first, ...taken, name, others },
+      { ...first, ...taken, name, others, location: { ...source, copy: first, isPart: false } },
       reader,
       next?.madeAt,
     );

@@ -4,6 +4,8 @@ import type { BackupContext } from '../core/context.ts';
 import type { FoundCopy } from '../copies/find-copies.ts';
 import { type SplitFile, writeJoined } from '../copies/split-file.ts';
 import { levelFailed, type LevelResult } from '../core/ladder.ts';
+import type { Verdict } from '../core/outcome.ts';
+import type { Place } from '../sources/place.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 export interface FetchedBackup {
@@ -22,6 +24,16 @@ export interface TakenCopy {
   fetch(folder: string, context: BackupContext): Promise<FetchedBackup>;
   /** Bytes that are written before anything is read. */
   toFetch: number;
+}
+
+/** Where a backup was found. The files that it depends on are searched there. */
+export interface CopyLocation {
+  copy: FoundCopy;
+  place: Place;
+  /** It was found among the files of another backup. */
+  isPart: boolean;
+  /** @returns a verdict if the location cannot provide this backup */
+  take(copy: FoundCopy): TakenCopy | Promise<TakenCopy | Verdict>;
 }
 
 export function takeLocalCopy({ at, size, folder, split }: FoundCopy): TakenCopy {

@@ -2,6 +2,7 @@
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
 import type { BackupContext } from '../core/context.ts';
+import { checkUnopened } from '../copies/check-unopened.ts';
 import { findCopies } from '../copies/find-copies.ts';
 import { identifyCopy, resultOfUnopened } from '../copies/identify-copy.ts';
 import { backupFailed } from '../core/fault.ts';
@@ -52,7 +53,11 @@ export async function buildSpec(
   if (isKnown && backup.engine !== null) return probeOf(backup.engine, at, undefined);
   const kind = await withPlace(backup.source, context, async (place) => {
     const [found] = (await findCopies(at, place)).copies;
-    return found === undefined ? null : identifyCopy(found, place, context);
+    if (found === undefined) return null;
+    const identified = await identifyCopy(found, place, context);
+    return identified.engine === null
+      ? checkUnopened(identified, found, { place, context, isPart: false })
+      : identified;
   });
   if (kind === null) return backupFailed('missing', `There is no backup at ${at}.`, { path: at, level: null });
   if (kind.engine !== null) return probeOf(kind.engine, at, kind.cipher);

@@ -13,6 +13,7 @@ import { RESERVE, withFreeSpace } from '../core/with-free-space.ts';
 import { EntryTree, foldersAround, parentOf, type StreamedFile } from './entry-tree.ts';
 import type { ContentSink, FilePass, PassedEntry } from '../core/file-pass.ts';
 import { FileWriter } from './file-writer.ts';
+import { mayBeMainCompressed, PassScans } from './pass-scans.ts';
 import { KeptHeads } from './kept-heads.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
@@ -21,6 +22,7 @@ import type { SampledFile } from '../core/file-sample.ts';
 
 /** The first pass writes at most so many files of each sort on suspicion. A further pass fetches any other. */
 const MOST_FORESEEN = 500;
+const MOST_FORESEEN_COMPRESSED = 20;
 const MANIFEST = /^(?:[^/]+\/){0,3}(?:manifest\.json|backup\.json|meta(?:data)?\.json|backup_information\.yml)$/u;
 const MOST_MANIFEST_BYTES = 16 * 1024 * 1024;
 
@@ -29,6 +31,8 @@ class AllFetched extends Error {}
 
 export class StreamedFiles implements RestoredFiles {
   list: readonly StreamedFile[] = [];
+  readonly #scans = new PassScans();
+  readonly scanned = this.#scans.results;
   readonly #pass: FilePass<unknown>;
   readonly #folder: string;
   readonly #context: BackupContext;
@@ -38,7 +42,7 @@ export class StreamedFiles implements RestoredFiles {
   readonly #writer: FileWriter;
   #heads = new Map<number, Buffer>();
   /** What the first pass may still write on suspicion. */
-  readonly #left = { bytes: 0, small: MOST_FORESEEN, parts: MOST_FORESEEN };
+  readonly #left = { bytes: 0, small: MOST_FORESEEN, parts: MOST_FORESEEN, compressed: MOST_FORESEEN_COMPRESSED };
   /** Symbolic links and folders without files, by the nearest folder around them that has a file. */
   #fileless = new Map<string, string[]>();
   #fetching: Promise<unknown> = Promise.resolve();
@@ -63,6 +67,7 @@ export class StreamedFiles implements RestoredFiles {
     try {
       const result = await pass((entry) => files.#visit(entry, place++), task.context, false);
       files.#writer.finish();
+      files.#scans.finish();
       files.#settle();
       return { files, result };
     } finally {
@@ -108,21 +113,23 @@ export class StreamedFiles implements RestoredFiles {
     const name = this.#tree.add(entry, place);
     if (name === null) return null;
     this.#writer.remove(name);
+    const scan = this.#scans.begin(name, entry);
     if (entry.type !== 'file') return null;
     const foreseen = this.#wanted?.has(name) === true ? 'content' : foreseePart(name);
     const head = this.#kept.offer(place, name, entry.size, foreseen !== null);
     const write = this.#writesAtOnce(name, entry, foreseen === 'content') ? this.#writer.begin([name], entry) : null;
-    if (head === null) return write;
+    if (head === null && scan === null) return write;
     return (chunk, at) => {
-      if (at < head.length) chunk.copy(head, at);
+      if (head !== null && at < head.length) chunk.copy(head, at);
+      scan?.take(chunk, at);
       write?.(chunk, at);
     };
   }
 
   #writesAtOnce(name: string, { size, stored }: PassedEntry, isWanted: boolean): boolean {
-    const sort = isWanted ? 'parts' : 'small';
+    const sort = isWanted ? 'parts' : mayBeMainCompressed(name, size) ? 'compressed' : 'small';
     if (this.#left[sort] === 0 || stored > this.#left.bytes) return false;
-    if (!isWanted && !mayBeSettings({ name, size }) && !(size <= MOST_MANIFEST_BYTES && MANIFEST.test(name)))
+    if (sort === 'small' && !mayBeSettings({ name, size }) && !(size <= MOST_MANIFEST_BYTES && MANIFEST.test(name)))
       return false;
     this.#left[sort] -= 1;
     this.#left.bytes -= stored;

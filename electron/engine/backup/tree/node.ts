@@ -10,6 +10,7 @@ import type { Verdict } from '../core/outcome.ts';
 import type { BackupTiming } from '../core/reading.ts';
 import type { RestoredContent } from '../core/restored.ts';
 import type { FoundPart } from '../parts/find-parts.ts';
+import type { MainFiles } from '../parts/main-files.ts';
 
 export type BackupNode = OpenedNode | ClosedNode;
 
@@ -50,6 +51,8 @@ export interface NodeContent {
   key: KeyTrial | null;
   /** Sentences on what the restored files lack. */
   gaps: string[];
+  /** Absent if it has no files. */
+  mainFiles?: MainFiles | undefined;
   parts: PartNode[];
   unproven: RestoredContent['unproven'];
   ms: number;

@@ -44,8 +44,8 @@ export async function verifyBackup(
   const { outcome, evidence } = verdict;
   const counts = tally?.counts;
   if (counts === undefined || (counts.database ?? counts.files) === undefined || context.signal.aborted) return verdict;
-  // An increment or a failed backup has incomplete counts, so it is only searched for signs of ransomware.
-  const isComplete = isProven(outcome) && evidence.is_increment !== true;
+  // A failed backup has incomplete counts, so it is only searched for signs of ransomware.
+  const isComplete = isProven(outcome);
   if (isComplete && isCheck === true && spec.assert === undefined && isEmpty(counts))
     return {
       ...verdict,

@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { isFolder, listFiles, tryReadText } from '../../../base/files/file-access.ts';
 import { copyFiles } from '../../contents/copy-files.ts';
 import type { FileFormat } from '../format.ts';
-import { firstBytes } from '../../layers/detect-encryption.ts';
-import { COMMITS, type GitRunner, isOfWorkingCopy, restoredByGit } from './scratch-repository.ts';
+import { fetchBundle, joinBundles, readBundleHeader } from './bundle-chain.ts';
+import { checkLfsObjects } from './lfs-objects.ts';
+import { COMMITS, createRepository, isOfWorkingCopy, restoredByGit } from './scratch-repository.ts';
 import { withPlainFile } from '../../stock/stock-command.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { RestoreFailed } from '../../core/restored.ts';
@@ -19,9 +20,6 @@ const OLD_MISTAKES = `badDate badDateOverflow badEmail badName badTimezone missi
   missingSpaceBeforeDate missingSpaceBeforeEmail zeroPaddedDate multipleAuthors duplicateEntries treeNotSorted gitmodulesName
   gitmodulesPath gitmodulesSymlink gitmodulesUrl`.split(/\s+/u);
 
-const create = (git: GitRunner, isSha256: boolean): Promise<string> =>
-  git('init', '--bare', '--template=', ...(isSha256 ? ['--object-format=sha256'] : []));
-
 export const gitBundle: FileFormat = {
   title: () => 'git bundle',
   marks: { bytes: /^# v[23] git bundle\n/u },
@@ -29,17 +27,17 @@ export const gitBundle: FileFormat = {
   stockCommands: (places) =>
     withPlainFile(places, (file) => [{ run: ['git', 'clone', '--mirror', file, places.folder] }]),
   needsPlainFile: true,
-  ...restoredByGit(async (path, git) => {
-    const [head = ''] = firstBytes(path).toString('latin1').split('\n\n');
-    if (/^(?:-[0-9a-f]{40}|@filter=)/mu.test(head))
+  findChain: joinBundles,
+  ...restoredByGit(async (path, git, _folder, context) => {
+    const header = readBundleHeader(path);
+    if (header?.isFiltered === true)
       throw new InconclusiveError(
         'unsupported',
-        'The bundle holds only a part of the history, and needs an earlier one. Prove a bundle that `git bundle create FILE --all` made.',
+        'The bundle was made with --filter, so it lacks some objects. Test a bundle that `git bundle create FILE --all` made.',
       );
-    await create(git, head.includes('\n@object-format=sha256'));
-    const hasHead = /^[0-9a-f]+ HEAD$/mu.test(await git('bundle', 'list-heads', path));
-    await git('fetch', '--quiet', path, '+refs/*:refs/*', ...(hasHead ? ['+HEAD:refs/bundle-head'] : []));
-    return null;
+    await createRepository(git, header?.isSha256 === true);
+    await fetchBundle(git, path, header);
+    return checkLfsObjects(git, { kind: 'bundle' }, context);
   }),
 };
 
@@ -57,7 +55,7 @@ export const gitBare: FileFormat = {
     ownsInnerFolders: true,
   },
   content: COMMITS,
-  ...restoredByGit(async (path, git, folder, { signal }) => {
+  ...restoredByGit(async (path, git, folder, context) => {
     if (!isFolder(path)) throw new RestoreFailed('it is a file, and a bare repository is a folder');
     const config = tryReadText(join(path, 'config')) ?? '';
     if (/^\s*(?:refstorage\s*=\s*reftable|partialclone\s*=|promisor\s*=\s*true)/imu.test(config))
@@ -68,8 +66,8 @@ export const gitBare: FileFormat = {
     const head = tryReadText(join(path, 'HEAD')) ?? '';
     if (!/^(?:ref: refs\/|[0-9a-f]{40})/u.test(head))
       throw new RestoreFailed('it is damaged: its file HEAD is missing or names no branch');
-    await create(git, /^\s*objectformat\s*=\s*sha256/imu.test(config));
-    await copyFiles(path, folder, signal, DATA);
+    await createRepository(git, /^\s*objectformat\s*=\s*sha256/imu.test(config));
+    await copyFiles(path, folder, context.signal, DATA);
     // A working copy may have staged files and no commit, or a commit and no branch.
     const needsReference = !isOfWorkingCopy(path) && listFiles(join(folder, 'objects')).length > 0;
     if (needsReference && (await git('for-each-ref', '--count=1')) === '')
@@ -88,6 +86,12 @@ export const gitBare: FileFormat = {
         'The repository borrows objects from another one, and is not whole by itself. Back it up as a bundle, or after `git repack -a`.',
       );
     });
+    const kind = isOfWorkingCopy(path) ? 'working-copy' : /^\s*mirror\s*=\s*true/imu.test(config) ? 'mirror' : 'bare';
+    const lfsWarning = await checkLfsObjects(
+      git,
+      { kind, path, branch: isBranchMissing ? undefined : branch },
+      context,
+    );
     // A sound repository may have either of the two: a default branch that nobody pushed, or commits that were given up.
     if (isBranchMissing && /^dangling commit /mu.test(checked))
       return 'Its default branch is missing, and it has commits that no branch leads to. Check that the backup takes packed-refs and all of refs';
@@ -95,6 +99,6 @@ export const gitBare: FileFormat = {
     const isShallow = !isOfWorkingCopy(path) && (await git('rev-parse', '--is-shallow-repository')) === 'true';
     return isShallow
       ? 'It is a shallow clone, so it lacks the older history. Clone with --mirror, and without --depth'
-      : null;
+      : lfsWarning;
   }),
 };

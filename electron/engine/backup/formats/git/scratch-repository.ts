@@ -14,9 +14,18 @@ import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
 
 /** @returns what git prints @throws RestoreFailed, in words that name no file and no branch */
-export type GitRunner = (...words: string[]) => Promise<string>;
+export interface GitRunner {
+  (...words: string[]): Promise<string>;
+  /** Feeds the output of one git command to another. */
+  pipe(first: readonly string[], second: readonly string[]): Promise<string>;
+}
 /** @returns a warning, without its last full stop */
 type Fill = (path: string, git: GitRunner, folder: string, context: BackupContext) => Promise<string | null>;
+
+const MOST_PIPED_BYTES = 256 * 1024 * 1024;
+
+/** The repository lacks commits that a bundle builds on. */
+export class PrerequisitesMissing extends RestoreFailed {}
 
 export const COMMITS: Content = {
   isLoose: true,
@@ -61,25 +70,38 @@ export function restoredByGit(fill: Fill): Pick<BackupReader, 'preview' | 'inspe
   };
 }
 
-async function restoreBy(fill: Fill, path: string, context: BackupContext): Promise<RestoredBackup> {
+/** @param folder empty and private */
+export function gitIn(folder: string, context: BackupContext): GitRunner {
   const program = findProgramPath('git', context.env);
   if (program === null)
     throw new InconclusiveError(
       'tool-missing',
       'The backup is a git repository, and this laptop does not have the program git. Install the package git.',
     );
-  const folder = createTemporaryFolder(context.scratchDir);
-  const stop = (): Promise<void> => removeRestoredFolder(folder);
-  const git: GitRunner = async (...words) => {
+  const start = [program, `--git-dir=${folder}`, '-c', 'gc.auto=0', '-c', 'maintenance.auto=false'];
+  const run = async (args: readonly string[], first?: readonly string[]): Promise<string> => {
     const { ok, how, stdout, stderr } = await runProgram(context, {
-      argv: [program, `--git-dir=${folder}`, '-c', 'gc.auto=0', '-c', 'maintenance.auto=false', ...words],
+      argv: [...start, ...args],
+      ...(first === undefined ? {} : { before: [[...start, ...first]], keepBytes: MOST_PIPED_BYTES }),
       cwd: folder,
       env: { GIT_CONFIG_NOSYSTEM: '1', GIT_CONFIG_GLOBAL: devNull, GIT_ALLOW_PROTOCOL: 'file', LC_ALL: 'C' },
+      okExitCodes: args[0] === 'grep' ? [0, 1] : [0],
     });
     if (ok) return stdout.text.trim();
     throw errorOfGit(`${stderr.text}\n${stdout.text}`, how === 'exited');
   };
+  const pipe: GitRunner['pipe'] = (first, second) => run(second, first);
+  return Object.assign((...args: string[]) => run(args), { pipe });
+}
+
+export const createRepository = (git: GitRunner, isSha256: boolean): Promise<string> =>
+  git('init', '--bare', '--template=', ...(isSha256 ? ['--object-format=sha256'] : []));
+
+async function restoreBy(fill: Fill, path: string, context: BackupContext): Promise<RestoredBackup> {
+  const folder = createTemporaryFolder(context.scratchDir);
+  const stop = (): Promise<void> => removeRestoredFolder(folder);
   try {
+    const git = gitIn(folder, context);
     const warning = await fill(path, git, folder, context);
     return {
       stop,
@@ -97,6 +119,7 @@ function errorOfGit(text: string, hasExited: boolean): Error {
   if (saysDiskFull(text)) return diskFull();
   if (!hasExited || /out of memory/iu.test(text))
     return new InconclusiveError('no-memory', 'git was stopped, perhaps for lack of memory. Check again.');
+  if (/lacks these prerequisite commits/u.test(text)) return new PrerequisitesMissing('it needs an earlier bundle');
   if (/early EOF/u.test(text)) return new RestoreFailed('it is cut off: it ends in the middle', 'cut-off');
   const found = /missing (?:blob|tree|commit|tag)|corrupt|is empty|invalid sha1 pointer|bad object|mismatch/iu.exec(
     text,

@@ -6,7 +6,7 @@ import { isFolder, listFiles, namesInFolder, readChunks } from '../../../base/fi
 import { pathBelow, toSlashes } from '../../../base/platform/paths.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { FaultError, prefixFault } from '../../core/fault.ts';
-import { describeTarFault, readTarOrFault } from '../tar/tar.ts';
+import { describeTarFault, readTarOrFault } from '../tar/read-tar.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
 export interface DataPiece {

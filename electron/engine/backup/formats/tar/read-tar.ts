@@ -3,8 +3,10 @@ import { posix } from 'node:path';
 import type { BackupContext } from '../../core/context.ts';
 import { ByteSource } from '../../layers/byte-source.ts';
 import { openContent } from '../../layers/open-content.ts';
-import type { CompressionFacts } from '../../layers/read-compressed.ts';
+import { type CompressionFacts, readOrDescribeFault } from '../../layers/read-compressed.ts';
 import type { EntryVisitor } from '../../core/file-pass.ts';
+import { faultCutOff, faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../../core/fault.ts';
+import { TarFault } from './tar-fault.ts';
 import { type Member, readMembers } from './tar-members.ts';
 
 export interface TarReading extends CompressionFacts {
@@ -13,8 +15,6 @@ export interface TarReading extends CompressionFacts {
   files: Map<string, number>;
   /** Bytes of sparse files that take no room on a disk. */
   holes: number;
-  /** Files that an incremental archive lists and does not hold. */
-  notPacked: number;
   /** When the newest file was changed; the archive is not older. */
   newestMs: number | null;
   /** Devices and pipes, which no restore of a check makes. */
@@ -43,7 +43,6 @@ export async function readTar(
     members: 0,
     files: new Map(),
     holes: 0,
-    notPacked: 0,
     newestMs: null,
     specials: [],
     unsafe: null,
@@ -53,12 +52,6 @@ export async function readTar(
   try {
     const { ended } = await readMembers(source, (member) => {
       note(reading, member, links);
-      if (member.type === 'folder') {
-        visit?.(member);
-        const count = countNotPacked(reading);
-        count(Buffer.from(member.listing ?? ''));
-        return count;
-      }
       if (visit !== undefined) return visit(member);
       return member.type === 'file' && !member.isSparse ? read(plainName(member.name), member.size) : null;
     });
@@ -66,6 +59,41 @@ export async function readTar(
   } finally {
     await source.close();
   }
+}
+
+export function readTarOrFault(
+  path: string,
+  context: BackupContext,
+  member?: MemberReader,
+  visit?: EntryVisitor,
+): Promise<TarReading | FoundFault> {
+  return orTarFault(context, () => readTar(path, context, member, visit));
+}
+
+export async function orTarFault<T>({ signal }: BackupContext, read: () => Promise<T>): Promise<T | FoundFault> {
+  try {
+    return await readOrDescribeFault(read, signal, 'archive');
+  } catch (thrown) {
+    if (!(thrown instanceof TarFault)) throw thrown;
+    return prefixFault(
+      `the archive is ${thrown.fault === 'cut-off' ? 'cut off' : 'damaged, or not a tar archive'}`,
+      thrown,
+    );
+  }
+}
+
+export function describeTarFault({ members, files, unsafe, ended }: TarReading): FoundFault | null {
+  if (unsafe !== null)
+    return faultDamaged(
+      `its member "${unsafe.slice(0, 80)}" would be written outside the target folder; tar does not create such members by itself`,
+    );
+  if (members === 0) return faultEmpty('the archive is empty: it has no member');
+  if (!ended) return faultCutOff('the archive is cut off: the empty blocks with which tar ends one are missing');
+  if (files.size === 0)
+    return faultEmpty(
+      `the archive contains no file, only ${members} ${members === 1 ? 'folder or link' : 'folders or links'}`,
+    );
+  return null;
 }
 
 /** @param links those so far that lead out of the archive */
@@ -85,17 +113,6 @@ function note(reading: TarReading, { name, type, size, stored, target, mtimeMs }
   reading.files.set(plain, size);
   reading.holes += Math.max(0, size - stored);
   if (Number.isFinite(mtimeMs)) reading.newestMs = Math.max(reading.newestMs ?? 0, mtimeMs);
-}
-
-/** Each entry of a folder's listing ends in a zero, and begins with N if the file was left out. */
-function countNotPacked(reading: TarReading): (chunk: Buffer) => void {
-  let last = 0;
-  return (chunk) => {
-    for (const byte of chunk) {
-      if (last === 0 && byte === 0x4e) reading.notPacked += 1;
-      last = byte;
-    }
-  };
 }
 
 /** A leading slash is dropped at a restore, by every tar; `..` is not. */

@@ -16,8 +16,11 @@ const cutOff = (): TarFault => new TarFault('it ends inside a member', 'cut-off'
 
 export interface Member extends PassedEntry {
   isSparse: boolean;
-  /** Of a folder in an incremental archive of pax: its entries. GNU's own format has them as content. */
+  isPax: boolean;
+  /** The entries of a directory in an incremental archive. It is empty in the GNU format, which stores them as content. */
   listing?: string | undefined;
+  /** The ctime. The GNU format has it only in incremental archives. */
+  changedMs?: number | undefined;
 }
 
 export interface TarEnd {
@@ -113,8 +116,17 @@ function describe(header: Header, block: Buffer, records: Records): Member {
       mode: numberIn(block, 100, 8) & 0o7777,
     },
     isSparse,
-    listing: records.get('GNU.dumpdir'),
+    isPax: records.has('ctime'),
+    listing: flag === 'D' ? '' : records.get('GNU.dumpdir'),
+    changedMs: changeTimeOf(block, records),
   };
+}
+
+function changeTimeOf(block: Buffer, records: Records): number | undefined {
+  const stated = records.get('ctime');
+  if (stated !== undefined) return Number(stated) * 1000;
+  const isGnu = block[262] === 0x20;
+  return isGnu && block[357] !== 0 ? numberIn(block, 357, 12) * 1000 : undefined;
 }
 
 function typeOf(flag: string, name: string): Member['type'] {

@@ -15,15 +15,17 @@ import { queryFolder } from '../../contents/folder-query.ts';
 import { levelProven } from '../../core/ladder.ts';
 import { ByteSource } from '../../layers/byte-source.ts';
 import { feedProgram } from '../../../base/tool/pipe-through.ts';
-import { intactByCompression, readOrDescribeFault } from '../../layers/read-compressed.ts';
-import { type MemberReader, type TarReading, readTar } from './read-tar.ts';
-import { TarFault } from './tar-fault.ts';
-import { type BackupInspection, notListed, type FileFormat } from '../format.ts';
+import { intactByCompression } from '../../layers/read-compressed.ts';
+import { moveMembers } from './move-members.ts';
+import { readState, type TarState } from './read-state.ts';
+import type { TarReading } from './read-tar.ts';
+import { findTarChain, type TarLink } from './tar-chain.ts';
+import { type BackupInspection, type BackupReader, notListed, type FileFormat } from '../format.ts';
 import { fileSystemLimit } from '../../core/system-limits.ts';
 import { toSlashes } from '../../../base/platform/paths.ts';
-import { faultCutOff, faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../../core/fault.ts';
+import type { FoundFault } from '../../core/fault.ts';
 import { ownersInPass } from '../../streamed/file-owners.ts';
-import type { EntryVisitor, FilePass } from '../../core/file-pass.ts';
+import type { EntryVisitor } from '../../core/file-pass.ts';
 import { FILES } from '../../contents/content.ts';
 import { filesInFolder, type RestoredFiles } from '../../core/restored-files.ts';
 import { extractTar } from './tar-commands.ts';
@@ -34,69 +36,78 @@ export const tar: FileFormat = {
   marks: { bytes: /^[^\0].{256}ustar[\0 ]/su },
   content: FILES,
   stockCommands: ({ input, folder }) => [extractTar(input, folder, '--preserve-permissions')],
-  inspect: (path, context) => inspect(path, context),
-  stream: (path) => async (visit, context, isRepeated) => {
-    const inspection = await inspect(path, context, visit);
-    if (isRepeated && inspection.listed.ok === false) throw new RestoreFailed(inspection.listed.detail);
-    return inspection;
-  },
-
-  /** Owners and modes are not taken over, devices and pipes are left out; links stay links and are never followed. */
-  async restore(path, context): Promise<RestoredBackup> {
-    const folder = createTemporaryFolder(context.scratchDir);
-    const stop = (): Promise<void> => removeRestoredFolder(folder);
-    try {
-      const reading = await readTar(path, context);
-      const target = join(folder, 'restored');
-      mkdirSync(target, { mode: 0o700 });
-      await unpack(path, target, folder, reading, context);
-      if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
-      const pass: FilePass<unknown> = (visit) => readTar(path, context, undefined, visit);
-      const files = { ...filesInFolder(target), owners: () => ownersInPass(pass, context) };
-      compare(files, reading);
-      return {
-        query: (question) => queryFolder(files, question),
-        stop,
-        files,
-        detail: `${countOf(reading.files.size, 'file', 'files')} with ${formatBytes(bytesOf(reading))} into a folder`,
-      };
-    } catch (thrown) {
-      await stop();
-      throw (thrown instanceof RestoreFailed ? fileSystemLimit(thrown.message) : null) ?? thrown;
-    }
+  ...readerOf([]),
+  async findChain(path, source, context) {
+    const chain = await findTarChain(path, source, context);
+    if (chain === null || 'fault' in chain) return chain;
+    const { links, warning, note } = chain;
+    return { dependsOn: links.map(({ backup }) => backup), reader: readerOf(links), warning, note };
   },
 };
 
-async function inspect(path: string, context: BackupContext, visit?: EntryVisitor): Promise<BackupInspection> {
-  const reading = await readTarOrFault(path, context, undefined, visit);
-  if ('fault' in reading) return notListed(reading);
-  const fault = describeTarFault(reading);
-  if (fault !== null) return notListed(fault);
-  const size = bytesOf(reading);
+/** @param links the earlier archives of an increment */
+function readerOf(links: readonly TarLink[]): BackupReader {
   return {
-    listed: {
-      ...levelProven(
-        'reading to the end',
-        `${countOf(reading.files.size, 'file', 'files')} with ${formatBytes(size)}, and the empty blocks with which tar ends an archive`,
-      ),
-      warning: describeIncrement(reading),
+    inspect: async (path, context) => inspect(await readState(path, links, context)),
+    stream: (path) => async (visit, context, isRepeated) => {
+      const inspection = inspect(await readState(path, links, context, visit));
+      if (isRepeated && inspection.listed.ok === false) throw new RestoreFailed(inspection.listed.detail);
+      return inspection;
     },
-    intact: intactByCompression(reading, 'tar has checksums for its headers only'),
-    restoredSize: size,
-    // data that nobody changes may be older than its backup, so that this is no more than a hint
-    facts: {
-      files: reading.files.size,
-      ...(describeIncrement(reading) === undefined ? {} : { is_increment: true }),
-      ...(reading.newestMs === null ? {} : { newest_file: new Date(reading.newestMs).toISOString() }),
-      ...(reading.specials.length === 0 ? {} : { left_out: reading.specials.length }),
-    },
+    restore: (path, context) => restore(path, links, context),
   };
 }
 
-/** A full archive lists its excluded files in the same way, so only a majority of them shows an increment. */
-function describeIncrement({ notPacked, files }: TarReading): string | undefined {
-  if (notPacked <= files.size) return undefined;
-  return `It is an increment: ${countOf(notPacked, 'file that it lists is', 'files that it lists are')} in earlier archives, which were not opened. Prove the full archive with --copy`;
+/** Owners and modes are not taken over, devices and pipes are left out; links stay links and are never followed. */
+async function restore(path: string, links: readonly TarLink[], context: BackupContext): Promise<RestoredBackup> {
+  const folder = createTemporaryFolder(context.scratchDir);
+  const stop = (): Promise<void> => removeRestoredFolder(folder);
+  const read = async (visit?: EntryVisitor): Promise<TarState> => {
+    const state = await readState(path, links, context, visit);
+    if ('fault' in state) throw new RestoreFailed(state.detail, state.fault);
+    return state;
+  };
+  try {
+    const state = await read();
+    const [target, earlier] = [join(folder, 'restored'), join(folder, 'earlier')];
+    await unpack(path, target, folder, state, context);
+    for (const link of state.earlier) {
+      await unpack(link.path, earlier, folder, link.reading, context);
+      moveMembers(earlier, target, link.supplies);
+      await removeRestoredFolder(earlier);
+    }
+    if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
+    const files = { ...filesInFolder(target), owners: () => ownersInPass(read, context) };
+    compare(files, state);
+    return {
+      query: (question) => queryFolder(files, question),
+      stop,
+      files,
+      detail: `${countOf(state.files.size, 'file', 'files')} with ${formatBytes(bytesOf(state))} into a folder`,
+    };
+  } catch (thrown) {
+    await stop();
+    throw (thrown instanceof RestoreFailed ? fileSystemLimit(thrown.message) : null) ?? thrown;
+  }
+}
+
+function inspect(state: TarState | FoundFault): BackupInspection {
+  if ('fault' in state) return notListed(state);
+  const size = bytesOf(state);
+  return {
+    listed: levelProven(
+      'reading to the end',
+      `${countOf(state.files.size, 'file', 'files')} with ${formatBytes(size)}, and the empty blocks with which tar ends an archive`,
+    ),
+    intact: intactByCompression(state, 'tar has checksums for its headers only'),
+    restoredSize: size,
+    // data that nobody changes may be older than its backup, so that this is no more than a hint
+    facts: {
+      files: state.files.size,
+      ...(state.newestMs === null ? {} : { newest_file: new Date(state.newestMs).toISOString() }),
+      ...(state.specials.length === 0 ? {} : { left_out: state.specials.length }),
+    },
+  };
 }
 
 async function unpack(
@@ -107,6 +118,7 @@ async function unpack(
   context: BackupContext,
 ): Promise<void> {
   const program = requireProgram('tar', context);
+  mkdirSync(target, { mode: 0o700 });
   const without = join(folder, 'left-out');
   writeFileSync(without, specials.map((name) => `${name}\n`).join(''));
   context.progress('restoring into a folder');
@@ -151,37 +163,6 @@ function compare({ list }: RestoredFiles, { files }: TarReading): void {
     );
 }
 
-export async function readTarOrFault(
-  path: string,
-  context: BackupContext,
-  member?: MemberReader,
-  visit?: EntryVisitor,
-): Promise<TarReading | FoundFault> {
-  try {
-    return await readOrDescribeFault(() => readTar(path, context, member, visit), context.signal, 'archive');
-  } catch (thrown) {
-    if (!(thrown instanceof TarFault)) throw thrown;
-    return prefixFault(
-      `the archive is ${thrown.fault === 'cut-off' ? 'cut off' : 'damaged, or not a tar archive'}`,
-      thrown,
-    );
-  }
-}
-
-export function describeTarFault({ members, files, unsafe, ended }: TarReading): FoundFault | null {
-  if (unsafe !== null)
-    return faultDamaged(
-      `its member "${unsafe.slice(0, 80)}" would be written outside the target folder; tar does not create such members by itself`,
-    );
-  if (members === 0) return faultEmpty('the archive is empty: it has no member');
-  if (!ended) return faultCutOff('the archive is cut off: the empty blocks with which tar ends one are missing');
-  if (files.size === 0)
-    return faultEmpty(
-      `the archive contains no file, only ${members} ${members === 1 ? 'folder or link' : 'folders or links'}`,
-    );
-  return null;
-}
-
 function bytesOf({ files, holes }: TarReading): number {
-  return [...files.values()].reduce((sum, size) => sum + size, 0) - holes;
+  return Math.max(0, [...files.values()].reduce((sum, size) => sum + size, 0) - holes);
 }

@@ -1,0 +1,102 @@
+/** A file in no format that Blackstart restores is still read: its compression, its structure and its backing files can fail it. */
+import { statSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { createPrivateTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
+import { forPeople } from '../contents/count-tables.ts';
+import type { BackupContext } from '../core/context.ts';
+import { faultDamaged, type FoundFault, prefixFault } from '../core/fault.ts';
+import type { FileScan } from '../core/file-scan.ts';
+import { BACKUP_SECRET } from '../core/spec.ts';
+import { withFreeSpace } from '../core/with-free-space.ts';
+import { FLAWS } from '../file-types/describe-flaw.ts';
+import { scanCompressed, scanOnDisk, withoutWrapping } from '../file-types/run-scan.ts';
+import { detectCompression } from '../layers/compression.ts';
+import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
+import { decryptSealedBackup } from '../layers/open-seal.ts';
+import type { Place } from '../sources/place.ts';
+import type { FoundCopy } from './find-copies.ts';
+import type { IdentifiedCopy } from './identify-copy.ts';
+import { writeJoined } from './split-file.ts';
+
+const MOST_BACKING_FILES = 64;
+
+type Copy = Pick<FoundCopy, 'at' | 'size' | 'split'>;
+type Scan = FileScan & { wrapping?: string };
+
+interface Reading {
+  place: Place;
+  context: BackupContext;
+  cipher: IdentifiedCopy['cipher'];
+  /** Backing files of a part are found by the check of the files around it. */
+  isPart: boolean;
+}
+
+/** @returns `kind` with its fault, or with what was verified */
+export async function checkUnopened(
+  kind: IdentifiedCopy,
+  copy: FoundCopy,
+  how: Omit<Reading, 'cipher'>,
+): Promise<IdentifiedCopy> {
+  if (copy.folder !== undefined || copy.split?.isSpannedZip === true) return kind;
+  if ((kind.fault ?? kind.needs) !== undefined || (kind.cipher === undefined && kind.layers.includes('gpg')))
+    return kind;
+  const found = await checkFile(copy, { ...how, cipher: kind.cipher }, new Set());
+  if ('fault' in found) return { ...kind, fault: found };
+  const checked = [
+    ...(found.wrapping === undefined || found.wrapping === 'none' ? [] : [`its ${found.wrapping} compression`]),
+    ...(found.checkedAs === null ? [] : ['its structure']),
+    ...(found.refersTo.length === 0 || how.isPart ? [] : ['the files that it depends on']),
+  ];
+  return checked.length === 0 ? kind : { ...kind, checked: `No fault was found in ${checked.join(' or ')}.` };
+}
+
+async function checkFile(copy: Copy, reading: Reading, seen: Set<string>): Promise<Scan | FoundFault> {
+  const scan = await readFile(copy, reading);
+  if ('fault' in scan) return scan;
+  if (scan.flaw !== null) return { fault: FLAWS[scan.flaw].fault, detail: `the file ${FLAWS[scan.flaw].one}` };
+  seen.add(copy.at);
+  for (const path of reading.isPart || seen.size > MOST_BACKING_FILES ? [] : scan.refersTo) {
+    const backing = await findBackingFile(copy.at, path, reading.place);
+    const subject = `it depends on the disk image ${forPeople(path.replace(/^.*[/\\]/su, ''))}`;
+    if (backing === undefined) return faultDamaged(`${subject}, which is missing`);
+    const found = seen.has(backing.at) ? null : await checkFile(backing, reading, seen);
+    if (found !== null && 'fault' in found) return prefixFault(subject, found);
+  }
+  return scan;
+}
+
+/** An absolute path is one on the host of the image, so only its file name is searched, next to the image. */
+async function findBackingFile(at: string, path: string, place: Place): Promise<Copy | undefined> {
+  const folder = posix.dirname(at);
+  const name = path.replace(/^.*[/\\]/su, '');
+  const wrapping = at.slice(withoutWrapping(at).length);
+  const relative = posix.isAbsolute(path) || !place.isLocal ? [] : [posix.join(folder, path)];
+  for (const candidate of [...relative, `${folder}/${name}`, `${folder}/${name}${wrapping}`]) {
+    const found = (await place.list(candidate, { depth: 0 })).find((file) => file.at === candidate);
+    if (found !== undefined && found.at !== at && found.size > 0) return found;
+  }
+  return undefined;
+}
+
+function readFile({ at, size, split }: Copy, { place, context, cipher }: Reading): Promise<Scan | FoundFault> {
+  const name = split?.name ?? posix.basename(at);
+  const scan = async (path: string): Promise<Scan | FoundFault> =>
+    detectCompression(firstBytes(path)) === null
+      ? scanOnDisk(path, withoutWrapping(name), statSync(path).size)
+      : scanCompressed(path, name, context);
+  if (place.isLocal && split === undefined && cipher === undefined) return scan(at);
+  return removeAfter(createPrivateTemporaryFolder(context.scratchDir, 2 * size), async (folder) => {
+    const [fetched, plain] = [
+      place.isLocal && split === undefined ? at : join(folder, 'fetched'),
+      join(folder, 'plain'),
+    ];
+    if (fetched !== at)
+      await withFreeSpace(context, size, ({ signal }) =>
+        split === undefined ? place.copyBeginning(at, size, fetched) : writeJoined(split, fetched, signal, size, place),
+      );
+    if (cipher === undefined || detectEncryption(fetched) === null) return scan(fetched);
+    const secret = context.passwordSecret ?? BACKUP_SECRET;
+    const opened = await decryptSealedBackup({ secret, answer: cipher }, fetched, plain, context);
+    return opened.ok === false ? faultDamaged(opened.detail) : scan(plain);
+  });
+}

@@ -1,0 +1,121 @@
+/** The one table of cheap checks: what a file name claims, and what content with a given signature must look like. */
+import type { FileFlaw, FileScan } from '../core/file-scan.ts';
+import { isBlank } from '../core/looks-like-noise.ts';
+import { HEAD_BYTES } from '../core/restored-files.ts';
+import {
+  checkDynamicVhd,
+  checkGptDisk,
+  checkIso,
+  checkQcow2,
+  checkSparseVmdk,
+  readVmdkDescriptor,
+} from './check-disk-images.ts';
+import { checkJson } from './check-json.ts';
+import { findLfsPointers } from './lfs-pointer.ts';
+import { endsWith, HEAD_LENGTH, isShorterThan, type RangeReader, type Structure, truncatedIf } from './structure.ts';
+
+export interface ClaimedType {
+  family: 'json' | 'document' | 'text' | 'disk-image' | 'compressed';
+  /** Singular and plural. */
+  called: readonly [string, string];
+  /** It always starts with a signature of its own. */
+  needsSignature?: boolean;
+}
+
+const DISK_IMAGE = { family: 'disk-image', called: ['disk image', 'disk images'] } as const;
+const TYPES: readonly (readonly [string, ClaimedType])[] = [
+  ['json jsonl ndjson geojson tfstate', { family: 'json', called: ['JSON file', 'JSON files'] }],
+  [
+    'pdf jpg jpeg png gif webp heic tif tiff doc docx xls xlsx ppt pptx odt ods odp psd mp3 mp4 m4a mov',
+    { family: 'document', called: ['document or picture', 'documents and pictures'] },
+  ],
+  ['csv tsv xml yaml yml ldif', { family: 'text', called: ['text export', 'text exports'] }],
+  ['qcow2', { ...DISK_IMAGE, needsSignature: true }],
+  ['img raw qcow vmdk vhd vhdx vdi iso', DISK_IMAGE],
+  ['gz zst xz bz2 lz4 lz', { family: 'compressed', called: ['compressed file', 'compressed files'] }],
+];
+const BY_EXTENSION = new Map(TYPES.flatMap(([names, type]) => names.split(' ').map((name) => [name, type] as const)));
+
+type Check = (head: Buffer, size: number | null) => RangeReader<Structure> | Structure;
+
+/** Content decides which check runs, so a PNG named .jpg is checked as a PNG. Phones append data to a JPEG, so its end is not checked. */
+const STRUCTURES: readonly (readonly [RegExp, 'document' | 'disk-image', Check])[] = [
+  [/^QFI\xfb\0\0\0[\x02\x03]/u, 'disk-image', checkQcow2],
+  [/^KDMV/u, 'disk-image', checkSparseVmdk],
+  [/^# Disk DescriptorFile/u, 'disk-image', readVmdkDescriptor],
+  [/^conectix/u, 'disk-image', checkDynamicVhd],
+  [/^.{512}EFI PART/su, 'disk-image', checkGptDisk],
+  [/^%PDF-/u, 'document', endsWith('%%EOF')],
+  [/^\x89PNG\r\n/u, 'document', endsWith('IEND')],
+  [/^PK\x03\x04/u, 'document', endsWith('PK\x05\x06')],
+  [/^\0\0..ftyp/su, 'document', checkBoxes],
+];
+
+const ERROR_WORDS =
+  /unauthori[sz]ed|forbidden|denied|not found|\binvalid\b|expired|too many requests|rate limit|bad (?:request|gateway|credentials)|unavailable|timed? ?out|server error|(?:sign|log) ?in\b|authenticat/iu;
+const ERROR_KEY =
+  /^(?:errors?|error_?(?:description|messages?|code|type)|messages?|message_?id|msg|details?|title|type|status|status_?code|code|reason|ok|success|trace_?id|request_?id|documentation_url|timestamp|path|extra|kind|apiVersion|metadata)$/iu;
+
+export function claimedType(name: string): ClaimedType | undefined {
+  return BY_EXTENSION.get(name.slice(name.lastIndexOf('.') + 1).toLowerCase());
+}
+
+export function* scanFile(name: string, size: number | null): RangeReader<FileScan> {
+  const head = (yield { at: 0, length: HEAD_LENGTH }) ?? Buffer.alloc(0);
+  const type = claimedType(name);
+  const scan = { flaw: null, checkedAs: null, head: Buffer.from(head.subarray(0, HEAD_BYTES)), refersTo: [] };
+  const text = head.toString('latin1', 0, HEAD_BYTES);
+  const flaw = findStandIn(text, head, type);
+  if (flaw !== null) return { ...scan, flaw };
+  const [, family, check] = STRUCTURES.find(([signature]) => signature.test(text)) ?? [];
+  if (check !== undefined && family !== undefined && (family === 'disk-image' || type?.family === family)) {
+    const result = check(head, size);
+    return { ...scan, checkedAs: family, ...('flaw' in result ? result : yield* result) };
+  }
+  if (type?.family === 'json') return { ...scan, checkedAs: 'json', ...(yield* checkJson(head)) };
+  if (/\.iso$/iu.test(name)) return { ...scan, checkedAs: 'disk-image', ...(yield* checkIso()) };
+  // A raw disk is sometimes named like an image in another format.
+  const isRawDisk = text.startsWith('\x55\xaa', 510) || head.toString('hex', 1080, 1082) === '53ef';
+  return type?.needsSignature === true && !isRawDisk ? { ...scan, flaw: 'wrong-signature' } : scan;
+}
+
+/** What a failed job leaves in place of the content. */
+function findStandIn(text: string, head: Buffer, type: ClaimedType | undefined): FileFlaw | null {
+  if (text.startsWith('version https://') && findLfsPointers(text).length > 0) return 'lfs-pointer';
+  if (type === undefined) return null;
+  if (head.length === 0) return 'empty';
+  if (type.family !== 'disk-image' && isBlank(head)) return 'zeros';
+  const isShort = head.length < HEAD_BYTES;
+  if (/^\s*(?:<\?xml[^>]*>\s*)?<Error>/u.test(text) || (isShort && isJsonError(text))) return 'error-message';
+  // Web applications export HTML tables under the names of office documents.
+  const isPage = /^(?:\xef\xbb\xbf)?\s*(?:<\?xml[^>]*>\s*)?<(?:!doctype html|html|head|body|h1)\b/iu.test(text);
+  if (isPage) return ERROR_WORDS.test(text) || !/schemas-microsoft-com|<table/iu.test(text) ? 'error-message' : null;
+  const isLine = isShort && /^[\w(][ -~]*\s*$/u.test(text);
+  return isLine && type.family !== 'text' && ERROR_WORDS.test(text) ? 'error-message' : null;
+}
+
+function isJsonError(text: string): boolean {
+  if (!/^\s*\{/u.test(text)) return false;
+  try {
+    const answer: unknown = JSON.parse(text);
+    const entries = Object.entries(answer ?? {});
+    const hasError = entries.some(([key, value]) => /^error/iu.test(key) && typeof value === 'string' && value !== '');
+    const hasText = entries.some(([key]) => /^(?:error|mess|msg|detail|status)/iu.test(key));
+    return entries.every(([key]) => ERROR_KEY.test(key)) && (hasError || (hasText && ERROR_WORDS.test(text)));
+  } catch {
+    return false;
+  }
+}
+
+/** MP4, MOV and HEIC are a sequence of boxes, each with its length. The walk ends with the first box of media data. */
+function* checkBoxes(head: Buffer): RangeReader<Structure> {
+  for (let at = 0, count = 0; count < 16; count += 1) {
+    const box: Buffer | null = at + 16 <= head.length ? head.subarray(at, at + 16) : yield { at, length: 16 };
+    if (box?.length !== 16) break;
+    const length = box.readUInt32BE(0) === 1 ? Number(box.readBigUInt64BE(8)) : box.readUInt32BE(0);
+    if (length < 8) break;
+    if (box.toString('latin1', 4, 8) === 'mdat') return truncatedIf(yield* isShorterThan(at + length));
+    at += length;
+  }
+  return { flaw: null };
+}

@@ -1,0 +1,29 @@
+/** Chooses the files that are scanned, so that the cost does not grow with the number of files. */
+import { claimedType } from './file-types.ts';
+import { POINTER_BYTES } from './lfs-pointer.ts';
+
+/** Of each family and size class, this many are scanned, and then ever fewer. */
+const FIRST = 200;
+/** The size of a qcow2 image without data. */
+const SMALLEST_IMAGE = 192 * 1024;
+/** Their files may be broken on purpose, or were broken before the backup was made. */
+const NOT_OWN_DATA =
+  /(?:^|\/)(?:node_modules|vendor|site-packages|\.git|\.terraform|\.?cache|\.?trash[^/]*|(?:__)?(?:tests?|fixtures?|mocks)(?:__)?|test[_-]?data|specs?|examples?|samples?)\//iu;
+
+export const isOwnData = (name: string): boolean => !NOT_OWN_DATA.test(name);
+
+export class ScanSample {
+  readonly #seen = new Map<string, number>();
+
+  /** A file without a known extension may still be an LFS pointer or a disk image. */
+  takes(name: string, size: number): boolean {
+    const mayBePointer = size >= POINTER_BYTES.least && size <= POINTER_BYTES.most / 2;
+    const family = claimedType(name)?.family ?? (mayBePointer || size >= SMALLEST_IMAGE ? 'other' : null);
+    if (family === null) return false;
+    // A few large files must not be lost among many small ones.
+    const key = `${family} ${Math.floor(Math.log2(size + 1) / 4)} ${name.endsWith('.tfstate')}`;
+    const index = this.#seen.get(key) ?? 0;
+    this.#seen.set(key, index + 1);
+    return index < FIRST || index % 2 ** (Math.floor(Math.log2(index / FIRST)) + 3) === 0;
+  }
+}

@@ -1,0 +1,142 @@
+/** Joins an incremental git bundle and the earlier bundles of its series into one complete bundle. Source: gitformat-bundle(5). */
+import { openSync } from 'node:fs';
+import { join } from 'node:path';
+import { readAt, withFile } from '../../../base/files/file-access.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { faultDamaged, type FoundFault } from '../../core/fault.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+import { detectCompression } from '../../layers/compression.ts';
+import { firstBytes } from '../../layers/detect-encryption.ts';
+import { readCompressed, readOrDescribeFault } from '../../layers/read-compressed.ts';
+import { brokenLink, type Chain, type ChainSource, type EarlierBackup, missingLink } from '../chain.ts';
+import { createRepository, gitIn, type GitRunner, PrerequisitesMissing } from './scratch-repository.ts';
+
+const MOST_HEADER_BYTES = 64 * 1024 * 1024;
+const HEAD_REF = 'refs/bundle-head';
+const MISSING = 'it is an incremental bundle, and an earlier bundle with the commits that it builds on is missing';
+
+interface BundleHeader {
+  prerequisites: Set<string>;
+  /** Object ids by the names of the references. */
+  refs: Map<string, string>;
+  isSha256: boolean;
+  isFiltered: boolean;
+}
+
+interface Bundle {
+  /** Null for the tested bundle. */
+  backup: EarlierBackup | null;
+  path: string;
+  header: BundleHeader;
+}
+
+/** @returns null if the file does not start with a complete header */
+export function readBundleHeader(path: string): BundleHeader | null {
+  for (let length = 64 * 1024; length <= MOST_HEADER_BYTES; length *= 4) {
+    const bytes = withFile(openSync(path, 'r'), (file) => readAt(file, 0, length));
+    const end = bytes.indexOf('\n\n');
+    if (!/^# v[23] git bundle\n/u.test(bytes.toString('latin1', 0, 16))) break;
+    if (end < 0) continue;
+    const text = bytes.toString('utf8', 0, end);
+    return {
+      prerequisites: new Set(text.match(/(?<=^-)[0-9a-f]{40,64}/gmu)),
+      refs: new Map([...text.matchAll(/^([0-9a-f]{40,64}) (.+)$/gmu)].map(([, id = '', name = '']) => [name, id])),
+      isSha256: /^@object-format=sha256/mu.test(text),
+      isFiltered: /^@filter=/mu.test(text),
+    };
+  }
+  return null;
+}
+
+export async function fetchBundle(git: GitRunner, path: string, header: BundleHeader | null): Promise<void> {
+  await git(
+    'fetch',
+    '--quiet',
+    path,
+    '+refs/*:refs/*',
+    ...(header?.refs.has('HEAD') === true ? [`+HEAD:${HEAD_REF}`] : []),
+  );
+}
+
+export async function joinBundles(
+  path: string,
+  source: ChainSource,
+  context: BackupContext,
+): Promise<Chain<never> | FoundFault | null> {
+  const header = readBundleHeader(path);
+  if (header === null || header.prerequisites.size === 0 || header.isFiltered) return null;
+  const bundles = await findSeries({ backup: null, path, header }, source, context);
+  if ('fault' in bundles) return bundles;
+  const git = gitIn(source.createFolder(), context);
+  await createRepository(git, header.isSha256);
+  for (const bundle of bundles) {
+    try {
+      await removeConflictingRefs(git, bundle.header);
+      // Unlike `fetch`, this reads the pack even if the repository already has its commits.
+      await git('bundle', 'unbundle', bundle.path);
+      await fetchBundle(git, bundle.path, bundle.header);
+    } catch (thrown) {
+      if (thrown instanceof PrerequisitesMissing) return missingLink(source, MISSING);
+      if (!(thrown instanceof RestoreFailed)) throw thrown;
+      const fault = { fault: thrown.fault, detail: thrown.detail };
+      return bundle.backup === null ? fault : brokenLink(bundle.backup, fault);
+    }
+  }
+  if (bundles.some((bundle) => bundle.header.refs.has('HEAD'))) {
+    await git('update-ref', '--no-deref', 'HEAD', HEAD_REF);
+    await git('update-ref', '-d', HEAD_REF);
+  }
+  const joined = join(source.createFolder(), 'joined.bundle');
+  await git('bundle', 'create', '--quiet', joined, '--all');
+  return { dependsOn: bundles.flatMap(({ backup }) => backup ?? []), path: joined };
+}
+
+/** An increment omits unchanged branches, so every bundle since the last complete one counts. @returns the oldest first */
+async function findSeries(tested: Bundle, source: ChainSource, context: BackupContext): Promise<Bundle[] | FoundFault> {
+  const earlier = (await source.listEarlier()).filter(({ name, isRelated }) => isRelated || /\.bundle\b/iu.test(name));
+  const bundles = [tested];
+  for (const backup of earlier.toSorted((a, b) => Number(b.isRelated) - Number(a.isRelated))) {
+    const bundle = await openBundle(backup, source, context);
+    if ('fault' in bundle && backup.isRelated && /\.bundle\b/iu.test(backup.name)) return brokenLink(backup, bundle);
+    if ('fault' in bundle || !isNeeded(bundle, bundles[0] ?? tested)) await backup.close();
+    else if (bundles.unshift(bundle) > 0 && bundle.header.prerequisites.size === 0) return bundles;
+  }
+  return missingLink(source, MISSING);
+}
+
+function isNeeded({ backup, header }: Bundle, { header: later }: Bundle): boolean {
+  if (backup?.isRelated !== true) return [...header.refs.values()].some((id) => later.prerequisites.has(id));
+  // A differential bundle replaces an earlier one that has the same base.
+  const hasSameBase =
+    header.prerequisites.size > 0 && [...header.prerequisites].every((id) => later.prerequisites.has(id));
+  const isBuiltOn = [...header.refs.values()].some((id) => later.prerequisites.has(id));
+  return isBuiltOn || !hasSameBase || [...header.refs.keys()].some((name) => !later.refs.has(name));
+}
+
+async function openBundle(
+  backup: EarlierBackup,
+  source: ChainSource,
+  context: BackupContext,
+): Promise<Bundle | FoundFault> {
+  const opened = await backup.open();
+  if (typeof opened !== 'string') return opened;
+  const path = detectCompression(firstBytes(opened)) === null ? opened : join(source.createFolder(), 'bundle');
+  if (path !== opened) {
+    const read = await readOrDescribeFault(
+      () => readCompressed(opened, { unpackTo: path }, context),
+      context.signal,
+      'bundle',
+    );
+    if ('fault' in read) return read;
+  }
+  const header = readBundleHeader(path);
+  return header === null ? faultDamaged('it does not start with a bundle header') : { backup, path, header };
+}
+
+/** A bundle does not record that the branch `a` was deleted before `a/b` was created. */
+async function removeConflictingRefs(git: GitRunner, { refs }: BundleHeader): Promise<void> {
+  const parentsOf = (name: string): string[] => [...name.matchAll(/\//gu)].map(({ index }) => name.slice(0, index));
+  const folders = new Set([...refs.keys()].flatMap(parentsOf));
+  for (const name of (await git('for-each-ref', '--format=%(refname)')).split('\n'))
+    if (folders.has(name) || parentsOf(name).some((parent) => refs.has(parent))) await git('update-ref', '-d', name);
+}

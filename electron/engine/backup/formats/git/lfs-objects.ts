@@ -1,0 +1,84 @@
+/** Checks that the backup of a repository has the Git LFS objects that its commits point to. It does not need git-lfs. */
+import { join } from 'node:path';
+import { countOf } from '../../../../contract/wording.ts';
+import { isFolder, listFiles } from '../../../base/files/file-access.ts';
+import { toSlashes } from '../../../base/platform/paths.ts';
+import type { BackupContext } from '../../core/context.ts';
+import { hashWithProgress } from '../../core/hash-with-progress.ts';
+import { RestoreFailed } from '../../core/restored.ts';
+import { findLfsPointers, type LfsPointer, listLfsObjects, POINTER_BYTES } from '../../file-types/lfs-pointer.ts';
+import type { GitRunner } from './scratch-repository.ts';
+
+const MOST_SEARCHED_REFS = 50;
+const PACKED_STORE = /(?:^|[/._-])lfs[^/]*\.(?:tar|tgz|zip|7z)[^/]*$/iu;
+const REMEDY = 'Run `git lfs fetch --all` before the backup, and include the folder lfs/objects';
+
+interface Repository {
+  kind: 'bundle' | 'mirror' | 'bare' | 'working-copy';
+  path?: string;
+  /** The reference that HEAD names. */
+  branch?: string | undefined;
+}
+
+/** @returns a warning, without its full stop @throws RestoreFailed if the latest commit of a branch needs a missing object */
+export async function checkLfsObjects(
+  git: GitRunner,
+  repository: Repository,
+  context: BackupContext,
+): Promise<string | null> {
+  const { kind, path, branch } = repository;
+  if (!(await usesLfs(git))) return null;
+  // A working copy downloads only the objects that it checks out.
+  const tips = kind === 'working-copy' ? [branch ?? []].flat() : ['--branches', '--glob=refs/bundle-hea[d]'];
+  if (tips.length === 0) return null;
+  const current = await listPointers(git, ['--no-walk', ...tips]);
+  const all = kind === 'working-copy' ? current : await listPointers(git, ['--all']);
+  const own = path === undefined ? new Set<string>() : await verifyOwnObjects(path, all, context);
+  if (all.every(({ oid }) => own.has(oid))) return null;
+  const { isPart = false, list } = context.lfsStore ?? {};
+  const around = (await list?.()) ?? [];
+  const sizes = listLfsObjects(around);
+  const isMissing = ({ oid, size }: LfsPointer): boolean => !own.has(oid) && sizes.get(oid) !== size;
+  const [needed, missing] = [current.filter(isMissing).length, all.filter(isMissing).length];
+  if (missing === 0) return null;
+  // GitLab packs its objects into an archive, which is compared with its database.
+  if (around.some(({ name }) => PACKED_STORE.test(name)))
+    return isPart ? null : 'It uses Git LFS, and its objects were not checked because they are in a separate archive';
+  const objects = (count: number): string => countOf(count, 'Git LFS object', 'Git LFS objects');
+  if (needed === 0) return `Its tags or older commits need ${objects(missing)} that the backup lacks. ${REMEDY}`;
+  const lack = `current files need ${objects(needed)} that the backup lacks. ${REMEDY}`;
+  // A git server may keep the objects in an object store, and a working copy has the files themselves.
+  if (kind === 'working-copy' || (isPart && kind !== 'mirror')) return `Its ${lack}`;
+  throw new RestoreFailed(`its ${lack}`);
+}
+
+async function usesLfs(git: GitRunner): Promise<boolean> {
+  const refs = await git('for-each-ref', `--count=${MOST_SEARCHED_REFS}`, '--sort=-committerdate', '--format=%(tree)');
+  const trees = new Set(refs.match(/^[0-9a-f]{40,64}$/gmu));
+  return trees.size > 0 && (await git('grep', '-l', '-F', 'filter=lfs', ...trees, '--', '*.gitattributes')) !== '';
+}
+
+async function listPointers(git: GitRunner, commits: readonly string[]): Promise<LfsPointer[]> {
+  const filter = `--filter=combine:blob:limit=${POINTER_BYTES.most}+object:type=blob`;
+  const smallBlobs = ['rev-list', '--objects', '--no-object-names', filter, '--filter-provided-objects', ...commits];
+  return findLfsPointers(await git.pipe(smallBlobs, ['cat-file', '--batch']));
+}
+
+/** @returns the ids of the objects that the repository has @throws RestoreFailed if one is corrupt */
+async function verifyOwnObjects(
+  path: string,
+  pointers: readonly LfsPointer[],
+  context: BackupContext,
+): Promise<Set<string>> {
+  const folder = join(path, 'lfs', 'objects');
+  const wanted = new Set(pointers.map(({ oid }) => oid));
+  const found = new Set<string>();
+  for (const file of isFolder(folder) ? listFiles(folder) : []) {
+    const oid = toSlashes(file.path).split('/').at(-1) ?? '';
+    if (!wanted.has(oid)) continue;
+    if ((await hashWithProgress(file.path, context)) !== oid)
+      throw new RestoreFailed(`the Git LFS object ${oid.slice(0, 12)} is truncated or corrupt`);
+    found.add(oid);
+  }
+  return found;
+}

@@ -1,0 +1,77 @@
+/** tar lists an excluded file exactly like an unchanged one. These rules tell a full archive with exclusions from an increment. */
+import { posix } from 'node:path';
+import { DAY_MS } from '../../../../contract/wording.ts';
+import { levelInName } from '../../names/chain-names.ts';
+import { parentOf } from '../../streamed/entry-tree.ts';
+import type { Listings } from './read-listings.ts';
+
+const FOLDERS = String.raw`\.?(?:caches?|te?mp|logs?|sessions?|trash|venv|git|svn)|node_modules|__pycache__|lost\+found|proc|sys|dev|run|mnt`;
+const USUAL_NAME = new RegExp(
+  String.raw`\.(?:log|te?mp|bak|old|sw[op]|pid|sock|lock|cache|pyc|o|class|iso|part|snar)(?=$|[.-](?:\d|gz$))|~$|^(?:${FOLDERS}|\.DS_Store|Thumbs\.db|swapfile)$`,
+  'iu',
+);
+const USUAL_FOLDER = new RegExp(String.raw`(?<=^|/)(?:${FOLDERS})/`, 'iu');
+/** Longer than a monthly cycle. */
+const OLD_MS = 40 * DAY_MS;
+const MOST_EXCLUDE_PATTERNS = 8;
+
+/** `likely-full`: an earlier archive that has the omitted files overrules this. */
+export type ArchiveLevel = 'full' | 'likely-full' | 'doubtful' | 'increment';
+
+/** What a pattern would match: the extension, or else the name without its numbers. */
+export const kindOf = (path: string): string => posix.extname(path) || posix.basename(path).replace(/\d+/gu, '');
+
+const usualPattern = (path: string): string | undefined =>
+  (USUAL_NAME.exec(posix.basename(path)) ?? USUAL_FOLDER.exec(path))?.[0];
+
+/** Drops logs, caches and the like, unless the archives pack such files too. */
+export function withoutUsualExclusions(paths: Iterable<string>, archives: readonly Listings[]): string[] {
+  const packed = new Set(archives.flatMap((archive) => [...new Set([...archive.packed].map(usualPattern))]));
+  return [...paths].filter((path) => {
+    const pattern = usualPattern(path);
+    return pattern === undefined || packed.has(pattern);
+  });
+}
+
+/** Everything that a full archive omits is excluded, so it shows the patterns of the backup job. */
+export function exclusionsOf({ omitted, packed }: Listings): (path: string) => boolean {
+  const onlyOmitted = (keyOf: (path: string) => string): Set<string> => {
+    const keys = new Set([...omitted].map(keyOf));
+    for (const path of packed) keys.delete(keyOf(path));
+    return keys;
+  };
+  const kinds = onlyOmitted(kindOf);
+  const folders = onlyOmitted(parentOf);
+  return (path) => omitted.has(path) || kinds.has(kindOf(path)) || folders.has(parentOf(path));
+}
+
+export function guessLevel(listings: Listings, name: string): ArchiveLevel {
+  const { omitted, packed } = listings;
+  if (omitted.size === 0) return 'full';
+  if (packed.size === 0) return 'increment';
+  if (packsOldFolders(listings)) return omitted.size * 10 < packed.size ? 'full' : 'likely-full';
+  const unusual = withoutUsualExclusions(omitted, [listings]);
+  const placeOf = (path: string): string => `${parentOf(path)}/${kindOf(path)}`;
+  const places = new Set([...packed].map(placeOf));
+  // No pattern excludes a file and packs a similar one next to it.
+  const mixed = unusual.filter((path) => places.has(placeOf(path))).length;
+  const level = levelInName(name);
+  if (unusual.length === 0 || (level === 0 && mixed < packed.size)) return 'likely-full';
+  const isNamedIncrement = level !== null && level > 0;
+  if (mixed > 0)
+    return mixed < 3 && unusual.length * 4 <= packed.size && !isNamedIncrement ? 'likely-full' : 'increment';
+  const kinds = new Set(unusual.map(kindOf)).size;
+  if (unusual.length < packed.size && kinds <= MOST_EXCLUDE_PATTERNS)
+    return isNamedIncrement ? 'doubtful' : 'likely-full';
+  return kinds <= 2 && packed.size >= 3 && !isNamedIncrement ? 'doubtful' : 'increment';
+}
+
+/** An increment omits the files of most directories that have not changed for a long time. */
+function packsOldFolders({ folders, packed, omitted }: Listings): boolean {
+  const latest = [...folders.values()].reduce((a, b) => Math.max(a, b), 0);
+  const oldParents = (paths: ReadonlySet<string>): Set<string> =>
+    new Set([...paths].map(parentOf).filter((folder) => (folders.get(folder) ?? latest) < latest - OLD_MS));
+  const incomplete = oldParents(omitted);
+  const complete = [...oldParents(packed)].filter((folder) => !incomplete.has(folder)).length;
+  return complete >= 3 && complete > 4 * incomplete.size;
+}

@@ -1,0 +1,48 @@
+/** Reads an archive together with the earlier archives of its chain, as if they were one archive with the latest state. */
+import type { BackupContext } from '../../core/context.ts';
+import type { FoundFault } from '../../core/fault.ts';
+import type { EntryVisitor } from '../../core/file-pass.ts';
+import { plainPath } from '../../streamed/entry-tree.ts';
+import { brokenLink } from '../chain.ts';
+import { describeTarFault, readTarOrFault, type TarReading } from './read-tar.ts';
+import type { TarLink } from './tar-chain.ts';
+
+export interface TarState extends TarReading {
+  earlier: (TarLink & { reading: TarReading })[];
+}
+
+export async function readState(
+  path: string,
+  links: readonly TarLink[],
+  context: BackupContext,
+  visit?: EntryVisitor,
+): Promise<TarState | FoundFault> {
+  const own = await readTarOrFault(path, context, undefined, visit);
+  if ('fault' in own) return own;
+  const state: TarState = { ...own, files: links.length === 0 ? own.files : new Map(own.files), earlier: [] };
+  let { checksummed } = own;
+  for (const link of links) {
+    const reading = await readTarOrFault(link.path, context, undefined, visit && onlySupplied(link, visit));
+    if ('fault' in reading) return brokenLink(link.backup, reading);
+    const fault = describeTarFault(reading);
+    if (fault !== null && fault.fault !== 'empty') return brokenLink(link.backup, fault);
+    for (const [name, size] of reading.files) {
+      const latest = link.supplies.get(plainPath(name) ?? '');
+      if (latest !== undefined) state.files.set(latest, size);
+    }
+    state.earlier.push({ ...link, reading });
+    state.holes += reading.holes;
+    checksummed &&= reading.checksummed;
+    if (reading.newestMs !== null) state.newestMs = Math.max(state.newestMs ?? 0, reading.newestMs);
+  }
+  return describeTarFault(state) ?? { ...state, checksummed };
+}
+
+function onlySupplied({ supplies }: TarLink, visit: EntryVisitor): EntryVisitor {
+  const latestName = (name: string): string | undefined => supplies.get(plainPath(name) ?? '');
+  return (entry) => {
+    const name = entry.type === 'folder' ? undefined : latestName(entry.name);
+    if (name === undefined) return null;
+    return visit({ ...entry, name, target: (entry.type === 'link' ? latestName(entry.target) : null) ?? entry.target });
+  };
+}

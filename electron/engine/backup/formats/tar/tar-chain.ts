@@ -1,0 +1,153 @@
+/** Finds the earlier archives of a `tar -g` chain. An archive does not name its predecessor, so each omitted file is traced back. */
+import { countOf } from '../../../../contract/wording.ts';
+import type { BackupContext } from '../../core/context.ts';
+import type { FoundFault } from '../../core/fault.ts';
+import { InconclusiveError } from '../../core/outcome.ts';
+import { areConsecutiveDays, findGapInNames, isNamedDifferential, levelInName } from '../../names/chain-names.ts';
+import { parentOf } from '../../streamed/entry-tree.ts';
+import { brokenLink, type ChainSource, type EarlierBackup, missingLink } from '../chain.ts';
+import { type ArchiveLevel, exclusionsOf, guessLevel, kindOf, withoutUsualExclusions } from './excluded-files.ts';
+import { type Listings, noListings, readListings } from './read-listings.ts';
+
+export interface TarLink {
+  backup: EarlierBackup;
+  path: string;
+  /** The members that belong to the latest state, each with its name there. */
+  supplies: ReadonlyMap<string, string>;
+}
+
+export interface TarChain {
+  /** The oldest first. */
+  links: TarLink[];
+  warning?: string | undefined;
+  note?: string | undefined;
+}
+
+interface Archive {
+  name: string;
+  listings: Listings;
+  level: ArchiveLevel;
+}
+
+interface Trace {
+  links: TarLink[];
+  /** From the tested archive back to the start of its chain, or as far as there are archives. */
+  archives: [Archive, ...Archive[]];
+  /** The omitted files that no archive has. */
+  unresolved: string[];
+}
+
+const isFull = ({ level }: Archive): boolean => level === 'full' || level === 'likely-full';
+
+/** @returns null if the archive is complete by itself */
+export async function findTarChain(
+  path: string,
+  source: ChainSource,
+  context: BackupContext,
+): Promise<TarChain | FoundFault | null> {
+  const listings = await readListings(path, context);
+  // The reader reports a fault of the archive itself.
+  if (listings.fault !== null) return null;
+  const tested = { name: source.name, listings, level: guessLevel(listings, source.name) };
+  if (tested.level === 'full') return null;
+  const all = await source.listEarlier().catch((thrown: unknown) => {
+    // The credentials of a check may not allow a listing, which a full archive does not need.
+    if (thrown instanceof InconclusiveError && thrown.reason === 'denied' && isFull(tested)) return [];
+    throw thrown;
+  });
+  const earlier = all.filter(({ isRelated }) => isRelated);
+  const trace = await traceBack(tested, earlier, context);
+  if ('fault' in trace) return trace;
+  return judgeTrace(trace, [source.name, ...earlier.map(({ name }) => name)], source);
+}
+
+async function traceBack(
+  tested: Archive,
+  earlier: readonly EarlierBackup[],
+  context: BackupContext,
+): Promise<Trace | FoundFault> {
+  const archives: Trace['archives'] = [tested];
+  const links: TarLink[] = [];
+  const unlisted = new Set(tested.listings.unlisted);
+  // The keys are the names at the time of the archive that is searched next.
+  let wanted = beforeRenames(new Map([...tested.listings.omitted].map((name) => [name, name])), tested.listings);
+  let length = 1;
+  for (const backup of earlier) {
+    const later = archives.at(-1) ?? tested;
+    // Two archives in a row that look full show that the job excludes the rest.
+    const isSettled = archives.slice(length - 1).filter(isFull).length >= 2 && isExcludedByJob(later, wanted);
+    if (later.level === 'full' || isSettled) break;
+    context.progress('finding the earlier archives');
+    const path = await backup.open();
+    const listings = typeof path === 'string' ? await readListings(path, context) : noListings(path);
+    const supplies = new Map([...wanted].filter(([name]) => listings.packed.has(name)));
+    if (typeof path !== 'string' || listings.fault !== null) {
+      const isHarmless =
+        archives.slice(length - 1).some(isFull) ||
+        [...wanted.keys()].every((name) => listings.omitted.has(name)) ||
+        (isNamedDifferential(later.name) && isNamedDifferential(backup.name) && levelInName(backup.name) !== 0);
+      if (listings.fault !== null && (supplies.size > 0 || !isHarmless)) return brokenLink(backup, listings.fault);
+    } else if ([...listings.folders.keys()].some((name) => tested.listings.folders.has(name))) {
+      const isInChain = supplies.size > 0 || !archives.slice(length - 1).some(isFull);
+      for (const name of isInChain ? [...listings.unlisted].filter((one) => !unlisted.has(one)) : []) {
+        if (!tested.listings.folders.has(parentOf(name))) supplies.set(name, name);
+        unlisted.add(name);
+      }
+      archives.push({ name: backup.name, listings, level: guessLevel(listings, backup.name) });
+      const rest = new Map([...wanted].filter(([name]) => !supplies.has(name)));
+      wanted = beforeRenames(rest, listings);
+      if (supplies.size > 0 || [...rest.keys()].some((name) => !wanted.has(name))) {
+        links.unshift({ backup, path, supplies });
+        length = archives.length;
+        continue;
+      }
+    }
+    await backup.close();
+  }
+  const start = archives.findIndex((archive, index) => index >= length - 1 && isFull(archive));
+  if (start >= 0) archives.length = start + 1;
+  return { links, archives, unresolved: [...wanted.keys()] };
+}
+
+const isExcludedByJob = ({ name, listings }: Archive, wanted: ReadonlyMap<string, string>): boolean =>
+  levelInName(name) === 0 || withoutUsualExclusions(wanted.keys(), [listings]).length === 0;
+
+function beforeRenames(wanted: ReadonlyMap<string, string>, { renames }: Listings): Map<string, string> {
+  const undo = (name: string): string =>
+    renames.reduceRight((at, { from, to }) => (at.startsWith(`${to}/`) ? from + at.slice(to.length) : at), name);
+  return new Map([...wanted].map(([name, latest]) => [undo(name), latest]));
+}
+
+/** @param series the names of the tested archive and all earlier ones, the latest first */
+function judgeTrace(trace: Trace, series: readonly string[], source: ChainSource): TarChain | FoundFault {
+  const { links, archives, unresolved } = trace;
+  const first = archives.at(-1) ?? archives[0];
+  const all = archives.map(({ listings }) => listings);
+  const isExcluded = isFull(first) ? exclusionsOf(first.listings) : () => false;
+  const hasFiles = all.some(({ packed }) => packed.size > 0);
+  const missing = (hasFiles ? withoutUsualExclusions(unresolved, all) : unresolved).filter((name) => !isExcluded(name));
+  if (missing.length === 0) {
+    const excluded = countOf(unresolved.length, 'listed file was', 'listed files were');
+    const note = unresolved.length === 0 ? undefined : `${excluded} never packed, apparently because of --exclude.`;
+    return { links, warning: describeGap(trace, series), note };
+  }
+  const lost = `${countOf(missing.length, 'file that it lists is', 'files that it lists are')} in no archive`;
+  const packedKinds = new Set(all.flatMap(({ packed }) => [...packed].map(kindOf)));
+  const mayBeExcluded =
+    missing.every((name) => !packedKinds.has(kindOf(name))) &&
+    (isFull(first) ? areConsecutiveDays(archives.map(({ name }) => name)) : first.level === 'doubtful');
+  if (mayBeExcluded)
+    return { links, warning: `${lost}. Unless the backup job excludes them, an earlier archive is missing` };
+  const what = isFull(first) ? `an archive after ${first.name}` : 'its full archive';
+  return missingLink(source, `it is an increment, and ${what} is missing: ${lost}`);
+}
+
+/** A lost increment that only modified files leaves no trace in the listings. */
+function describeGap({ links, archives }: Trace, series: readonly string[]): string | undefined {
+  const skipsChanges = links.length === 1 && archives.slice(1, -1).some(({ listings }) => listings.packed.size > 0);
+  if (links.length === 0 || skipsChanges || isNamedDifferential(archives[0].name)) return undefined;
+  const gap = findGapInNames(series, series.indexOf(archives.at(-1)?.name ?? '') + 1);
+  return gap === null
+    ? undefined
+    : `The chain has a gap between ${gap[0]} and ${gap[1]}. If an archive was made in between, its changes are lost`;
+}

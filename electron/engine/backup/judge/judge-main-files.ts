@@ -1,0 +1,21 @@
+/** What the checks of the main files mean for the backup. */
+import { capitalize, countOf } from '../../../contract/wording.ts';
+import type { FoundFault } from '../core/fault.ts';
+import type { MainFiles } from '../parts/main-files.ts';
+
+const MOST_SHOWN = 2;
+
+/** @param hasRows a database among the files has rows. It is the purpose of the backup then, so other files only warn */
+export function judgeMainFiles(
+  mainFiles: MainFiles | undefined,
+  hasRows: boolean,
+): { fault?: FoundFault; warning?: string; note?: string } {
+  const { findings = [], onlyRead = null } = mainFiles ?? {};
+  const failed = hasRows ? undefined : findings.find(({ role }) => role === 'purpose');
+  if (failed !== undefined) return { fault: { fault: failed.fault, detail: failed.detail } };
+  const shown = findings.slice(0, MOST_SHOWN).map(({ detail }) => capitalize(detail));
+  const more = findings.length - shown.length;
+  if (more > 0) shown.push(`${countOf(more, 'more file has', 'more files have')} a fault`);
+  if (shown.length > 0) return { warning: shown.join('. ') };
+  return onlyRead === null ? {} : { note: `Its main content (${onlyRead}) was read, but its format was not checked.` };
+}

@@ -1,0 +1,226 @@
+/** Finds the main files of a backup that are not what they claim to be. A few odd files among many are not reported. */
+import { posix } from 'node:path';
+import { countOf } from '../../../contract/wording.ts';
+import { forPeople } from '../contents/count-tables.ts';
+import type { BackupContext } from '../core/context.ts';
+import { faultDamaged, type FoundFault } from '../core/fault.ts';
+import { hasKnownSignature } from '../core/looks-like-noise.ts';
+import { commonFolder, type RestoredFile, type RestoredFiles } from '../core/restored-files.ts';
+import { FLAWS } from '../file-types/describe-flaw.ts';
+import { claimedType } from '../file-types/file-types.ts';
+import { findLfsPointers, listLfsObjects } from '../file-types/lfs-pointer.ts';
+import { withoutWrapping } from '../file-types/run-scan.ts';
+import { isOwnData } from '../file-types/scan-sample.ts';
+import { withoutDates } from '../names/series.ts';
+import { scanBelowCompression, scanFiles, type ScannedFile } from './scan-files.ts';
+
+export interface FileFinding extends FoundFault {
+  /** `purpose`: the backup exists for these files. `large`: they are a large share of it, or may be its purpose. */
+  role: 'purpose' | 'large';
+}
+
+export interface MainFiles {
+  findings: FileFinding[];
+  /** The main content that no check covers: the name of a file, or "12 documents and pictures". */
+  onlyRead: string | null;
+}
+
+const FEWEST_IN_GROUP = 3;
+const FEWEST_IDENTICAL = 5;
+/** A backup with more files is not about a single small one. */
+const MOST_IN_SMALL_BACKUP = 50;
+const MOST_DECOMPRESSED = 20;
+const LARGE_SHARE = 0.1;
+const SMALLEST_NOTED_BYTES = 1024 * 1024;
+const EXPORT = /realm|export|backup|dump|snapshot/iu;
+const TERRAFORM = /\.(?:tf|tfvars|hcl|tfstate(?:\.backup)?)$/u;
+const SOURCE_CODE = /\.(?:[cm]?[jt]sx?|py|rb|php|go|rs|java|c|cpp|cs|html|css)$/u;
+
+interface Backup {
+  list: readonly RestoredFile[];
+  /** Without dependencies, caches and fixtures. Only small backups have this list. */
+  few: readonly RestoredFile[] | null;
+  bytes: number;
+  common: string;
+}
+
+/** @param parts the names of the dumps and archives that were tested on their own */
+export async function checkMainFiles(
+  files: RestoredFiles,
+  parts: readonly string[],
+  context: BackupContext,
+): Promise<MainFiles> {
+  const backup = describeBackup(files.list);
+  const isPart = (name: string): boolean =>
+    parts.some((part) => part === '.' || name === part || name.startsWith(`${part}/`));
+  const scanned = (await scanFiles(files, context.signal)).filter(({ name }) => isOwnData(name) && !isPart(name));
+  await scanBelowCompression(chooseCompressed(scanned, backup), files, context);
+  const pointers = findLostLfsFiles(scanned, backup);
+  const typed = scanned.filter(({ flaw }) => flaw !== 'lfs-pointer');
+  const groups = [...Map.groupBy(typed, ({ type }) => type?.family).values()];
+  const findings = groups.flatMap((group) => {
+    const ofFiles = group.flatMap((file) => judgeFile(file, scanned, backup) ?? []);
+    const ofGroup = judgeGroup(group, backup) ?? findIdentical(group, backup);
+    return ofGroup === null ? ofFiles : [ofGroup, ...ofFiles.filter(({ role }) => role === 'purpose')];
+  });
+  return { findings: [...pointers, ...findings], onlyRead: await findOnlyRead(typed, backup) };
+}
+
+function describeBackup(list: readonly RestoredFile[]): Backup {
+  const few: RestoredFile[] = [];
+  for (const file of list) if (isOwnData(file.name) && few.push(file) > MOST_IN_SMALL_BACKUP) break;
+  return {
+    list,
+    few: few.length > MOST_IN_SMALL_BACKUP ? null : few,
+    bytes: bytesOf(list),
+    common: commonFolder(list),
+  };
+}
+
+const bytesOf = (files: readonly RestoredFile[]): number => files.reduce((sum, { size }) => sum + size, 0);
+const isSourceTree = ({ few }: Backup): boolean => few?.some(({ name }) => SOURCE_CODE.test(name)) ?? true;
+const isDiskImage = ({ type, checkedAs }: ScannedFile): boolean => (checkedAs ?? type?.family) === 'disk-image';
+
+/** Whether the files of this family are at least half of the backup, by number or by size. */
+function isMainFamily({ type }: ScannedFile, { list, bytes }: Backup): boolean {
+  const family = list.filter(
+    ({ name }) =>
+      claimedType(withoutWrapping(name))?.family === type?.family || claimedType(name)?.family === type?.family,
+  );
+  return type !== undefined && (family.length * 2 >= list.length || bytesOf(family) * 2 > bytes);
+}
+
+function chooseCompressed(scanned: readonly ScannedFile[], { bytes, few }: Backup): ScannedFile[] {
+  const all = scanned.filter(({ type, flaw }) => type?.family === 'compressed' && flaw === null);
+  const isMain = ({ name, size }: ScannedFile): boolean =>
+    size >= bytes * LARGE_SHARE || (few !== null && claimedType(withoutWrapping(name)) !== undefined);
+  return all
+    .filter(isMain)
+    .toSorted((a, b) => b.size - a.size)
+    .slice(0, MOST_DECOMPRESSED);
+}
+
+function judgeFile(file: ScannedFile, scanned: readonly ScannedFile[], backup: Backup): FileFinding | null {
+  const fault = faultOf(file, backup);
+  if (fault === null || isMovedState(file, backup)) return null;
+  if (isMainState(file, backup) || isMainDisk(file, scanned, backup) || isMainContent(file, backup))
+    return { ...fault, role: isSuperseded(file, scanned) ? 'large' : 'purpose' };
+  return mayBeMain(file, backup) ? { ...fault, role: 'large' } : null;
+}
+
+/** Terraform leaves an empty local state after it has moved the state to a remote backend. */
+function isMovedState({ name, size }: ScannedFile, { list }: Backup): boolean {
+  const backend = posix.join(posix.dirname(name), '.terraform/terraform.tfstate');
+  return size === 0 && name.endsWith('.tfstate') && list.some((one) => one.name === backend);
+}
+
+function isMainState({ name }: ScannedFile, { list }: Backup): boolean {
+  if (!withoutWrapping(name).endsWith('.tfstate')) return false;
+  const own = list.filter((one) => isOwnData(one.name));
+  return own.filter((one) => TERRAFORM.test(withoutWrapping(one.name))).length * 4 >= own.length;
+}
+
+/** An overlay or a truncated image can be small, so its own share does not decide. */
+function isMainDisk(file: ScannedFile, scanned: readonly ScannedFile[], backup: Backup): boolean {
+  const isOfMachine = file.checkedAs === 'disk-image' || file.type?.needsSignature === true;
+  if (!isOfMachine || file.name.endsWith('.iso')) return false;
+  return !isSourceTree(backup) || bytesOf(scanned.filter(isDiskImage)) * 2 > backup.bytes;
+}
+
+/** A document may have been broken long before the backup, so it never fails one. */
+function isMainContent(file: ScannedFile, backup: Backup): boolean {
+  if (file.type?.family === 'document') return false;
+  const isMost = file.size * 2 > backup.bytes;
+  return backup.few?.length === 1 || (isMost && (isDiskImage(file) || !isSourceTree(backup)));
+}
+
+function mayBeMain({ name, size, flaw, type }: ScannedFile, backup: Backup): boolean {
+  const { few, bytes, common } = backup;
+  if (few === null || type?.family === 'document') return size * 2 > bytes || few?.length === 1;
+  // An export of a table without rows is empty.
+  const mayBeEmpty = type?.family === 'text' || /\.(?:jsonl|ndjson)$/u.test(withoutWrapping(name));
+  if (isSourceTree(backup) || (flaw === 'empty' && mayBeEmpty)) return false;
+  return EXPORT.test(name.slice(common.length)) || few.length <= FEWEST_IN_GROUP || size >= bytes * LARGE_SHARE;
+}
+
+/** A later file of the same series is the one that would be restored. */
+function isSuperseded({ name }: ScannedFile, scanned: readonly ScannedFile[]): boolean {
+  const series = withoutDates(name);
+  return series !== name && scanned.some((one) => one.name > name && withoutDates(one.name) === series);
+}
+
+function faultOf({ name, flaw, compression, refersTo }: ScannedFile, { list }: Backup): FoundFault | null {
+  const subject = `its file ${forPeople(name)}`;
+  if (compression != null) return faultDamaged(`${subject} cannot be read: ${compression.detail}`);
+  if (flaw !== null) return { fault: FLAWS[flaw].fault, detail: `${subject} ${FLAWS[flaw].one}` };
+  // The path in the image is the one on its host, so a file with the same name anywhere in the backup counts.
+  const isThere = (base: string): boolean =>
+    list.some((one) => one.name !== name && one.size > 0 && posix.basename(withoutWrapping(one.name)) === base);
+  const missing = refersTo.map((path) => path.replace(/^.*[/\\]/su, '')).find((base) => !isThere(base));
+  return missing === undefined
+    ? null
+    : faultDamaged(`${subject} depends on the disk image ${forPeople(missing)}, which is not in the backup`);
+}
+
+function judgeGroup(group: readonly ScannedFile[], backup: Backup): FileFinding | null {
+  const [first] = group;
+  const mayBeEmpty = first?.type?.family === 'text';
+  const flawed = group.filter(({ flaw }) => flaw !== null && !(mayBeEmpty && flaw === 'empty'));
+  const [usual] = [...Map.groupBy(flawed, ({ flaw }) => flaw).values()].toSorted((a, b) => b.length - a.length);
+  const flaw = usual?.[0]?.flaw;
+  if (first?.type === undefined || flaw == null || flawed.length < FEWEST_IN_GROUP) return null;
+  const isMain = isMainFamily(first, backup);
+  // Documents and pictures are never generated or broken on purpose, so they count in any backup.
+  const counts = isMain || first.type.family === 'document';
+  if (!counts || flawed.length * (isMain && flaw === 'error-message' ? 4 : 2) <= group.length) return null;
+  const all = countOf(group.length, ...first.type.called);
+  const count = (usual?.length ?? 0).toLocaleString('en-US');
+  const isCertain = flaw === 'error-message' && flawed.length * 10 >= group.length * 9;
+  return {
+    fault: FLAWS[flaw].fault,
+    detail: `of ${all} that were checked, ${count} ${FLAWS[flaw].many}`,
+    role: isMain && isCertain ? 'purpose' : 'large',
+  };
+}
+
+/** Exports of different objects never have the same content. Dated copies of one object may. */
+function findIdentical(group: readonly ScannedFile[], backup: Backup): FileFinding | null {
+  // Only the first bytes are compared, and larger files of a binary format may differ later.
+  const comparable = group.filter(({ size, head, type }) => size > 0 && (size === head.length || type?.family === 'json'));
+  const alike = Map.groupBy(comparable, ({ size, head }) => `${size} ${head.toString('latin1')}`);
+  const same = [...alike.values()].find(({ length }) => length >= group.length * 0.8) ?? [];
+  const names = new Set(same.map(({ name }) => withoutDates(posix.basename(name))));
+  const [first] = same;
+  if (first?.type === undefined || names.size < FEWEST_IDENTICAL || !isMainFamily(first, backup)) return null;
+  const detail = `of ${countOf(group.length, ...first.type.called)} that were checked, ${same.length} have the same content`;
+  return { fault: 'wrong-content', detail, role: 'large' };
+}
+
+function findLostLfsFiles(scanned: readonly ScannedFile[], { list, bytes }: Backup): FileFinding[] {
+  const pointers = scanned.flatMap(({ flaw, head }) =>
+    flaw === 'lfs-pointer' ? findLfsPointers(head.toString('latin1')) : [],
+  );
+  if (pointers.length === 0) return [];
+  const objects = listLfsObjects(list);
+  const lost = pointers.filter(({ oid, size }) => objects.get(oid) !== size);
+  const isMost = lost.length * 2 >= list.filter(({ name }) => isOwnData(name)).length;
+  const stated = lost.reduce((sum, { size }) => sum + size, 0);
+  if (lost.length === 0 || (!isMost && stated < bytes * LARGE_SHARE)) return [];
+  const { fault, one, many } = FLAWS['lfs-pointer'];
+  const detail = `${lost.length.toLocaleString('en-US')} of its files ${lost.length === 1 ? one : many}. Run \`git lfs pull\` before the backup`;
+  return [{ fault, detail, role: isMost ? 'purpose' : 'large' }];
+}
+
+async function findOnlyRead(scanned: readonly ScannedFile[], { bytes }: Backup): Promise<string | null> {
+  const unchecked = scanned.filter(({ flaw, checkedAs }) => flaw === null && checkedAs === null);
+  if (bytes < SMALLEST_NOTED_BYTES) return null;
+  const largest = unchecked.find(({ size, type }) => size * 2 > bytes && type?.family !== 'document');
+  if (largest !== undefined) return forPeople(largest.name);
+  const compressed = unchecked.filter(({ type, compression }) => type?.family === 'compressed' && compression === undefined);
+  if (bytesOf(compressed) * 2 > bytes) return 'compressed files';
+  const documents = unchecked.filter(({ type }) => type?.family === 'document');
+  if (bytesOf(documents) * 2 <= bytes) return null;
+  const known = await Promise.all(documents.map(({ head }) => hasKnownSignature(head)));
+  const unknown = documents.filter((_, index) => known[index] !== true);
+  return bytesOf(unknown) * 2 > bytes ? `${countOf(unknown.length, 'file', 'files')} without a known signature` : null;
+}

@@ -1,0 +1,56 @@
+/** Collects the scans of a backup's files. A streamed backup was scanned during its pass. */
+import { join } from 'node:path';
+import { attempt } from '../../base/platform/attempt.ts';
+import type { BackupContext } from '../core/context.ts';
+import type { FoundFault } from '../core/fault.ts';
+import type { FileScan } from '../core/file-scan.ts';
+import { InconclusiveError } from '../core/outcome.ts';
+import type { RestoredFile, RestoredFiles } from '../core/restored-files.ts';
+import { type ClaimedType, claimedType } from '../file-types/file-types.ts';
+import { scanCompressed, scanOnDisk, withoutWrapping } from '../file-types/run-scan.ts';
+import { ScanSample } from '../file-types/scan-sample.ts';
+import { detectCompression } from '../layers/compression.ts';
+
+export interface ScannedFile extends RestoredFile, FileScan {
+  type: ClaimedType | undefined;
+  /** Of a compressed file that was read to its end: its fault, or null if it is intact. */
+  compression?: FoundFault | null;
+}
+
+export async function scanFiles(files: RestoredFiles, signal: AbortSignal): Promise<ScannedFile[]> {
+  const { scanned } = files;
+  const folder = scanned === undefined ? await files.onDisk([]) : '';
+  const sample = new ScanSample();
+  const scanOf = ({ name, size }: RestoredFile): FileScan | null => {
+    if (scanned !== undefined) return scanned.get(name) ?? null;
+    signal.throwIfAborted();
+    return sample.takes(name, size) ? attempt(() => scanOnDisk(join(folder, name), name, size)) : null;
+  };
+  const all: ScannedFile[] = [];
+  for (const file of files.list) {
+    const scan = scanOf(file);
+    if (scan !== null) all.push({ ...file, ...scan, type: claimedType(file.name) });
+  }
+  return all;
+}
+
+/** Updates each file with the scan of its content. One that this laptop cannot decompress stays as it is. */
+export async function scanBelowCompression(
+  chosen: readonly ScannedFile[],
+  files: RestoredFiles,
+  context: BackupContext,
+): Promise<void> {
+  const skip = (thrown: unknown): null => {
+    if (thrown instanceof InconclusiveError && !context.signal.aborted) return null;
+    throw thrown;
+  };
+  const compressed = chosen.filter(({ head }) => detectCompression(head) !== null);
+  const folder = await files.onDisk(compressed.map(({ name }) => name)).catch(skip);
+  if (folder === null) return;
+  for (const file of compressed) {
+    const scan = await scanCompressed(join(folder, file.name), file.name, context).catch(skip);
+    if (scan === null) continue;
+    const type = claimedType(withoutWrapping(file.name));
+    Object.assign(file, 'fault' in scan ? { compression: scan } : { ...scan, type, compression: null });
+  }
+}

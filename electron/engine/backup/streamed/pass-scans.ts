@@ -1,0 +1,38 @@
+/** Runs the checks of `file-types/` while the files of a backup stream by, so that they need no second pass. */
+import type { PassedEntry } from '../core/file-pass.ts';
+import type { FileScan } from '../core/file-scan.ts';
+import { claimedType } from '../file-types/file-types.ts';
+import { StreamScan, withoutWrapping } from '../file-types/run-scan.ts';
+import { isOwnData, ScanSample } from '../file-types/scan-sample.ts';
+import { plainPath } from './entry-tree.ts';
+
+const SMALLEST_FORESEEN_BYTES = 1024 * 1024;
+
+/** A compression can only be verified on the disk, so such a file is written during the first pass. */
+export function mayBeMainCompressed(name: string, size: number): boolean {
+  if (claimedType(name)?.family !== 'compressed' || !isOwnData(name)) return false;
+  return size >= SMALLEST_FORESEEN_BYTES || claimedType(withoutWrapping(name)) !== undefined;
+}
+
+export class PassScans {
+  readonly results = new Map<string, FileScan>();
+  readonly #sample = new ScanSample();
+  #running: { name: string; scan: StreamScan } | null = null;
+
+  /** @returns what must be given the content, if the entry is scanned */
+  begin(name: string, { type, size, target }: PassedEntry): StreamScan | null {
+    this.finish();
+    const linked = type === 'link' ? this.results.get(plainPath(target) ?? '') : undefined;
+    if (linked === undefined) this.results.delete(name);
+    else this.results.set(name, linked);
+    if (type !== 'file' || !this.#sample.takes(name, size)) return null;
+    this.#running = { name, scan: new StreamScan(name, size) };
+    return this.#running.scan;
+  }
+
+  /** All content of the last entry has come. */
+  finish(): void {
+    if (this.#running !== null) this.results.set(this.#running.name, this.#running.scan.finish());
+    this.#running = null;
+  }
+}
