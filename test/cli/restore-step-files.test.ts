@@ -36,6 +36,14 @@ async function restore(mode: 'live' | 'rehearsal' = 'live'): Promise<string> {
 }
 
 describe('a folder', () => {
+  it('gets the whole state of a chain of tar', async () => {
+    sh(`pack() { sleep 0.02; tar -g state -C old -czf backups/up-$1.tar.gz uploads; touch -d $1 backups/up-$1.tar.gz; }
+      pack 2026-01-01; echo three > old/uploads/new; pack 2026-01-02; mkdir live`);
+    write({}, { folder: bench.at('live/uploads') });
+    await restore();
+    expect(sh('diff -r old/uploads live/uploads')).toBe('');
+  });
+
   it.runIf(isRoot)(
     'is replaced as a whole with the numbers and modes of the archive, and what was there is kept',
     async () => {

@@ -93,6 +93,24 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
     await store.stop();
   });
 
+  it('of a tar increment is fetched with its full archive, and fails without it', async () => {
+    const pack = (): Buffer => execFileSync('tar', ['-g', at('state'), '-cz', '-C', at('site'), '.']);
+    execFileSync('sh', ['-ec', 'mkdir site; seq 9 > site/a.txt; seq 8 > site/b.txt; sleep 0.02'], {
+      cwd: bench.folder,
+    });
+    await put('chain/site-2026-01-01.tar.gz', pack());
+    writeFileSync(at('site', 'c.txt'), 'new');
+    const increment = pack();
+    for (const folder of ['chain', 'orphan']) await put(`${folder}/site-2026-01-02.tar.gz`, increment);
+    const { evidence } = await probe({ at: 's3://kit/chain/' });
+    expect(evidence).toMatchObject({
+      level: 'restored',
+      files: 3,
+      depends_on: ['s3://kit/chain/site-2026-01-01.tar.gz'],
+    });
+    expect((await probe({ at: 's3://kit/orphan/' })).outcome).toBe('fail');
+  });
+
   it('of tar is fetched, compared with the store, restored and asked; what that took is told', async () => {
     const found = await probe({
       level: 'key-proven',

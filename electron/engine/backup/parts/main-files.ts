@@ -186,7 +186,9 @@ function judgeGroup(group: readonly ScannedFile[], backup: Backup): FileFinding 
 /** Exports of different objects never have the same content. Dated copies of one object may. */
 function findIdentical(group: readonly ScannedFile[], backup: Backup): FileFinding | null {
   // Only the first bytes are compared, and larger files of a binary format may differ later.
-  const comparable = group.filter(({ size, head, type }) => size > 0 && (size === head.length || type?.family === 'json'));
+  const comparable = group.filter(
+    ({ size, head, type }) => size > 0 && (size === head.length || type?.family === 'json'),
+  );
   const alike = Map.groupBy(comparable, ({ size, head }) => `${size} ${head.toString('latin1')}`);
   const same = [...alike.values()].find(({ length }) => length >= group.length * 0.8) ?? [];
   const names = new Set(same.map(({ name }) => withoutDates(posix.basename(name))));
@@ -216,7 +218,9 @@ async function findOnlyRead(scanned: readonly ScannedFile[], { bytes }: Backup):
   if (bytes < SMALLEST_NOTED_BYTES) return null;
   const largest = unchecked.find(({ size, type }) => size * 2 > bytes && type?.family !== 'document');
   if (largest !== undefined) return forPeople(largest.name);
-  const compressed = unchecked.filter(({ type, compression }) => type?.family === 'compressed' && compression === undefined);
+  const compressed = unchecked.filter(
+    ({ type, compression }) => type?.family === 'compressed' && compression === undefined,
+  );
   if (bytesOf(compressed) * 2 > bytes) return 'compressed files';
   const documents = unchecked.filter(({ type }) => type?.family === 'document');
   if (bytesOf(documents) * 2 <= bytes) return null;
