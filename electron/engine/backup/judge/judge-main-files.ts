@@ -5,13 +5,13 @@ import type { MainFiles } from '../parts/main-files.ts';
 
 const MOST_SHOWN = 2;
 
-/** @param hasRows a database among the files has rows. It is the purpose of the backup then, so other files only warn */
+/** @param onlyWarns no file can fail the backup, for example because its purpose is a database among the files */
 export function judgeMainFiles(
   mainFiles: MainFiles | undefined,
-  hasRows: boolean,
+  onlyWarns: boolean,
 ): { fault?: FoundFault; warning?: string; note?: string } {
   const { findings = [], onlyRead = null } = mainFiles ?? {};
-  const failed = hasRows ? undefined : findings.find(({ role }) => role === 'purpose');
+  const failed = onlyWarns ? undefined : findings.find(({ role }) => role === 'purpose');
   if (failed !== undefined) return { fault: { fault: failed.fault, detail: failed.detail } };
   const shown = findings.slice(0, MOST_SHOWN).map(({ detail }) => capitalize(detail));
   const more = findings.length - shown.length;

@@ -170,7 +170,8 @@ async function openInner(opening: Opening, files: RestoredFiles): Promise<PartNo
   const names = listed.flatMap(({ found, shown }) => (found.role === 'listed' ? [] : shown.name));
   // A database of 0 bytes is not opened. It still counts as emptied if it had rows before.
   for (const { found, name, node } of listed)
-    if (found.mayBeUnused && node.state === 'broken' && node.fault === 'empty') tally?.part(name).noteTables(SQLITE_TABLES, []);
+    if (found.mayBeUnused && node.state === 'broken' && node.fault === 'empty')
+      tally?.part(name).noteTables(SQLITE_TABLES, []);
   await tally?.noteFiles(files, names);
   await taker.takeParts(files, listed);
   return parts;

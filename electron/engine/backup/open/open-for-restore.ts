@@ -6,6 +6,11 @@ import { unknown, withBlame } from '../core/outcome.ts';
 import type { OpenCopy } from '../core/reading.ts';
 import { type RestoredContent, RestoreFailed } from '../core/restored.ts';
 import { findGapsInFiles } from '../parts/gaps-in-files.ts';
+import { checkMainFiles } from '../parts/main-files.ts';
+import { judgeMainFiles } from '../judge/judge-main-files.ts';
+import { foreseePart } from '../names/part-names.ts';
+import type { BackupContext } from '../core/context.ts';
+import type { RestoredFiles } from '../core/restored-files.ts';
 import { readCopy, type ReadRequest } from '../read/read-copy.ts';
 import type { BackupNode } from '../tree/node.ts';
 
@@ -20,7 +25,7 @@ export async function openForRestore(
     async use(copy, reading) {
       const { files, unproven } = copy.restored ?? {};
       found.unproven = unproven;
-      if (files !== undefined) found.gaps = await findGapsInFiles(files, request.context);
+      if (files !== undefined) found.gaps = await findWarnings(files, request.context);
       await extract(copy).catch((thrown: unknown) => {
         if (!(thrown instanceof RestoreFailed)) throw thrown;
         reading.fail('restored', 'restore', prefixFault('it cannot be restored', thrown));
@@ -35,4 +40,11 @@ export async function openForRestore(
   if (gaps.length === 0) return node;
   const warning = [node.levels.restored.warning ?? [], gaps].flat().map(toSentence).join(' ');
   return { ...node, levels: { ...node.levels, restored: { ...node.levels.restored, warning } } };
+}
+
+/** A damaged main file does not stop a restore, because the other files may still be needed. */
+async function findWarnings(files: RestoredFiles, context: BackupContext): Promise<string[]> {
+  const parts = files.list.flatMap(({ name }) => (foreseePart(name) === 'content' ? [name] : []));
+  const { warning } = judgeMainFiles(await checkMainFiles(files, parts, context), true);
+  return [warning ?? [], await findGapsInFiles(files, context)].flat();
 }

@@ -157,7 +157,12 @@ function withoutFormat(found: FoundPart, kind: IdentifiedCopy): PartNode {
   const isOdd = found.layout !== undefined && kind.advice === undefined;
   const fault =
     kind.fault ?? (isOdd ? faultDamaged('it is damaged: it does not begin as such a file does') : undefined);
-  return closedPart(found, resultOfUnopened({ ...kind, fault }, { ...found, name: null }), found.size === 0 ? 'Empty file' : kind.title, kind.isDatabase);
+  return closedPart(
+    found,
+    resultOfUnopened({ ...kind, fault }, { ...found, name: null }),
+    found.size === 0 ? 'Empty file' : kind.title,
+    kind.isDatabase,
+  );
 }
 
 function closedPart(found: FoundPart, why: Verdict, title = 'Not opened', isDatabase = false): PartNode {

@@ -51,8 +51,8 @@ export async function checkMainFiles(
   context: BackupContext,
 ): Promise<MainFiles> {
   const backup = describeBackup(files.list);
-  const isPart = (name: string): boolean =>
-    parts.some((part) => part === '.' || name === part || name.startsWith(`${part}/`));
+  const tested = new Set(parts);
+  const isPart = (name: string): boolean => tested.has(name) || (name !== '.' && isPart(posix.dirname(name)));
   const scanned = (await scanFiles(files, context.signal)).filter(({ name }) => isOwnData(name) && !isPart(name));
   await scanBelowCompression(chooseCompressed(scanned, backup), files, context);
   const pointers = findLostLfsFiles(scanned, backup);

@@ -46,10 +46,10 @@ export async function checkLfsObjects(
     return isPart ? null : 'It uses Git LFS, and its objects were not checked because they are in a separate archive';
   const objects = (count: number): string => countOf(count, 'Git LFS object', 'Git LFS objects');
   if (needed === 0) return `Its tags or older commits need ${objects(missing)} that the backup lacks. ${REMEDY}`;
-  const lack = `current files need ${objects(needed)} that the backup lacks. ${REMEDY}`;
+  const problem = `current files need ${objects(needed)} that the backup lacks. ${REMEDY}`;
   // A git server may keep the objects in an object store, and a working copy has the files themselves.
-  if (kind === 'working-copy' || (isPart && kind !== 'mirror')) return `Its ${lack}`;
-  throw new RestoreFailed(`its ${lack}`);
+  if (kind === 'working-copy' || (isPart && kind !== 'mirror')) return `Its ${problem}`;
+  throw new RestoreFailed(`its ${problem}`);
 }
 
 async function usesLfs(git: GitRunner): Promise<boolean> {
