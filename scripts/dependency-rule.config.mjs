@@ -7,8 +7,8 @@ const ROOMS = {
   runbooks: 'format kit own-runbooks authoring starters',
   escrow: '',
   backup: [
-    'servers core names stock layers file-types contents sources streamed formats copies recognise applications parts together',
-    'comparison tree read judge open verify restore key-trial',
+    'servers names core stock layers file-types contents sources streamed formats copies recognise applications parts',
+    'together comparison tree read judge open verify restore key-trial',
   ].join(' '),
   proof: 'readiness prove application',
   recovery: 'incident comms copies tabletop run/rules run/steps run/unplanned run/manager',

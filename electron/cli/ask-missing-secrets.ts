@@ -5,6 +5,7 @@ import { storeSecret } from '../engine/record/credentials/obtain-secret.ts';
 import type { SecretStore } from '../engine/base/secrets/secret.ts';
 import { askSecret } from './secret-input.ts';
 import type { Session } from './session.ts';
+import { factsOf } from '../contract/backup-facts.ts';
 
 /** @returns the ids of the checks that can run now */
 export async function askMissingSecrets(
@@ -15,7 +16,7 @@ export async function askMissingSecrets(
 ): Promise<string[]> {
   const again = new Set<string>();
   for (const [name, spec] of Object.entries(front.secrets ?? {})) {
-    const waiting = checks.filter(({ evidence }) => evidence['missing_secret'] === name);
+    const waiting = checks.filter(({ evidence }) => factsOf(evidence).missing_secret === name);
     if (waiting.length === 0 || !spec.sources.includes('prompt')) continue;
     const [place] = spec.sources.flatMap((source) =>
       source !== 'prompt' && 'keychain' in source ? source.keychain : [],

@@ -135,8 +135,14 @@ it('the specification of escrow names every event of it', () => {
 
 it('the page about the architecture lists the folders of the engine in their order', () => {
   const rows = [...page('dev/architecture.md').matchAll(/^\| `(\w+)\/` \|[^|]+\|([^|]*)\|$/gmu)];
+  const ofBackup =
+    page('dev/backups.md')
+      .match(/^\| `[^|]+/gmu)
+      ?.join('') ?? '';
   const named = rows.flatMap(([, room = '', cell = '']) => {
-    const folders = [...cell.matchAll(/`([\w/-]+)\/`/gu)].map(([, folder = '']) => `${room}/${folder}`);
+    const folders = [...(room === 'backup' ? ofBackup : cell).matchAll(/`([\w/-]+)\/`/gu)].map(
+      ([, folder = '']) => `${room}/${folder}`,
+    );
     return folders.length === 0 ? room : folders;
   });
   expect(named).toEqual([...FLOORS]);

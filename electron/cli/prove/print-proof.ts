@@ -87,7 +87,7 @@ function formatProgress(
 }
 
 export function printProof(terminal: Terminal, proof: BackupProof): void {
-  const isStreamed = proof.evidence['streamed'] === true;
+  const isStreamed = factsOf(proof.evidence).streamed === true;
   const [colour, verdict] = VERDICTS[proof.outcome];
   terminal.line(
     `${terminal.paint(colour, isStreamed ? verdict.replace('Restored', 'Read') : verdict)}: ${proof.summary}`,

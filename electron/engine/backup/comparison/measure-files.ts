@@ -3,7 +3,7 @@ import { createHmac } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type RestoredFile, type RestoredFiles, commonFolder } from '../core/restored-files.ts';
-import { findSettingsFiles } from '../names/settings-files.ts';
+import { findSettingsFiles } from '../core/settings-files.ts';
 import { seriesPattern } from '../names/series.ts';
 import { isInPassingFolder, isPassingFile } from '../names/comes-and-goes.ts';
 import type { FileCounts, FolderCount } from './counts.ts';

@@ -1,7 +1,7 @@
 /** Which paths of an archive have a place of their own on a server: etc/gitea/ and var/lib/gitea/, and never etc/ or var/. */
 import { isSharedFolder } from '../../../contract/system-answers.ts';
 import type { RestoredFile } from '../core/restored-files.ts';
-import { mayBeSettings } from '../names/settings-files.ts';
+import { mayBeSettings } from '../core/settings-files.ts';
 import { FOREIGN_FOLDERS } from '../names/folders.ts';
 import { kindOfEnding } from '../names/endings.ts';
 

@@ -6,7 +6,7 @@ import { crc32 } from 'node:zlib';
 import { openPromise, type Entry, type ZipFile } from 'yauzl';
 import { errorMessage } from '../../base/platform/attempt.ts';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
-import { mayBeSettings } from '../names/settings-files.ts';
+import { mayBeSettings } from '../core/settings-files.ts';
 import { ContentFault } from './content-fault.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 

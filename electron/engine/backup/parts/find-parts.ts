@@ -12,7 +12,7 @@ import { endsIn, hasBackupName, kindOfEnding } from '../names/endings.ts';
 import { FOREIGN_FOLDERS } from '../names/folders.ts';
 import { BACKUP_WORD, marksProject, MAY_BE_PART, UNNAMED_DUMP } from '../names/part-names.ts';
 import { seriesPattern } from '../names/series.ts';
-import { isChecksumList } from '../names/sums-beside.ts';
+import { isChecksumList } from '../core/sums-beside.ts';
 import { isNearTop, mayBeUnused, MOST_SHARE, type PartRole, type PartSigns, roleOfPart } from './role-of-part.ts';
 import { type Sniffed, sniffPart } from './sniff-part.ts';
 

@@ -5,7 +5,7 @@ import { attempt } from '../../base/platform/attempt.ts';
 import type { BackupContext } from '../core/context.ts';
 import { type RestoredFiles, commonFolder } from '../core/restored-files.ts';
 import { matchesChecksum, readChecksumFile } from '../core/sums.ts';
-import { isChecksumList } from '../names/sums-beside.ts';
+import { isChecksumList } from '../core/sums-beside.ts';
 import { forPeople } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
 

@@ -14,7 +14,7 @@ import {
 import type { FetchedBackup } from './taken-copy.ts';
 import { levelFailed, levelProven, type LevelResult } from '../core/ladder.ts';
 import { faultDamaged, faultUnproven } from '../core/fault.ts';
-import { judgeSumsBeside } from '../names/sums-beside.ts';
+import { judgeSumsBeside } from '../core/sums-beside.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 type Sums = Pick<ProbeOf<'backup'>, 'sums' | 'sha256'>;

@@ -8,7 +8,7 @@ import { diskFull } from '../core/laptop-faults.ts';
 import type { BackupContext } from '../core/context.ts';
 import { readHead, type RestoredFiles } from '../core/restored-files.ts';
 import { fileSystemLimit } from '../core/system-limits.ts';
-import { mayBeSettings } from '../names/settings-files.ts';
+import { mayBeSettings } from '../core/settings-files.ts';
 import { RESERVE, withFreeSpace } from '../core/with-free-space.ts';
 import { EntryTree, foldersAround, parentOf, type StreamedFile } from './entry-tree.ts';
 import type { ContentSink, FilePass, PassedEntry } from '../core/file-pass.ts';

@@ -9,7 +9,7 @@ import { proveKnownAnswer, toSample } from '../../escrow/proof/known-answer.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
 import type { Finding } from '../applications/find-layouts.ts';
-import { findSettingsFiles } from '../names/settings-files.ts';
+import { findSettingsFiles } from '../core/settings-files.ts';
 
 const FERNET_SETTING = /^[^#;\n]{0,200}?fernet_?keys?\b(.*)$/gimu;
 const FERNET_KEY = /(?<![\w+/-])[\w+/-]{43}=/gu;

@@ -9,6 +9,7 @@ import { textAt } from './foreign-yaml.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 import { allIdsOfCheck } from '../../../contract/current-check-id.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
 
 /** A monthly backup is the rarest that still covers a running system. */
 const OLDEST_DAYS = 35;
@@ -128,7 +129,7 @@ function ofCheck({ name, aliases, engine, evidence, checked_at, outcome, expired
     path: textAt(evidence, 'path') ?? '',
     madeAt: textAt(evidence, 'made_at') ?? checked_at ?? '',
     provenAt: checked_at ?? '',
-    fault: faultOf(outcome, evidence['level'], engine) ?? (expired ? 'has an expired result' : null),
+    fault: faultOf(outcome, factsOf(evidence).level, engine) ?? (expired ? 'has an expired result' : null),
     hasFailed: outcome === 'fail',
   };
 }

@@ -9,6 +9,7 @@ import { isFaulty, isProof, type ProofMark } from '../../recovery/copies/proof-m
 import { checkIdOfBackup } from '../../runbooks/format/system/backups.ts';
 import { hasWalArchive } from '../../recovery/copies/recoverable-at.ts';
 import { isRestoredLevel } from '../../backup/core/ladder.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
 
 const NIGHTS = 30;
 /** A check knows the time of a backup only to the second. */
@@ -52,7 +53,7 @@ export function listSystemBackups(runbooks: readonly Runbook[], marks: readonly 
         ? distinct.length === 1 || liesAt(path ?? '', first.at)
         : check === first.check && same.some((one) => one.runbook === runbook);
     const tests = own.filter(isOwn);
-    const isArchived = first.hasWalArchive || tests.some(({ evidence }) => evidence['newest_s'] !== undefined);
+    const isArchived = first.hasWalArchive || tests.some(({ evidence }) => factsOf(evidence).newest_s !== undefined);
     return [{ ...first, isNeeded: same.some(({ isNeeded }) => isNeeded), hasWalArchive: isArchived, marks: tests }];
   });
 }
@@ -90,7 +91,7 @@ export interface RecoverablePoint {
 /** The moment from which the data loss counts. Null where it is not known. */
 export function findRecoverablePoint(backup: SystemBackup): RecoverablePoint | null {
   const points = listProofs(backup).flatMap((mark): RecoverablePoint[] => {
-    if (mark.evidence['newest_s'] !== undefined)
+    if (factsOf(mark.evidence).newest_s !== undefined)
       return [{ at: Date.parse(mark.newest_at ?? ''), testedAt: Date.parse(mark.at) }];
     return backup.hasWalArchive ? [] : [{ at: madeAt(mark), testedAt: null }];
   });

@@ -6,7 +6,7 @@ import type { Runbook } from '../../../contract/runbook.ts';
 import { optionalSeconds } from '../../../contract/scalars.ts';
 import { joinWithAnd, systemName, pluralize, formatDuration, toSentence } from '../../../contract/wording.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
-import { isReadyToRun, ProofLevel, type ReadinessState } from '../../../contract/vocabulary.ts';
+import { isReadyToRun, type ProofLevel, type ReadinessState } from '../../../contract/vocabulary.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
 import { mostUrgentWork, Recoverable, type HomeView, type SystemRow } from '../../../contract/home.ts';
 import { isMeasuredRecovery, type RunSummary } from '../../../contract/run/summary.ts';
@@ -19,6 +19,7 @@ import { listSystemBackups } from './backup-history.ts';
 import { answerForSystem } from './recoverable.ts';
 import { describeLastClean, RANSOMWARE } from '../../../contract/comparison.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
 
 export interface HomeFacts {
   /** Without the examples, where those are hidden. */
@@ -270,7 +271,7 @@ function strandedWords({ on, because, dependents }: UnavailableDependency): stri
 }
 
 function level(check: CheckResult): ProofLevel | null {
-  return ProofLevel.options.find((level) => level === check.evidence['level']) ?? null;
+  return factsOf(check.evidence).level ?? null;
 }
 
 function newestBackup(reports: readonly ReadinessReport[]): SystemRow['backup'] {

@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { hostname } from 'node:os';
 import { describeError } from '../../../contract/errors.ts';
 import { isProven, type NightlyItem, type NightlyResult } from '../../../contract/nightly.ts';
-import { BackupFault, type ProbeResult } from '../../../contract/readiness.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
 import { DAY_MS, iso, pluralize } from '../../../contract/wording.ts';
 import { withRunbookSecrets, runReadinessChecks } from '../data-folder/run-readiness-checks.ts';
 import type { Clock } from '../../base/platform/clock.ts';
@@ -27,6 +27,7 @@ import { warn, unknown } from '../../backup/core/outcome.ts';
 import { describeAlarm, describeLastClean, findAlarm, RANSOMWARE } from '../../../contract/comparison.ts';
 import { isOfCopy, readProofMarks } from '../../recovery/copies/proof-marks.ts';
 import { findRecoverableAt } from '../../recovery/copies/recoverable-at.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
@@ -160,14 +161,15 @@ async function proveNewest(
   });
   const result = checks.find(({ id }) => id === check.id);
   if (result === undefined || result.outcome === 'overridden') return unknown('fault', 'The check gave no result.');
-  const secret = result.evidence['reason'] === 'secret-missing' ? (check.cipher ?? check.key)?.secret : undefined;
+  const secret = factsOf(result.evidence).reason === 'secret-missing' ? (check.cipher ?? check.key)?.secret : undefined;
   const advice = secret === undefined ? '' : ` Nobody can be asked at night. ${howToProvideSecret(runbook, secret)}`;
   return warnOfWeakCheck({ ...result, summary: `${result.summary}${advice}`, outcome: result.outcome }, check);
 }
 
 /** A check without queries passes an empty database, and one without an age limit passes a job that has stopped. */
 function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check']): ProbeResult {
-  const days = Math.floor((Number(result.evidence['newest_s'] ?? result.evidence['age_s'] ?? 0) * 1000) / DAY_MS);
+  const { age_s = 0, newest_s: age = age_s } = factsOf(result.evidence);
+  const days = Math.floor((age * 1000) / DAY_MS);
   const warnings: string[] = [];
   // A check with `rows` counts what came back, also where it names no table.
   if ((check.assert ?? check.key ?? check.rows ?? check.holds) === undefined)
@@ -225,12 +227,12 @@ function toItem(runbook: string, check: string | null, result: ProbeResult): Nig
 }
 
 function describeBriefly({ outcome, evidence }: ProbeResult): string {
-  const { fault, reason, databases_not_restored: unopened } = evidence;
+  const { fault, reason, changes, databases_not_restored: unopened } = factsOf(evidence);
   const alarm = findAlarm(evidence);
   if (alarm !== undefined) return `FAILED (${RANSOMWARE.toLowerCase()}; ${describeLastClean(alarm)})`;
-  if (outcome === 'warn' && evidence['changes'] !== undefined) return 'proven, but it differs from the copy before';
+  if (outcome === 'warn' && changes !== undefined) return 'proven, but it differs from the copy before';
   if (outcome === 'warn' && unopened !== undefined) return 'proven, with a warning (a database in it was not restored)';
   if (isProven(outcome)) return outcome === 'pass' ? 'proven' : 'proven, with a warning';
-  const cause = outcome === 'fail' ? BackupFault.safeParse(fault).data : reason;
-  return `${outcome === 'fail' ? 'FAILED' : 'NOT proven'}${typeof cause === 'string' ? ` (${cause.replaceAll('-', ' ')})` : ''}`;
+  const cause = outcome === 'fail' ? fault : reason;
+  return `${outcome === 'fail' ? 'FAILED' : 'NOT proven'}${cause === undefined ? '' : ` (${cause.replaceAll('-', ' ')})`}`;
 }

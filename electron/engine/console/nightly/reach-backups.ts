@@ -6,6 +6,7 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { fillCheck, valuesFor, withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
 import { backupsOf, isSkipped, listOwnEntries, type OwnBackup, howToProvideSecret } from './own-backups.ts';
 import { HOW_TO_SIGN, NOTHING_TO_PROVE } from './prove-all.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
 
 /** @returns what would keep the night from proving a backup */
 export async function reachBackups(folder: DataFolder, skip: readonly string[] = []): Promise<string[]> {
@@ -34,5 +35,5 @@ async function findProblem(folder: DataFolder, { runbook, check }: OwnBackup): P
   const backup = source === undefined ? NO_SOURCE : await recogniseOwnBackup(folder, source, runbook);
   if (!('outcome' in backup)) return null;
   // A check that names the kind of its backup takes the newest of all that it finds.
-  return backup.evidence['reason'] === 'ambiguous' && !isRecognisedByContent(check) ? null : backup.summary;
+  return factsOf(backup.evidence).reason === 'ambiguous' && !isRecognisedByContent(check) ? null : backup.summary;
 }

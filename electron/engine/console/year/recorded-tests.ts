@@ -16,6 +16,7 @@ import { runbooksIn } from '../../runbooks/format/library.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
 import type { Report } from '../../../contract/report.ts';
 import { describeResult, isPassed, type ExerciseResult } from '../../../contract/tabletop/result.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
 
 export const KIND_OF_DRILL = {
   'restore-test': 'restore',
@@ -81,7 +82,7 @@ function restores({ folder, own, exampleIds }: Sources): RecordedTest[] {
   const runbookOf = new Map(starts.flatMap(({ at, runbook }) => (runbook === null ? [] : [[at, runbook] as const])));
   const patternOf = new Map<string, string>();
   for (const { runbook, check, evidence } of checks) {
-    const pattern = typeof evidence['proof'] === 'string' ? proofs.get(evidence['proof'])?.backup.pattern : undefined;
+    const pattern = proofs.get(factsOf(evidence).proof ?? '')?.backup.pattern;
     if (pattern === undefined) continue;
     runbookOf.set(pattern, runbook);
     patternOf.set(`${runbook}/${check}`, pattern);
@@ -103,7 +104,7 @@ function restores({ folder, own, exampleIds }: Sources): RecordedTest[] {
     };
   });
   const checked = checks
-    .filter(({ evidence }) => isRestoredLevel(evidence['wanted']) && evidence['proof'] === undefined)
+    .filter(({ evidence }) => isRestoredLevel(factsOf(evidence).wanted) && factsOf(evidence).proof === undefined)
     .map(({ runbook, check, outcome, summary, evidence, wall, actor, seq }): RecordedTest => ({
       kind: 'restore',
       system: systemOf(runbook) ?? runbook,
@@ -111,10 +112,10 @@ function restores({ folder, own, exampleIds }: Sources): RecordedTest[] {
       title: `Check ${runbook}/${check}`,
       at: wall,
       by: /^person\/(.+)/u.exec(actor)?.[1] ?? NOBODY,
-      result: resultOf(outcome, evidence['level']),
+      result: resultOf(outcome, factsOf(evidence).level),
       detail: summary,
       reference: `entry ${seq}`,
-      not_counted: exampleIds.has(runbook) || isOfManual(evidence['path']) ? 'example' : null,
+      not_counted: exampleIds.has(runbook) || isOfManual(factsOf(evidence).path) ? 'example' : null,
     }));
   return [...proven, ...checked];
 }

@@ -2,7 +2,6 @@
 import { randomBytes } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
 import { BackupProof, type BackupSource, type DatedCopy, type RecognisedBackup } from '../../../contract/prove.ts';
-import { ProofLevel } from '../../../contract/vocabulary.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { BackupContext } from '../../backup/core/context.ts';
@@ -131,7 +130,7 @@ export class BackupProofs {
       runbook,
       started_at: started.wall,
       ended_at: new Date(clock.now()).toISOString(),
-      level: ProofLevel.safeParse(level).data ?? null,
+      level: level ?? null,
     });
     this.#recordResult(proof);
     const isNewest = copy.name === backup.copies[0]?.name;

@@ -12,6 +12,7 @@ import { scratchServerLimit } from '../../backup/core/system-limits.ts';
 import { describeError } from '../../../contract/errors.ts';
 import { SERVER_NAMES, seriesOf, SERVERS } from '../../backup/servers/pinned-builds.ts';
 import type { ProbeContext } from './probe.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
 
 type Laptop = Pick<ProbeContext, 'env' | 'dataDir'>;
 type Availability = Pick<KitRow, 'state' | 'found'>;
@@ -33,8 +34,8 @@ export function listNeededServers(backups: readonly KnownBackup[], laptop: Lapto
   );
   for (const { major } of listPostgresImages(laptop.dataDir)) needs.set(`PostgreSQL ${major}`, []);
   for (const backup of backups) {
-    const server = backup.evidence['dumped_from'];
-    if (typeof server === 'string') needs.set(server, [...(needs.get(server) ?? []), backup]);
+    const server = factsOf(backup.evidence).dumped_from;
+    if (server !== undefined) needs.set(server, [...(needs.get(server) ?? []), backup]);
   }
   return [...needs.keys()].toSorted().map((what) => {
     const users = needs.get(what) ?? [];
@@ -64,7 +65,7 @@ function judgePostgres(series: string | undefined, users: readonly KnownBackup[]
   const major = series === undefined ? undefined : Number(series);
   // A copy of a server's files needs its own version, and does not start in an image.
   const hasFiles = users.some(({ evidence }) => ['stanza', 'wal_max', 'data_files'].some((key) => key in evidence));
-  const isExact = hasFiles || users.some(({ evidence }) => evidence['reason'] === 'version');
+  const isExact = hasFiles || users.some(({ evidence }) => factsOf(evidence).reason === 'version');
   const images = findImagesForDump(laptop, major).filter((image) =>
     isExact ? image.major === major : image.major >= (major ?? 0),
   );

@@ -6,6 +6,7 @@ import { durationSeconds } from '../../../contract/scalars.ts';
 import type { EventData, JournalEvent } from '../../record/journal/journal.ts';
 import type { PlannedCheck } from './plan-checks.ts';
 import { afterAccepting, CHANGES_ACCEPTED } from './accepted-changes.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
 
 export const READINESS_EVENTS = ['check.result', 'readiness.override', CHANGES_ACCEPTED] as const;
 
@@ -87,7 +88,7 @@ function newest<T extends { seq: number }>(entries: readonly (T | undefined)[]):
 /** Whether a result of the same backup, judged by other limits of age, would be the same by the limits of this check. */
 function holdsAtAge(result: Result | undefined, block: CheckBlock): boolean {
   if (result === undefined || result.outcome === 'unknown' || block.kind !== 'backup') return false;
-  const { fault, age_s, newest_s = age_s } = result.evidence;
+  const { fault, age_s, newest_s = age_s } = factsOf(result.evidence);
   // With a WAL archive, an RPO is judged by the latest recoverable moment.
   const age = block.rpo === undefined ? age_s : newest_s;
   if (result.outcome === 'fail') return fault !== 'too-old';

@@ -12,6 +12,7 @@ import { isRecord } from '../../base/files/plain-data.ts';
 import { isRestoredLevel } from '../../backup/core/ladder.ts';
 import { afterAccepting, CHANGES_ACCEPTED } from '../../proof/readiness/accepted-changes.ts';
 import { findRecoverableAt } from './recoverable-at.ts';
+import { factsOf } from '../../../contract/backup-facts.ts';
 
 const Looked = z.object({
   path: z.string().nullish(),
@@ -89,7 +90,7 @@ function ofCheck({ data, wall: at }: JournalEvent): ProofMark | null {
   if (!isRecord(data['evidence']) || !('level' in data['evidence'] || 'fault' in data['evidence'])) return null;
   const { outcome, summary, evidence, check, runbook } = CheckRecorded.parse(data);
   // The evidence has `changes` only while nobody has accepted them.
-  const isDoubted = evidence['changes'] !== undefined;
+  const isDoubted = factsOf(evidence).changes !== undefined;
   return outcome === 'unknown' ? null : { ...toMark(evidence, { at, outcome, summary, check }), runbook, isDoubted };
 }
 

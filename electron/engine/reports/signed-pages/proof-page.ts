@@ -74,7 +74,7 @@ function headline({ backup, outcome, level, checks, evidence }: BackupProof): st
   const subject = `The ${shorten(backup.name, 30)} backup`;
   if (outcome === 'fail' || checks.some(({ ok }) => !ok)) return `${subject} failed its test`;
   if (outcome === 'unknown' || !isRestoredLevel(level)) return `${subject} is not proven`;
-  if (evidence['streamed'] === true)
+  if (factsOf(evidence).streamed === true)
     return `${subject} was read in full${outcome === 'warn' ? ', with a warning' : ''}`;
   return outcome === 'warn' ? `${subject} was restored, with a warning` : `${subject} can be restored`;
 }
@@ -218,7 +218,7 @@ function more(count: number): Element[] {
 
 function timeSection(proof: BackupProof, target: number | null): Element[] {
   const times = timesOf(proof);
-  if (proof.evidence['streamed'] === true)
+  if (factsOf(proof.evidence).streamed === true)
     return [
       section('What this means for a recovery', [
         h(
@@ -254,7 +254,7 @@ function backupSection({ id, backup, copy, choice, evidence, level, runbook, che
   const picked = checks
     .filter(({ is_sample }) => is_sample === true)
     .map(({ title, found }) => `${title} (${shorten(found, 60)})`);
-  const { sha256 } = evidence;
+  const { sha256 } = factsOf(evidence);
   const format = [
     backup.engine ?? 'not recognised',
     ...(backup.version === null ? [] : [`version ${backup.version}`]),

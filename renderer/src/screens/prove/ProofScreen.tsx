@@ -29,6 +29,7 @@ import { KEEP, KEPT, proofStatus, RESULT } from './texts.ts';
 import { ProofTree } from './ProofTree.tsx';
 import { ComparisonCard } from './ComparisonCard.tsx';
 import { findAlarm } from '../../../../electron/contract/comparison.ts';
+import { factsOf } from '../../../../electron/contract/backup-facts.ts';
 
 /** By proof, so that a look at the signed page does not undo them. */
 const editedChecks = new Map<string, CheckDraft[]>();
@@ -77,10 +78,10 @@ function TestFacts({ view: { proof, runbook, kept, picked_rows } }: { view: Proo
           </details>
         )}
         {rate !== null && <p>{rate.measured}</p>}
-        {rate !== null && proof.evidence['full_size'] !== proof.evidence['size'] && (
+        {rate !== null && factsOf(proof.evidence).full_size !== factsOf(proof.evidence).size && (
           <p>{RESULT.projected(rate.projected)}</p>
         )}
-        {proof.evidence['server_isolated'] === false && <p className="tx c-amber">{NOT_ISOLATED.restoreTest}</p>}
+        {factsOf(proof.evidence).server_isolated === false && <p className="tx c-amber">{NOT_ISOLATED.restoreTest}</p>}
         <p>{RESULT.removed}</p>
         <div className="row">
           {isRestored(proof) && <Button to={routeToBackup(proof)}>{RESULT.again}</Button>}

@@ -28,6 +28,7 @@ import {
   needsAccepting,
   RANSOMWARE,
 } from '../../../../electron/contract/comparison.ts';
+import { factsOf } from '../../../../electron/contract/backup-facts.ts';
 
 export const formatCount = (count: number): string => count.toLocaleString('en-US');
 export const formatMoment = (at: string): string => `${formatShortDay(at, Date.now())} ${formatHourMinute(at)}`;
@@ -226,9 +227,9 @@ export const RESULT = {
     isRestored: boolean,
     until: string | null,
   ) => {
-    const took = evidence['restore_ms'];
-    const restored = `was restored${typeof took === 'number' ? ` in ${formatElapsed(took)}` : ''}`;
-    const done = evidence['streamed'] === true ? 'was read in full' : restored;
+    const took = factsOf(evidence).restore_ms;
+    const restored = `was restored${took === undefined ? '' : ` in ${formatElapsed(took)}`}`;
+    const done = factsOf(evidence).streamed === true ? 'was read in full' : restored;
     const good = until === null ? done : `is proven until ${formatMoment(until)} UTC`;
     if (findAlarm(evidence) !== undefined)
       return { title: `${RANSOMWARE} in ${named(backup.name)}`, detail: sentence(summary) };

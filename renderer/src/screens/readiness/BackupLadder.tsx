@@ -7,16 +7,7 @@ import { restoreRate, type RestoreRate } from './restore-rate.ts';
 import { countProvenLevels, provenLevel, ladderLevels, type LadderLevel } from './ladder.ts';
 import './readiness.css';
 import { BACKUP } from './texts.ts';
-
-function text(check: CheckResult, key: string): string | null {
-  const value = check.evidence[key];
-  return typeof value === 'string' ? escapeInvisible(value) : null;
-}
-
-function number(check: CheckResult, key: string): number | null {
-  const value = check.evidence[key];
-  return typeof value === 'number' ? value : null;
-}
+import { factsOf } from '../../../../electron/contract/backup-facts.ts';
 
 /** The backup that the ladder shows: the selected one, else the one that climbed highest. */
 function shown(report: ReadinessReport, selected: CheckResult | null): CheckResult | null {
@@ -74,13 +65,12 @@ export function BackupLadder({
 }) {
   const check = shown(report, selected);
   if (check === null) return null;
-  const age = number(check, 'age_s');
-  const size = number(check, 'size');
+  const { age_s: age = null, size = null, path = null } = factsOf(check.evidence);
   const rate = restoreRate(check, rto);
   const facts = [
     size === null ? null : formatBytes(size),
     age === null ? null : BACKUP.age(formatDuration(age)),
-    text(check, 'path'),
+    path,
   ].filter((fact) => fact !== null);
   return (
     <section className="card ladder-card" aria-label={BACKUP.label(check.title, provenLevel(check))}>

@@ -1,9 +1,9 @@
 /** The proof ladder of one backup, from the evidence of its check. Pure. */
-import { z } from 'zod';
 import type { CheckResult } from '../../../../electron/contract/readiness.ts';
 import { ProofLevel } from '../../../../electron/contract/vocabulary.ts';
 import { countsAsBackup } from '../../components/Measures.tsx';
 import { BACKUP, LEVEL_MEANINGS } from './texts.ts';
+import { factsOf } from '../../../../electron/contract/backup-facts.ts';
 
 export interface LadderLevel {
   level: ProofLevel;
@@ -13,11 +13,8 @@ export interface LadderLevel {
   detail: string;
 }
 
-const Climbed = z.array(z.object({ level: ProofLevel, ok: z.boolean().nullable(), detail: z.string() }));
-
 export function provenLevel(check: Pick<CheckResult, 'evidence'>): ProofLevel | null {
-  const level = ProofLevel.safeParse(check.evidence['level']);
-  return level.success ? level.data : null;
+  return factsOf(check.evidence).level ?? null;
 }
 
 /** How many levels are proven, from none to all six. */
@@ -27,8 +24,7 @@ export function countProvenLevels(check: Pick<CheckResult, 'evidence'>): number 
 }
 
 export function ladderLevels(check: Pick<CheckResult, 'evidence' | 'outcome'>): LadderLevel[] {
-  const climbed = Climbed.safeParse(check.evidence['rungs']);
-  const tried = new Map((climbed.success ? climbed.data : []).map((one) => [one.level, one]));
+  const tried = new Map(factsOf(check.evidence).rungs?.map((one) => [one.level, one]));
   const reached = countProvenLevels(check);
   return ProofLevel.options.map((level, index) => {
     const trial = tried.get(level);

@@ -1,6 +1,6 @@
 /** Which restored files hold an application's settings or keys. */
-import { type RestoredFile, commonFolder } from '../core/restored-files.ts';
-import { FOREIGN_FOLDERS } from './folders.ts';
+import { type RestoredFile, commonFolder } from './restored-files.ts';
+import { FOREIGN_FOLDERS } from '../names/folders.ts';
 
 const MOST_BYTES = 256 * 1024;
 /** Levels below the folder that all files have in common. */

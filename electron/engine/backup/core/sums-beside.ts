@@ -4,11 +4,11 @@ import { basename, dirname, join } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
 import { namesInFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import type { BackupContext } from '../core/context.ts';
-import { findChecksum, formatAlgorithm, matchesChecksum, readChecksumFile } from '../core/sums.ts';
-import { isDated } from './series.ts';
-import { faultDamaged } from '../core/fault.ts';
-import { levelFailed, levelProven, levelUnprovable, type LevelResult } from '../core/ladder.ts';
+import type { BackupContext } from './context.ts';
+import { findChecksum, formatAlgorithm, matchesChecksum, readChecksumFile } from './sums.ts';
+import { isDated } from '../names/series.ts';
+import { faultDamaged } from './fault.ts';
+import { levelFailed, levelProven, levelUnprovable, type LevelResult } from './ladder.ts';
 
 const ENDING = /\.(?:sha(?:1|224|256|384|512)|md5|b2)(?:sums?)?(?:\.txt)?$/iu;
 const LIST = /^(?:(?:sha\d+|md5|b2)sums?|checksums?)(?:\.(?:txt|sha\d+|md5))?$/iu;
