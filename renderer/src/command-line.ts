@@ -1,5 +1,5 @@
 /** A program's arguments as a person reads them: quoted only where needed, secrets and parameters set apart, broken over lines. */
-import { escapeInvisible } from './escape-invisible.ts';
+import { escapeInvisible } from '../../electron/contract/escape-invisible.ts';
 
 export interface CommandPiece {
   kind: 'text' | 'secret' | 'param';

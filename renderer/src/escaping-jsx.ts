@@ -1,5 +1,5 @@
 /**
- * The JSX runtime of the window, set in `scripts/vite.page.config.ts`. It escapes invisible characters in all text and tooltips, so
+ * The JSX runtime of the window, set in `scripts/vite.page.config.ts`. It escapes invisible characters in all text, tooltips and labels, so
  * that no screen can show a file or table name raw. The values of form fields stay as they are.
  */
 import type { ElementType, Key, ReactElement } from 'react';
@@ -19,7 +19,7 @@ function escapeText(value: unknown): unknown {
 }
 
 function escapeProps(props: Props): Props {
-  const changed = ['children', 'title', 'placeholder']
+  const changed = ['children', 'title', 'placeholder', 'aria-label']
     .map((name) => [name, escapeText(props[name])] as const)
     .filter(([name, value]) => value !== props[name]);
   return changed.length === 0 ? props : { ...props, ...Object.fromEntries(changed) };

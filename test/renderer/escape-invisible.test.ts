@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { toPlainLines, escapeInvisible } from '../../renderer/src/escape-invisible.ts';
+import { toPlainLines } from '../../renderer/src/plain-lines.ts';
+import { escapeInvisible } from '../../electron/contract/escape-invisible.ts';
 
 const ESC = '\u001b';
 

@@ -2,7 +2,6 @@
 import { Component, type ReactNode } from 'react';
 import { PrimaryButton } from '../components/Buttons.tsx';
 import { Notice } from '../components/StatusLabels.tsx';
-import { escapeInvisible } from '../escape-invisible.ts';
 import { Page, PageHead } from './Page.tsx';
 import { FAILED_SCREEN } from './texts.ts';
 
@@ -34,7 +33,7 @@ function NotDrawn({ why, onAgain }: { why: string; onAgain(): void }) {
         <PrimaryButton id="draw-again" label={FAILED_SCREEN.reloadScreen} onPress={onAgain} />
       </PageHead>
       <Notice tone="red">
-        <b className="med">{escapeInvisible(why)}</b> {FAILED_SCREEN.advice}
+        <b className="med">{why}</b> {FAILED_SCREEN.advice}
       </Notice>
     </Page>
   );

@@ -14,7 +14,6 @@ import type { RunbookRow } from '../../../electron/contract/methods.ts';
 import type { HomeView } from '../../../electron/contract/home.ts';
 import { ShortcutScope } from '../shortcuts/use-shortcuts.tsx';
 import { switchTheme } from '../theme/theme.ts';
-import { escapeInvisible } from '../escape-invisible.ts';
 import { useNavigation } from './navigation.ts';
 import type { Route } from './route.ts';
 import { listEntries } from './entries.ts';
@@ -32,7 +31,7 @@ function usePlaces(home: HomeView | null, runbooks: readonly RunbookRow[]): Plac
   const { go, start } = useNavigation();
   const to = (id: string, label: string, group: string, route: Route): Place => ({
     id,
-    label: escapeInvisible(label),
+    label,
     group,
     go: () => go(route),
   });

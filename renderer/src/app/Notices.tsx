@@ -6,7 +6,6 @@ import { Button } from '../components/Buttons.tsx';
 import { ErrorMessage } from '../components/ErrorMessage.tsx';
 import { Notice } from '../components/StatusLabels.tsx';
 import { useRefusedFrames } from '../engine-context.ts';
-import { escapeInvisible } from '../escape-invisible.ts';
 import { NOTICES } from './texts.ts';
 
 type Level = Extract<EngineEvent, { event: 'notice' }>['level'];
@@ -48,7 +47,7 @@ export function Notices({
       {lines.map((line) => (
         <Notice key={line.id} tone={LOOK[line.level][0]} shape={LOOK[line.level][1]}>
           <div className="row">
-            <span className="grow">{escapeInvisible(line.text)}</span>
+            <span className="grow">{line.text}</span>
             <Button look="quiet" onPress={() => onDismiss(line.id)}>
               {NOTICES.hideMessage}
             </Button>

@@ -1,7 +1,6 @@
 /** How much of a screen needs somebody, beside its entry in the side bar: a number, a shape, and words for the pointer and the screen reader. */
 import type { HomeView } from '../../../electron/contract/home.ts';
 import { Glyph, type GlyphShape } from '../components/Glyph.tsx';
-import { escapeInvisible } from '../escape-invisible.ts';
 import { useEscrow } from '../screens/escrow/use-escrow.ts';
 import { NAVIGATION } from './texts.ts';
 
@@ -42,12 +41,12 @@ export function RecoverBadge({ home: { incidents = [], dead } }: BadgeProps) {
   return incidents.length > 0 ? (
     <Badge count={incidents.length} shape="needs" words={NAVIGATION.openOutages(incidents.length)} />
   ) : (
-    <Badge count={dead.length} shape="dead" words={NAVIGATION.servicesDown(dead.map(escapeInvisible).join(', '))} />
+    <Badge count={dead.length} shape="dead" words={NAVIGATION.servicesDown(dead.join(', '))} />
   );
 }
 
 export function LaptopBadge({ home: { kit } }: BadgeProps) {
-  const bad = kit.filter(({ state }) => state === 'bad').map(({ title }) => escapeInvisible(title));
+  const bad = kit.filter(({ state }) => state === 'bad').map(({ title }) => title);
   return <Badge count={bad.length} shape="failed" words={NAVIGATION.laptop(bad.join(', '))} />;
 }
 

@@ -2,7 +2,6 @@
 import type { HomeView } from '../../../electron/contract/home.ts';
 import { StatusIcon } from '../components/StatusLabels.tsx';
 import { RUN_LABELS } from '../components/texts.ts';
-import { escapeInvisible } from '../escape-invisible.ts';
 import { useNavigation } from './navigation.ts';
 import type { Entry } from './entries.ts';
 import { NAVIGATION } from './texts.ts';
@@ -52,7 +51,7 @@ export function Sidebar({
               onClick={() => go({ screen: 'run', run: run.id })}
             >
               <StatusIcon state={RUN_LABELS[run.state]} />
-              <span className="title">{escapeInvisible(run.title)}</span>
+              <span className="title">{run.title}</span>
             </button>
           ))}
         </>

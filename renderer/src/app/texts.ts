@@ -1,5 +1,4 @@
 /** The texts of the window around the screens. */
-import { escapeInvisible } from '../escape-invisible.ts';
 
 /** The bar at the top of the window. */
 export const TOP_BAR = {
@@ -103,7 +102,7 @@ export const KEY_NAMES: Readonly<Record<string, string>> = {
 
 /** The page around a report. */
 export const REPORT_PAGE = {
-  title: (title: string | null) => `Report${title === null ? '' : `, ${escapeInvisible(title)}`}`,
+  title: (title: string | null) => `Report${title === null ? '' : `, ${title}`}`,
   saveTitle: (format: string) => `Save the report as ${format}`,
   saveAs: 'Save as',
   pdf: 'PDF…',

@@ -1,5 +1,4 @@
 import type { ErrorEnvelope } from '../../../electron/contract/errors.ts';
-import { escapeInvisible } from '../escape-invisible.ts';
 import { Glyph } from './Glyph.tsx';
 import { CONTROLS } from './texts.ts';
 
@@ -16,9 +15,9 @@ export function ErrorMessage({ error }: { error: ErrorEnvelope | null }) {
     <div className="notice c-red" role="alert">
       <Glyph tone="red" />
       <div className="grow">
-        <b className="med">{escapeInvisible(error.message)}</b>
-        {error.hint !== undefined && <> {escapeInvisible(error.hint)}</>}
-        {at !== null && at !== '' && <div className="mono s12 t2">{escapeInvisible(at)}</div>}
+        <b className="med">{error.message}</b>
+        {error.hint !== undefined && <> {error.hint}</>}
+        {at !== null && at !== '' && <div className="mono s12 t2">{at}</div>}
       </div>
     </div>
   );

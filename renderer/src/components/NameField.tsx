@@ -2,7 +2,6 @@
 import { useEffect, useEffectEvent, useState } from 'react';
 import type { Person } from '../../../electron/contract/record.ts';
 import { useQuery } from '../engine-context.ts';
-import { escapeInvisible } from '../escape-invisible.ts';
 import { TextField, type TextFieldProps } from './Fields.tsx';
 import { FIELDS } from './texts.ts';
 
@@ -42,5 +41,5 @@ export function NameField({ label = FIELDS.yourName, run, ...field }: NameFieldP
 }
 
 export function personOption({ id, name, roles }: Person): { value: string; label: string } {
-  return { value: id, label: escapeInvisible([name, ...roles].join(', ')) };
+  return { value: id, label: [name, ...roles].join(', ') };
 }

@@ -10,7 +10,7 @@ import { gfm } from 'micromark-extension-gfm';
 import { memo } from 'react';
 import { Fragment, jsx, jsxs } from 'react/jsx-runtime';
 import { findDeepMarkdown } from '../../../electron/contract/nesting.ts';
-import { escapeInvisible } from '../escape-invisible.ts';
+import { escapeInvisible } from '../../../electron/contract/escape-invisible.ts';
 import { CONTENT } from './texts.ts';
 
 const INERT: Schema = {

@@ -1,6 +1,5 @@
 /** States shown by word, shape and colour at once. */
 import type { ReactNode } from 'react';
-import { escapeInvisible } from '../escape-invisible.ts';
 import { Glyph, type GlyphShape, type GlyphTone } from './Glyph.tsx';
 import { CONTENT, type StatusLabel } from './texts.ts';
 
@@ -43,7 +42,7 @@ export function Notice({ tone, shape, children }: { tone: GlyphTone; shape?: Gly
 export function SavedNotice({ path, children = CONTENT.saved }: { path: string | null; children?: ReactNode }) {
   return path === null ? null : (
     <Notice tone="green" shape="confirmed">
-      {children} <span className="mono s12">{escapeInvisible(path)}</span>
+      {children} <span className="mono s12">{path}</span>
     </Notice>
   );
 }
@@ -60,5 +59,5 @@ export function Flag({ tone, children }: { tone: GlyphTone; children: ReactNode 
 
 /** Text from outside, or quiet words that say why there is none. */
 export function textOr(text: string | null | undefined, absent: string): ReactNode {
-  return text == null ? <span className="t3">{absent}</span> : escapeInvisible(text);
+  return text == null ? <span className="t3">{absent}</span> : text;
 }

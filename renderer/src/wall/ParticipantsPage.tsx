@@ -8,7 +8,6 @@ import { formatClock, formatDuration, formatUtcTime } from '../../../electron/co
 import { ThemeSwitch } from '../app/TopBar.tsx';
 import { Glyph, type GlyphShape, type GlyphTone } from '../components/Glyph.tsx';
 import { exerciseNow, useNow } from '../use-now.ts';
-import { escapeInvisible } from '../escape-invisible.ts';
 import { formatLongDay, systemName } from '../wording.ts';
 import { FitText } from './FitText.tsx';
 import { Slide } from './Slides.tsx';
@@ -39,7 +38,7 @@ export function ParticipantsPage({ bridge }: { bridge: ParticipantsBridge }) {
     <>
       <header className="bar">
         <span className="mode">{WALL.mode(seen?.view.ended?.why === 'real-emergency')}</span>
-        <b className="semi cut">{seen === null ? '' : escapeInvisible(seen.view.exercise)}</b>
+        <b className="semi cut">{seen === null ? '' : seen.view.exercise}</b>
         <span className="grow" />
         {engine === 'lost' && (
           <span className="st c-amber">
@@ -144,7 +143,7 @@ function List({
         {names.map((name) => (
           <li key={name}>
             <Glyph shape={shape} tone={tone} />
-            {escapeInvisible(shape === 'dead' || shape === 'alive' ? systemName(name) : name)}
+            {shape === 'dead' || shape === 'alive' ? systemName(name) : name}
           </li>
         ))}
       </ul>
@@ -173,7 +172,7 @@ function KnownFacts({ view }: { view: ParticipantsView }) {
               {earlier.map(({ heading, h_ms }, index) => (
                 <li key={index} className="before">
                   <span className="t3 tn nw">{formatExerciseTime(h_ms, 'never')}</span>
-                  {escapeInvisible(heading)}
+                  {heading}
                 </li>
               ))}
             </ul>
@@ -200,7 +199,7 @@ function Progress({ view }: { view: ParticipantsView }) {
         ) : (
           <>
             <b>{FACTS.step(view.step.number, view.step.total)}</b>
-            &ensp;{escapeInvisible(view.step.title)}
+            &ensp;{view.step.title}
           </>
         )}
       </span>
@@ -210,9 +209,9 @@ function Progress({ view }: { view: ParticipantsView }) {
             key={title}
             className={done === steps ? 'done' : current ? 'cur' : ''}
             style={share(steps, done)}
-            title={escapeInvisible(title)}
+            title={title}
           >
-            <span className="sr">{FACTS.phase(escapeInvisible(title), done, steps)}</span>
+            <span className="sr">{FACTS.phase(title, done, steps)}</span>
           </li>
         ))}
       </ol>

@@ -2,7 +2,6 @@
 import { formatExerciseTime, RATING_WORDS } from '../../../electron/contract/tabletop/plan.ts';
 import type { DebriefView, ParticipantsView } from '../../../electron/contract/tabletop/view.ts';
 import { Glyph } from '../components/Glyph.tsx';
-import { escapeInvisible } from '../escape-invisible.ts';
 import { FitText } from './FitText.tsx';
 import { DEBRIEF, WALL } from './texts.ts';
 
@@ -10,7 +9,7 @@ function Kicker({ children }: { children: string }) {
   return (
     <div className="kicker">
       <Glyph tone="violet" size={24} />
-      {escapeInvisible(children)}
+      {children}
     </div>
   );
 }
@@ -29,8 +28,8 @@ function Points({ title, points, empty }: { title: string; points: readonly Poin
       <ul>
         {points.map(({ text, detail }, index) => (
           <li key={index}>
-            {escapeInvisible(text)}
-            {detail !== undefined && <span className="detail-line">{escapeInvisible(detail)}</span>}
+            {text}
+            {detail !== undefined && <span className="detail-line">{detail}</span>}
           </li>
         ))}
       </ul>
@@ -44,8 +43,8 @@ function Opening({ view }: { view: ParticipantsView }) {
   return (
     <>
       <Kicker>{WALL.situation(view.clock.state === 'planned')}</Kicker>
-      <h1>{escapeInvisible(view.exercise)}</h1>
-      <p>{escapeInvisible(view.scenario)}</p>
+      <h1>{view.exercise}</h1>
+      <p>{view.scenario}</p>
       <div className="halves">
         <Points title={WALL.objectives} points={asPoints(view.objectives)} />
         <Points title={WALL.rules} points={asPoints(view.rules)} />
@@ -58,14 +57,14 @@ function Inject({ inject }: { inject: ParticipantsView['injects'][number] }) {
   return (
     <>
       <Kicker>{WALL.newAt(formatExerciseTime(inject.h_ms, 'never'), inject.for)}</Kicker>
-      <h1>{escapeInvisible(inject.heading)}</h1>
-      {inject.text !== null && <p>{escapeInvisible(inject.text)}</p>}
+      <h1>{inject.heading}</h1>
+      {inject.text !== null && <p>{inject.text}</p>}
       {inject.questions.length === 0 ? (
         <p className="ask">{WALL.question}</p>
       ) : (
         <ol className="ask">
           {inject.questions.map((question, index) => (
-            <li key={index}>{escapeInvisible(question)}</li>
+            <li key={index}>{question}</li>
           ))}
         </ol>
       )}
@@ -109,7 +108,7 @@ export function Slide({ view }: { view: ParticipantsView }) {
   return (
     <FitText key={view.injects.length}>
       {shown === undefined ? <Opening view={view} /> : <Inject inject={shown} />}
-      {newest?.withdrawn === true && <p className="ask">{WALL.withdrawn(escapeInvisible(newest.heading))}</p>}
+      {newest?.withdrawn === true && <p className="ask">{WALL.withdrawn(newest.heading)}</p>}
     </FitText>
   );
 }

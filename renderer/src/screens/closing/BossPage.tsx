@@ -1,18 +1,17 @@
 /** The first page of the report, as it follows from the answers so far. */
 import type { OutagePage } from '../../../../electron/contract/outage-words.ts';
 import { Flag } from '../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { CLOSING } from './texts.ts';
 
 export function BossPage({ page: { headline, figures, sections } }: { page: OutagePage }) {
   return (
     <aside className="card boss-page" aria-label={CLOSING.page}>
       <p className="label">{CLOSING.page}</p>
-      <h2>{escapeInvisible(headline)}</h2>
+      <h2>{headline}</h2>
       <div className="figures">
         {figures.map(({ label, value, judgement, met }) => (
           <div key={label}>
-            <div className="s12 t2">{escapeInvisible(label)}</div>
+            <div className="s12 t2">{label}</div>
             <div className="figure">{value}</div>
             <Flag tone={met === null ? 'grey' : met ? 'green' : 'red'}>{judgement}</Flag>
           </div>
@@ -22,7 +21,7 @@ export function BossPage({ page: { headline, figures, sections } }: { page: Outa
         <section key={title}>
           <h3>{title}</h3>
           {paragraphs.map((text, index) => (
-            <p key={index}>{escapeInvisible(text)}</p>
+            <p key={index}>{text}</p>
           ))}
         </section>
       ))}

@@ -27,7 +27,6 @@ import { firstMissing, useForm } from '../../components/FormDialog.tsx';
 import { NameField, usePeopleNames } from '../../components/NameField.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { BossPage } from './BossPage.tsx';
 import { type ClosingDraft, emptyClosingDraft, toClosingAnswers } from './closing-draft.ts';
@@ -73,8 +72,8 @@ function Closed({ incident, runs }: Outage) {
 function OfferLabel({ words, cautions }: KeepOffer) {
   return (
     <>
-      {escapeInvisible(words)}
-      {cautions.length > 0 && <span className="caution s13">{escapeInvisible(cautions.join(' '))}</span>}
+      {words}
+      {cautions.length > 0 && <span className="caution s13">{cautions.join(' ')}</span>}
     </>
   );
 }

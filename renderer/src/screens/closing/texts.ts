@@ -1,6 +1,5 @@
 /** The texts of the screen that closes an outage. */
 import type { OpenWork } from '../../../../electron/contract/closing.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { systemName } from '../../wording.ts';
 
 export const CLOSING = {
@@ -8,7 +7,7 @@ export const CLOSING = {
   loading: 'Loading the outage.',
   detail: 'Your answers make the first page of the report.',
   closed: 'The outage is closed',
-  works: (system: string) => `Does ${escapeInvisible(systemName(system))} work again?`,
+  works: (system: string) => `Does ${systemName(system)} work again?`,
   answers: [
     { value: 'yes', label: 'Yes' },
     { value: 'partly', label: 'Partly' },
@@ -24,7 +23,7 @@ export const CLOSING = {
   submit: (signs: boolean) => (signs ? 'Sign and close the outage' : 'Close without a signature'),
   later: 'Not yet',
   report: 'Open the report',
-  needAnswer: (system: string) => `Say whether ${escapeInvisible(systemName(system))} works.`,
+  needAnswer: (system: string) => `Say whether ${systemName(system)} works.`,
   needTime: 'Write the time as 01:12.',
   page: 'The first page of the report',
 };

@@ -8,7 +8,6 @@ import { Button } from '../../components/Buttons.tsx';
 import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { useQuery, useReloadOnNews } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatShortDay, formatEvery } from '../../wording.ts';
 import { Results } from './Results.tsx';
 import './drills.css';
@@ -30,7 +29,7 @@ function useBegin(): (drill: ScheduledDrill | TriggeredDrill) => void {
 
 function EmulationNote({ drill }: { drill: ScheduledDrill | TriggeredDrill }) {
   if (drill.rehearsal_emulates === undefined) return null;
-  return <span className="emulation s12">{CALENDAR.emulation(escapeInvisible(drill.rehearsal_emulates))}</span>;
+  return <span className="emulation s12">{CALENDAR.emulation(drill.rehearsal_emulates)}</span>;
 }
 
 function Proves({ drill }: { drill: ScheduledDrill }) {
@@ -38,11 +37,11 @@ function Proves({ drill }: { drill: ScheduledDrill }) {
   const parts = [
     drill.objective === null ? null : CALENDAR.goal(drill.objective),
     drill.scope === null ? null : CALENDAR.scope(drill.scope),
-  ].flatMap((text) => (text === null ? [] : [escapeInvisible(text)]));
+  ].flatMap((text) => (text === null ? [] : [text]));
   return (
     <>
-      <div className="med">{escapeInvisible(drill.title)}</div>
-      <div className="sub wrap t2">{CALENDAR.drill(kind, escapeInvisible(drill.runbook_title), drill.duration_s)}</div>
+      <div className="med">{drill.title}</div>
+      <div className="sub wrap t2">{CALENDAR.drill(kind, drill.runbook_title, drill.duration_s)}</div>
       <EmulationNote drill={drill} />
       {parts.map((text) => (
         <div key={text} className="sub wrap t2">
@@ -54,7 +53,7 @@ function Proves({ drill }: { drill: ScheduledDrill }) {
           <div className="sub t2">{CALENDAR.passesWhen}</div>
           <ul className="success s12 t2">
             {drill.success.map((text) => (
-              <li key={text}>{escapeInvisible(text)}</li>
+              <li key={text}>{text}</li>
             ))}
           </ul>
         </>
@@ -108,10 +107,8 @@ function AfterEvents({ drills, now }: { drills: readonly TriggeredDrill[]; now: 
         {drills.map((drill) => (
           <li key={`${drill.runbook} ${drill.title}`}>
             <span>
-              <b className="med">{escapeInvisible(drill.title)}</b>{' '}
-              <span className="t2">
-                {CALENDAR.afterEvent(escapeInvisible(drill.after), escapeInvisible(drill.runbook_title))}
-              </span>
+              <b className="med">{drill.title}</b>{' '}
+              <span className="t2">{CALENDAR.afterEvent(drill.after, drill.runbook_title)}</span>
               <EmulationNote drill={drill} />
             </span>
             <span className="t3">{CALENDAR.lastDone(drill.last, now)}</span>
@@ -134,7 +131,7 @@ function LateDrills({ drills, systems }: { drills: readonly ScheduledDrill[]; sy
   return (
     <Notice tone="red">
       <div className="row">
-        <span className="grow">{DRILLS.late(late.length, escapeInvisible(first.title))}</span>
+        <span className="grow">{DRILLS.late(late.length, first.title)}</span>
         <Button onPress={() => begin(first)}>{DRILLS.start(first)}</Button>
       </div>
     </Notice>

@@ -6,7 +6,6 @@ import { Card } from '../../components/Card.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useQuery, useReloadOnNews } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatShortDay } from '../../wording.ts';
 import { OUTCOME_LABELS } from '../reports/texts.ts';
 import { RESULTS, TABLETOPS } from './texts.ts';
@@ -23,7 +22,7 @@ export function EarlierTabletops({ results, now }: { results: readonly DrillResu
           return (
             <tr key={run}>
               <td className="nw tn">{formatShortDay(at, now)}</td>
-              <td>{escapeInvisible(tabletop.title)}</td>
+              <td>{tabletop.title}</td>
               <td>
                 <StatusWord state={OUTCOME_LABELS[tabletop.outcome]} />
                 <div className="sub wrap">{TABLETOPS.why(tabletop.summary, movesDueDate(tabletop.outcome))}</div>

@@ -4,7 +4,6 @@ import { useNavigation } from '../../app/navigation.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
 import { useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { systemName } from '../../wording.ts';
 import { startFirstDrill } from '../home/first-steps.ts';
 import { PRACTISE } from './texts.ts';
@@ -20,8 +19,7 @@ export function Practise() {
         {own.map(({ id, title, system }) => (
           <li key={id}>
             <span className="grow">
-              <b className="med">{escapeInvisible(systemName(system))}</b>{' '}
-              <span className="t2">{escapeInvisible(title)}</span>
+              <b className="med">{systemName(system)}</b> <span className="t2">{title}</span>
             </span>
             <Button
               label={PRACTISE.rehearseNamed(title)}

@@ -4,7 +4,6 @@ import { Button } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatAgainstTarget, formatShortDay } from '../../wording.ts';
 import { RESULTS, RESULT_LABELS } from './texts.ts';
 import { formatDuration } from '../../../../electron/contract/wording.ts';
@@ -56,7 +55,7 @@ function Verdict({ result }: { result: DrillResult }) {
   return (
     <>
       <StatusWord state={RESULT_LABELS[result.status]} />
-      {result.said !== null && <div className="sub wrap">{RESULTS.recordedAs(escapeInvisible(result.said))}</div>}
+      {result.said !== null && <div className="sub wrap">{RESULTS.recordedAs(result.said)}</div>}
     </>
   );
 }
@@ -67,7 +66,7 @@ function Row({ result, now }: { result: DrillResult; now: number }) {
     <tr>
       <td className="nw tn">{formatShortDay(result.at, now)}</td>
       <td>
-        <div>{escapeInvisible(result.test)}</div>
+        <div>{result.test}</div>
         <div className="sub wrap">{RESULTS.source(result.mode, result.note)}</div>
       </td>
       <td className="nw tn">{formatAgainstTarget(result.rto_s, result.rto_target_s)}</td>
@@ -98,7 +97,7 @@ export function Results({ results, now }: { results: readonly DrillResult[]; now
     <Card
       key={runbook}
       className="scroll-x"
-      title={escapeInvisible(rows[0]?.runbook_title ?? runbook)}
+      title={rows[0]?.runbook_title ?? runbook}
       label={RESULTS.resultsOf(rows[0]?.runbook_title ?? runbook)}
     >
       <div className="trends">

@@ -8,7 +8,6 @@ import {
 import type { DrillKind, Mode } from '../../../../electron/contract/vocabulary.ts';
 import { DAY_MS, formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { MODE_LABELS, formatShortDay } from '../../wording.ts';
 
 /** The head of the screen. */
@@ -84,7 +83,7 @@ export const RESULTS = {
   title: 'Drill results',
   recordedAs: (verdict: string) => `recorded as “${verdict}”`,
   source: (mode: Mode | null, note: string | null) =>
-    `${mode === null ? 'from the runbook’s history' : MODE_LABELS[mode]}${note === null ? '' : `: ${escapeInvisible(note)}`}`,
+    `${mode === null ? 'from the runbook’s history' : MODE_LABELS[mode]}${note === null ? '' : `: ${note}`}`,
   reportOf: (drill: string) => `Report: ${drill}`,
   report: 'Report',
   empty: 'No results yet. Finished rehearsals and tabletops appear here, and earlier results from the runbooks.',

@@ -10,7 +10,6 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Pairs } from '../../components/SideSection.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { Preview } from './Preview.tsx';
 import { goToLine, SourceField } from './SourceField.tsx';
@@ -33,7 +32,7 @@ function surroundingsOf({ block }: Step, runbook: Runbook | null): [string, stri
   const written = JSON.stringify(block);
   for (const [name, param] of Object.entries(runbook?.front.params ?? {}))
     if (written.includes(`{{${name}}}`)) rows.push([`{{${name}}}`, String(param.default ?? EDITOR.asked)]);
-  return rows.map(([label, value]) => [label, escapeInvisible(value)]);
+  return rows;
 }
 
 function Editor({ source, read, onDiscard }: { source: string; read: OpenedText; onDiscard(): void }) {
@@ -85,11 +84,11 @@ function Editor({ source, read, onDiscard }: { source: string; read: OpenedText;
     <Page className="editor-page">
       <PageHead
         title={opened.imported === null ? EDITOR.title : EDITOR.imported(opened.imported.format)}
-        detail={escapeInvisible(
+        detail={
           path === null && opened.imported !== null
             ? EDITOR.notSavedImport(source)
-            : EDITOR.state(path ?? source, file?.text === text),
-        )}
+            : EDITOR.state(path ?? source, file?.text === text)
+        }
       >
         {text !== (file ?? opened).text && (
           <Button look="danger" onPress={onDiscard}>

@@ -3,7 +3,6 @@ import { useState, type ReactNode } from 'react';
 import type { CheckedText } from '../../../../electron/contract/authoring.ts';
 import type { Runbook, Step } from '../../../../electron/contract/runbook.ts';
 import { Notice } from '../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { RunbookDocument } from '../runbooks/RunbookScreen.tsx';
 import { EDITOR } from './texts.ts';
 import './editor.css';
@@ -22,7 +21,7 @@ export function Preview({
       {checked?.runbook === null && <Notice tone="amber">{EDITOR.outdated}</Notice>}
       {shown !== null && (
         <>
-          <h2 className="editor-title">{escapeInvisible(shown.front.title)}</h2>
+          <h2 className="editor-title">{shown.front.title}</h2>
           <RunbookDocument
             runbook={shown}
             numbers={new Map(shown.steps.map(({ id }, index) => [id, index + 1]))}

@@ -2,7 +2,6 @@
 import type { RefObject } from 'react';
 import type { LintFinding } from '../../../../electron/contract/runbook.ts';
 import { Glyph } from '../../components/Glyph.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { EDITOR } from './texts.ts';
 import { createElement } from 'react';
 
@@ -38,7 +37,7 @@ export function SourceField({ text, findings, area, onChange }: SourceFieldProps
                 <div key={index} data-severity={finding?.severity}>
                   {/* JSX would escape the line, and it must wrap exactly like the textarea above it. */}
                   {createElement('span', null, line)}
-                  {finding !== undefined && <em>{escapeInvisible(finding.message)}</em>}
+                  {finding !== undefined && <em>{finding.message}</em>}
                 </div>
               );
             })}
@@ -59,8 +58,8 @@ export function SourceField({ text, findings, area, onChange }: SourceFieldProps
           <button type="button" className="plain" key={index} onClick={() => goToLine(area.current, line, column)}>
             <Glyph tone={severity === 'error' ? 'red' : 'amber'} />
             <span className="grow anywhere">
-              <b className="med">{EDITOR.problem(severity === 'error', line)}</b> {escapeInvisible(message)}{' '}
-              <span className="t2">{escapeInvisible(fix)}</span>
+              <b className="med">{EDITOR.problem(severity === 'error', line)}</b> {message}{' '}
+              <span className="t2">{fix}</span>
             </span>
           </button>
         ))}

@@ -12,7 +12,6 @@ import { Glyph } from '../../components/Glyph.tsx';
 import { MoreMenu } from '../../components/MoreMenu.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatHourMinute, formatShortDay } from '../../wording.ts';
 import { COVERAGE, coverageLabel, describeCoverage, spanOf } from './texts.ts';
 
@@ -22,7 +21,7 @@ function Cell({ cell }: { cell: CoverageCell }) {
   return (
     <td className={cell.state === 'none' ? 'na' : `c-${state.tone}`}>
       <StatusWord state={state} />
-      <div>{escapeInvisible(describeCoverage(cell, now))}</div>
+      <div>{describeCoverage(cell, now)}</div>
     </td>
   );
 }
@@ -57,12 +56,12 @@ function Rotation({
     <tr>
       <th scope="row">
         <b>{COVERAGE.rotation(alarm.severity === 'bad')}</b>
-        {escapeInvisible(title)}
+        {title}
       </th>
       <td className={`c-${tone} wide`} colSpan={columns}>
         <div className="row">
           <Glyph shape={alarm.severity === 'bad' ? 'failed' : 'needs'} tone={tone} size={24} />
-          <span className="grow semi">{escapeInvisible(alarm.words)}</span>
+          <span className="grow semi">{alarm.words}</span>
           {alarm.severity === 'bad' && <Button onPress={onEnroll}>{COVERAGE.enrolNewKey}</Button>}
         </div>
       </td>
@@ -92,12 +91,12 @@ function backupSetActions(sets: readonly BackupSetView[], act: MatrixProps['onSe
     },
     ...own.map((set) => ({
       id: `change ${set.id}`,
-      label: COVERAGE.changeSet(escapeInvisible(set.title)),
+      label: COVERAGE.changeSet(set.title),
       run: () => act('define', set),
     })),
     ...own.map((set) => ({
       id: `remove ${set.id}`,
-      label: COVERAGE.removeSet(escapeInvisible(set.title)),
+      label: COVERAGE.removeSet(set.title),
       danger: true,
       run: () => act('remove', set),
     })),
@@ -117,10 +116,7 @@ export function CoverageMatrix({ view, chosen, onChoose, onEnroll, onSet }: Matr
         <h2>{COVERAGE.title}</h2>
         {newest !== undefined && (
           <span className="t3 s12 cut">
-            {[newest.algorithm, newest.purpose]
-              .filter((text) => text !== NOT_STATED)
-              .map(escapeInvisible)
-              .join(', ')}
+            {[newest.algorithm, newest.purpose].filter((text) => text !== NOT_STATED).join(', ')}
           </span>
         )}
         <span className="end s12 t2 nw">{COVERAGE.asOf(formatHourMinute(now))}</span>
@@ -141,10 +137,10 @@ export function CoverageMatrix({ view, chosen, onChoose, onEnroll, onSet }: Matr
             </th>
             {view.sets.map((set) => (
               <th key={set.id} scope="col">
-                <b>{escapeInvisible(set.title)}</b>
+                <b>{set.title}</b>
                 {set.oldest !== null && set.newest !== null && (
                   <span className="cut block" title={spanOf(set.oldest, set.newest)}>
-                    {escapeInvisible(spanOf(set.oldest, set.newest))}
+                    {spanOf(set.oldest, set.newest)}
                   </span>
                 )}
               </th>

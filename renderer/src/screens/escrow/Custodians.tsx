@@ -3,7 +3,6 @@ import type { KeyVersionView, QuorumView, ShareRow } from '../../../../electron/
 import { MoreMenu, type MoreItem } from '../../components/MoreMenu.tsx';
 import { StatusWord, textOr } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { capitalize } from '../../../../electron/contract/wording.ts';
 import { CUSTODIANS, describeQuorum, formatEscrowDueDate, isOverdue, shareStatusLabel } from './texts.ts';
@@ -29,8 +28,7 @@ function Bars({ quorum, shares }: { quorum: QuorumView; shares: readonly ShareRo
 function Bag({ share }: { share: ShareRow }) {
   const bag = share.custody?.bag ?? share.seen?.bag ?? null;
   if (bag === null && share.seen === null) return <span className="t3">{CUSTODIANS.notRecorded}</span>;
-  if (bag !== null && share.seen !== null && share.seen.bag !== bag)
-    return CUSTODIANS.sealedAgain(escapeInvisible(bag));
+  if (bag !== null && share.seen !== null && share.seen.bag !== bag) return CUSTODIANS.sealedAgain(bag);
   return CUSTODIANS.bag(bag, share.seen?.seal);
 }
 
@@ -81,7 +79,7 @@ export function Custodians({
         </span>
         {version.words !== null && (
           <span className="end s12 t3 words nw" title={CUSTODIANS.checkWordsHint(version.words)}>
-            {CUSTODIANS.checkWords(escapeInvisible(version.words.split(/[\s-]+/u, 4).join('-')))}
+            {CUSTODIANS.checkWords(version.words.split(/[\s-]+/u, 4).join('-'))}
           </span>
         )}
       </header>
@@ -94,14 +92,12 @@ export function Custodians({
                 <span className="t3">{CUSTODIANS.notAssigned}</span>
               ) : (
                 <>
-                  <span className="med">{escapeInvisible(share.custody.custodian)}</span>
-                  {share.custody.role !== null && <span className="t3">, {escapeInvisible(share.custody.role)}</span>}
+                  <span className="med">{share.custody.custodian}</span>
+                  {share.custody.role !== null && <span className="t3">, {share.custody.role}</span>}
                 </>
               )}
               {share.away && <span className="tag away">{CUSTODIANS.away}</span>}
-              {share.file !== undefined && (
-                <div className="s12 t3 anywhere">{CUSTODIANS.file(escapeInvisible(share.file))}</div>
-              )}
+              {share.file !== undefined && <div className="s12 t3 anywhere">{CUSTODIANS.file(share.file)}</div>}
             </td>
             <td className="t2">{textOr(share.custody?.place, CUSTODIANS.notRecorded)}</td>
             <td className="t2">

@@ -13,7 +13,6 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { MoreMenu, type MoreItem } from '../../components/MoreMenu.tsx';
 import { SavedNotice } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import type { CeremonyGoal } from './dialogs/texts.ts';
 import { isWholeKeyFormat } from '../../../../electron/contract/escrow.ts';
 import { ESCROW_HEAD, escrowHeadline } from './texts.ts';
@@ -44,11 +43,10 @@ export function EscrowHead({ view, shown, version, onOpen }: HeadProps) {
   const { go } = useNavigation();
   const isUnfinished =
     version?.state === 'current' && version.sheets !== undefined && !isEscrowFinished(version.sheets);
-  const detail =
-    shown === null ? ESCROW_HEAD.noKey : ESCROW_HEAD.status(escapeInvisible(shown.title), escapeInvisible(shown.why));
+  const detail = shown === null ? ESCROW_HEAD.noKey : ESCROW_HEAD.status(shown.title, shown.why);
   return (
     <>
-      <PageHead title={escapeInvisible(escrowHeadline(view))} detail={detail}>
+      <PageHead title={escrowHeadline(view)} detail={detail}>
         {shown !== null && version !== null && (
           <MoreMenu
             below

@@ -8,7 +8,6 @@ import { toSentence } from '../../../../electron/contract/wording.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { Custodians } from './Custodians.tsx';
 import { DueList, History } from './History.tsx';
 import { KeyService } from './KeyService.tsx';
@@ -73,11 +72,7 @@ function Register({ escrow, view, chosen }: { escrow: EscrowQuery; view: EscrowV
         <div className="gap">
           <Notice tone="amber">
             <b className="med">{ESCROW.ceremonyOpen}</b>{' '}
-            {ESCROW.ceremonyKey(
-              escapeInvisible(ceremony.title),
-              ceremony.version,
-              escapeInvisible(ceremony.next ?? ''),
-            )}
+            {ESCROW.ceremonyKey(ceremony.title, ceremony.version, ceremony.next ?? '')}
           </Notice>
         </div>
       )}
@@ -138,7 +133,7 @@ function Alarms({ view }: { view: EscrowKeyView }) {
       {said.map((alarm) => (
         <li key={`${alarm.kind} ${alarm.words}`} className={`notice c-${alarm.severity === 'bad' ? 'red' : 'amber'}`}>
           <Glyph tone={alarm.severity === 'bad' ? 'red' : 'amber'} />
-          <span className="grow">{escapeInvisible(toSentence(alarm.words))}</span>
+          <span className="grow">{toSentence(alarm.words)}</span>
         </li>
       ))}
     </ul>
@@ -169,7 +164,7 @@ function KeyChoice({
             >
               <Glyph shape={state.shape} tone={state.tone} size={12} />
               <span className="sr">{state.word}: </span>
-              {escapeInvisible(key.title)}
+              {key.title}
             </button>
           );
         })}

@@ -4,7 +4,6 @@ import { Button } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime } from '../../wording.ts';
 import { HISTORY, PURPOSE_LABELS, formatEscrowDueDate } from './texts.ts';
@@ -32,7 +31,7 @@ export function DueList({ due }: { due: readonly DueVerification[] }) {
         {due.slice(0, SHOWN).map((item) => (
           <li key={`${item.version} ${item.level} ${item.x ?? ''} ${item.what}`}>
             <Glyph tone={item.overdue ? 'amber' : 'grey'} />
-            <span className="grow">{escapeInvisible(item.what)}</span>
+            <span className="grow">{item.what}</span>
             <span className={`end tn nw${item.overdue ? ' tx c-amber' : ''}`}>{formatEscrowDueDate(item.at, now)}</span>
           </li>
         ))}
@@ -47,7 +46,7 @@ function Signed({ row }: { row: VerificationRow }) {
   if (row.signatures.length === 0) return <span className="t3">{HISTORY.notSigned}</span>;
   return row.signatures.map(({ person, name, role, holds }) => (
     <span key={`${person} ${role}`} className={holds ? undefined : 'tx c-red'}>
-      {HISTORY.signer(escapeInvisible(name), holds)}{' '}
+      {HISTORY.signer(name, holds)}{' '}
     </span>
   ));
 }
@@ -81,7 +80,7 @@ export function History({
               </td>
               <td>
                 <StatusWord state={row.ok ? HISTORY.passed : HISTORY.failed} />
-                <div>{escapeInvisible(row.result)}</div>
+                <div>{row.result}</div>
               </td>
               <td className="t2">
                 <Signed row={row} />

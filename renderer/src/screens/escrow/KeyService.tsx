@@ -4,7 +4,6 @@ import { formatBytes, capitalize } from '../../../../electron/contract/wording.t
 import { Card } from '../../components/Card.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { KEY_SERVICE } from './texts.ts';
 
 export function KeyService({ version }: { version: KeyVersionView }) {
@@ -15,14 +14,13 @@ export function KeyService({ version }: { version: KeyVersionView }) {
     <Card title={KEY_SERVICE.title(version.version)} label={KEY_SERVICE.label(version.version)}>
       <div className="body stack">
         <Notice tone="amber" shape="unknown">
-          <b className="med">{KEY_SERVICE.notTestable}</b>{' '}
-          {KEY_SERVICE.testOnline(escapeInvisible(capitalize(kms.detail)))}
+          <b className="med">{KEY_SERVICE.notTestable}</b> {KEY_SERVICE.testOnline(capitalize(kms.detail))}
         </Notice>
         <dl className="kv">
           <dt>{KEY_SERVICE.wrappingKey}</dt>
-          <dd className="mono s12">{escapeInvisible(kms.arn)}</dd>
+          <dd className="mono s12">{kms.arn}</dd>
           <dt>{KEY_SERVICE.keyVersion}</dt>
-          <dd>{escapeInvisible(kms.key_version)}</dd>
+          <dd>{kms.key_version}</dd>
           <dt>{KEY_SERVICE.encryptedKey}</dt>
           <dd>
             <span className="mono s12">{kms.blob_sha256}</span>, {formatBytes(kms.blob_bytes)}

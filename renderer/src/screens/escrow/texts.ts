@@ -12,7 +12,6 @@ import type { EscrowLevel } from '../../../../electron/contract/escrow.ts';
 import type { ProofStrength } from '../../../../electron/contract/known-answer.ts';
 import { DAY_MS, pluralize, toSentence } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatShortDay } from '../../wording.ts';
 
 /** The head of the screen and its menus. */
@@ -101,7 +100,7 @@ export const CUSTODIANS = {
   file: (name: string) => `enrolled from the file “${name}”`,
   sealedAgain: (bag: string) => `${bag}, sealed again`,
   bag: (bag: string | null, seal: SealState | undefined) =>
-    `${bag === null ? 'no bag' : escapeInvisible(bag)}, ${seal === undefined ? 'seal not inspected yet' : SEAL_WORD[seal]}`,
+    `${bag === null ? 'no bag' : bag}, ${seal === undefined ? 'seal not inspected yet' : SEAL_WORD[seal]}`,
   none: 'none',
   printCustodianCard: 'Print custodian card…',
   assignCustodian: 'Assign a custodian…',

@@ -13,7 +13,6 @@ import { SelectField, TextArea, TextField } from '../../components/Fields.tsx';
 import { FormDialog, useForm } from '../../components/FormDialog.tsx';
 import { NameField } from '../../components/NameField.tsx';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import {
   needsReasonWithoutRetest,
   toActionItemDraft,
@@ -93,7 +92,7 @@ export function NewActionItemDialog({
           label={ITEM_FORM.runbook}
           value={runbook}
           onChange={setRunbook}
-          options={of.runbooks.map(({ id, title }) => ({ value: id, label: escapeInvisible(title) }))}
+          options={of.runbooks.map(({ id, title }) => ({ value: id, label: title }))}
         />
       )}
       <WhatFields first of={item}>
@@ -149,17 +148,14 @@ export function EditActionItemDialog({
             ITEM_FORM.noRetest,
             ...runs
               .filter(({ id }) => id !== finding.run)
-              .map(({ id, title }) => ({ value: id, label: `${escapeInvisible(title)}, ${id}` })),
+              .map(({ id, title }) => ({ value: id, label: `${title}, ${id}` })),
           ]}
         />
         <NameField {...field('by')} />
         <SelectField
           label={ITEM_FORM.plannedRetest}
           {...field('retest_drill')}
-          options={[
-            ITEM_FORM.nonePlanned,
-            ...planned.map((title) => ({ value: title, label: escapeInvisible(title) })),
-          ]}
+          options={[ITEM_FORM.nonePlanned, ...planned.map((title) => ({ value: title, label: title }))]}
         />
       </div>
       <TextField label={ITEM_FORM.reasonForChange} {...field('reason')} />
@@ -181,8 +177,8 @@ function Said({ finding: { history } }: { finding: ActionItem }) {
       <ol className="said s13">
         {history.map(({ at, by, reason, without_retest, fields }) => (
           <li key={at}>
-            <span className="t3 tn">{formatUtcDateTime(at)}</span> <b className="med">{escapeInvisible(by)}</b>
-            {reason === null ? '' : `: “${escapeInvisible(reason)}”`}
+            <span className="t3 tn">{formatUtcDateTime(at)}</span> <b className="med">{by}</b>
+            {reason === null ? '' : `: “${reason}”`}
             <span className="t2 block">
               {ITEM_FORM.change(fields.map(ITEM_FORM.changedField).join('; '), without_retest)}
             </span>

@@ -8,7 +8,6 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { StatusWord, textOr } from '../../components/StatusLabels.tsx';
 import { useQuery, useReloadOnNews } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { EditActionItemDialog, NewActionItemDialog } from './ActionItemDialogs.tsx';
 import './findings.css';
 import { ACTION_ITEMS, actionItemLabel, formatDueDate } from './texts.ts';
@@ -20,7 +19,7 @@ function headline({ overdue, findings }: ImprovementPlan): { title: string; deta
   if (overdue === 0) return { title: ACTION_ITEMS.open(open), detail: ACTION_ITEMS.noneOverdue };
   return {
     title: ACTION_ITEMS.overdue(open, overdue),
-    detail: ACTION_ITEMS.mostOverdue(escapeInvisible(first?.title ?? '')),
+    detail: ACTION_ITEMS.mostOverdue(first?.title ?? ''),
   };
 }
 
@@ -35,7 +34,7 @@ function Retest({ finding }: { finding: ActionItem }) {
   return drill === null ? (
     <span className="t3">{ACTION_ITEMS.none}</span>
   ) : (
-    <span className="t2">{ACTION_ITEMS.plannedRetest(escapeInvisible(drill))}</span>
+    <span className="t2">{ACTION_ITEMS.plannedRetest(drill)}</span>
   );
 }
 
@@ -51,8 +50,8 @@ function Row({ finding, title, onChange }: { finding: ActionItem; title: string;
       </td>
       <td className={`tn${late ? ' tx c-red' : finding.due === null ? ' t3' : ''}`}>{formatDueDate(finding, now)}</td>
       <td>
-        <div className="med">{escapeInvisible(finding.title)}</div>
-        {finding.action !== null && <div className="sub wrap t2">{escapeInvisible(finding.action)}</div>}
+        <div className="med">{finding.title}</div>
+        {finding.action !== null && <div className="sub wrap t2">{finding.action}</div>}
         <div className="sub wrap">
           {finding.source === 'runbook' ? (
             ACTION_ITEMS.knownGap
@@ -63,7 +62,7 @@ function Row({ finding, title, onChange }: { finding: ActionItem; title: string;
               {ACTION_ITEMS.foundIn(run)}
             </ScreenLink>
           )}
-          , “{escapeInvisible(title)}”
+          , “{title}”
         </div>
       </td>
       <td>{textOr(finding.owner, ACTION_ITEMS.noOwner)}</td>
@@ -71,7 +70,7 @@ function Row({ finding, title, onChange }: { finding: ActionItem; title: string;
         <Retest finding={finding} />
       </td>
       <td className="num">
-        <Button label={ACTION_ITEMS.changeNamed(escapeInvisible(finding.title))} onPress={onChange}>
+        <Button label={ACTION_ITEMS.changeNamed(finding.title)} onPress={onChange}>
           {ACTION_ITEMS.change}
         </Button>
       </td>

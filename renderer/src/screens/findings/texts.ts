@@ -3,7 +3,6 @@ import { type ActionItem, describeDueDate } from '../../../../electron/contract/
 import type { ActionItemStatus } from '../../../../electron/contract/vocabulary.ts';
 import { pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatShortDay } from '../../wording.ts';
 
 /** The screen. */
@@ -71,9 +70,9 @@ export const ITEM_FORM = {
   earlierEntries: 'Earlier entries',
   entries: (count: number) => `${pluralize(count, 'entry', 'entries')} in the record`,
   changedField: ({ field, was, now }: ActionItem['history'][number]['fields'][number]) =>
-    `${FIELD_WORDS[field] ?? field} ${was === null ? '' : `${escapeInvisible(was)} → `}${escapeInvisible(now ?? 'none')}`,
+    `${FIELD_WORDS[field] ?? field} ${was === null ? '' : `${was} → `}${now ?? 'none'}`,
   change: (fields: string, withoutRetest: string | null) =>
-    `${fields}${withoutRetest === null ? '' : `; without a retest: “${escapeInvisible(withoutRetest)}”`}`,
+    `${fields}${withoutRetest === null ? '' : `; without a retest: “${withoutRetest}”`}`,
   enterTitle: 'Enter a title.',
   correctMarkedField: 'Correct the marked field.',
   unchanged: 'Nothing has changed yet.',

@@ -5,7 +5,6 @@ import { useNavigation } from '../../app/navigation.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { ActivityLine } from '../prove/ActivityLine.tsx';
 import { useBroughtBackups, DropZone } from '../prove/DropZone.tsx';
 import { OutageBanner } from './OutageBanner.tsx';
@@ -30,7 +29,7 @@ function Head({ view, next, offersProof }: { view: HomeView; next: FirstStep | u
   const [run] = view.open_runs;
   const recover = (): void => navigation.start({ runbook: null, mode: 'live' });
   return (
-    <PageHead title={escapeInvisible(view.headline)} detail={escapeInvisible(view.detail)}>
+    <PageHead title={view.headline} detail={view.detail}>
       {offersProof && <Button to={{ screen: 'prove' }}>{FIRST_STEPS.prove.action}</Button>}
       {run === undefined && next === undefined ? (
         <PrimaryButton id="start" label={HOME.start} onPress={recover} />
@@ -179,7 +178,7 @@ function OpenRuns({ runs }: { runs: readonly RunSummary[] }) {
           return (
             <li key={run.id}>
               <StatusWord state={RUN_LABELS[run.state]} />
-              <b className="med">{escapeInvisible(run.title)}</b>
+              <b className="med">{run.title}</b>
               <span className="t3">{MODE_LABELS[run.mode]}</span>
               <span className="grow" />
               {since !== null && (

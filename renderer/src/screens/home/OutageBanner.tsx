@@ -5,7 +5,6 @@ import { formatClock } from '../../../../electron/contract/wording.ts';
 import { routeToOutage } from '../../app/route-to-work.ts';
 import { PrimaryButton } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { OPEN_WORK } from './texts.ts';
 
@@ -22,8 +21,8 @@ export function OutageBanner({ view, outage }: { view: HomeView; outage: Inciden
     <section className={`notice c-${tone} outage-banner`} aria-label={OPEN_WORK.outage(outage.title)}>
       <Glyph shape={tone === 'red' ? 'failed' : 'needs'} tone={tone} size={24} />
       <div className="grow">
-        <h1>{escapeInvisible(view.headline)}</h1>
-        <p>{escapeInvisible(view.detail)}</p>
+        <h1>{view.headline}</h1>
+        <p>{view.detail}</p>
       </div>
       {!isEnded && (
         <div>

@@ -2,7 +2,6 @@ import type { SystemRow } from '../../../../electron/contract/home.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { MoreMenu } from '../../components/MoreMenu.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { SYSTEMS } from './texts.ts';
 
 /** Leads to the start form of the system's runbook. Of several runbooks, the person chooses one. */
@@ -18,7 +17,7 @@ export function RecoverButton({ row, titles }: { row: SystemRow; titles: readonl
     );
   const items = row.runbooks.map((id) => ({
     id,
-    label: escapeInvisible(titles.find((one) => one.id === id)?.title ?? id),
+    label: titles.find((one) => one.id === id)?.title ?? id,
     run: () => recover(id),
   }));
   return <MoreMenu below label={SYSTEMS.recover} items={items} />;

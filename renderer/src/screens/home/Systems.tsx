@@ -5,7 +5,6 @@ import { Meter } from '../../components/Measures.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatMinutes, systemName } from '../../wording.ts';
 import { RecoverButton } from './RecoverButton.tsx';
 import { ANSWER_LOOKS, SYSTEMS } from './texts.ts';
@@ -40,13 +39,13 @@ export function Systems({ label, systems }: { label: string; systems: readonly S
           <tr key={row.system} className={row.recoverable === 'no' ? 'bad' : undefined}>
             <td>
               <ScreenLink className="name" to={{ screen: 'system', runbook: row.runbooks[0] ?? '' }}>
-                {escapeInvisible(systemName(row.system))}
+                {systemName(row.system)}
               </ScreenLink>
               <div className="sub">{SYSTEMS.about(row)}</div>
             </td>
             <td>
-              <StatusWord state={{ ...ANSWER_LOOKS[row.recoverable], word: escapeInvisible(row.answer) }} />
-              <div className="why">{escapeInvisible(row.because)}</div>
+              <StatusWord state={{ ...ANSWER_LOOKS[row.recoverable], word: row.answer }} />
+              <div className="why">{row.because}</div>
             </td>
             <Figure value={row.takes_s} target={row.rto_s} note={SYSTEMS.target} />
             <Figure value={row.lost_s} target={row.rpo_s} note={SYSTEMS.allowed} />

@@ -2,7 +2,6 @@
 import type { Recoverable, SystemRow } from '../../../../electron/contract/home.ts';
 import { formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatMinutes, systemName } from '../../wording.ts';
 
 export const HOME = {
@@ -12,7 +11,7 @@ export const HOME = {
   backToRun: 'Back to the open run',
 };
 
-const named = (system: string): string => escapeInvisible(systemName(system));
+const named = (system: string): string => systemName(system);
 const progress = (done: number, all: number): string => (all < 2 ? '' : ` ${done} of ${all} systems done.`);
 
 export const FIRST_STEPS = {
@@ -43,7 +42,7 @@ export const FIRST_STEPS = {
     detail: ([first, ...others]: readonly string[]) => {
       if (first === undefined) return 'One runs the recovery. The other approves what cannot be undone.';
       return others.length === 0
-        ? `${escapeInvisible(first)} is enrolled. A second person approves what cannot be undone.`
+        ? `${first} is enrolled. A second person approves what cannot be undone.`
         : `${others.length + 1} people are enrolled.`;
     },
     action: 'Enrol a person…',
@@ -81,7 +80,7 @@ export const SYSTEMS = {
   ],
   about: ({ system, title, runbooks }: SystemRow) => {
     if (runbooks.length > 1) return `${runbooks.length} runbooks`;
-    return title.toLowerCase() === systemName(system).toLowerCase() ? '' : escapeInvisible(title);
+    return title.toLowerCase() === systemName(system).toLowerCase() ? '' : title;
   },
   notKnown: 'Not known',
   noTarget: 'no target',

@@ -5,7 +5,6 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { RUN_LABELS } from '../../components/texts.ts';
 import { useQuery, useReloadOnNews } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime } from '../../wording.ts';
 import { ATTEMPTS } from './texts.ts';
@@ -25,7 +24,7 @@ export function Attempts({ outage }: { outage: string }) {
           <tr key={id}>
             <td>
               <ScreenLink className="med" to={{ screen: 'run', run: id }}>
-                {ATTEMPTS.attempt(index + 1, escapeInvisible(title))}
+                {ATTEMPTS.attempt(index + 1, title)}
               </ScreenLink>
             </td>
             <td>

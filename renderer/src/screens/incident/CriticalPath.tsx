@@ -1,7 +1,6 @@
 /** The systems in time, and which of them decide when the last one is back. */
 import type { CSSProperties } from 'react';
 import { LegendKey } from '../../components/Measures.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatHourMinute, parseMillis, systemName } from '../../wording.ts';
 import type { IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { barPosition } from './next-action.ts';
@@ -39,7 +38,7 @@ export function CriticalPath({ view, now }: { view: IncidentView; now: number })
         <div className="inc-lanes" aria-hidden="true">
           {rows.map(({ member, at }) => (
             <div key={member.runbook} className="inc-lane">
-              <span className="cut s12 t2">{escapeInvisible(systemName(member.system))}</span>
+              <span className="cut s12 t2">{systemName(member.system)}</span>
               <span className="inc-track">
                 {at !== null && (
                   <i
@@ -75,7 +74,7 @@ export function CriticalPath({ view, now }: { view: IncidentView; now: number })
               <li key={part.runbook}>
                 <span className="rank on">{index + 1}</span>
                 <div>
-                  <b className="med">{escapeInvisible(systemName(part.system))}</b>{' '}
+                  <b className="med">{systemName(part.system)}</b>{' '}
                   <span className="tn t2">
                     {CRITICAL_PATH.span(formatHourMinute(part.from), formatHourMinute(part.to), part.measured)}
                   </span>

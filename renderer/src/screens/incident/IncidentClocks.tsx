@@ -3,7 +3,6 @@ import { formatClock, formatDuration } from '../../../../electron/contract/wordi
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { Clock } from '../../components/Clock.tsx';
 import { systemName, formatDayTime } from '../../wording.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { CLOCKS } from './texts.ts';
 
 export function IncidentClocks({ view, now }: { view: IncidentView; now: number }) {
@@ -33,7 +32,7 @@ export function IncidentClocks({ view, now }: { view: IncidentView; now: number 
       <Clock
         className="grow"
         label={CLOCKS.lastSystem(done !== null)}
-        value={last === undefined ? '–' : escapeInvisible(systemName(last.system))}
+        value={last === undefined ? '–' : systemName(last.system)}
         unit={last !== undefined && CLOCKS.time(formatDayTime(last.to, now))}
         note={done !== null ? CLOCKS.afterOutage(formatDuration(done)) : CLOCKS.forecast(total.forecast_s)}
       />

@@ -7,7 +7,6 @@ import { FormDialog, firstMissing } from '../../components/FormDialog.tsx';
 import { NameField } from '../../components/NameField.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useQuery, useCall } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { systemName } from '../../wording.ts';
 import { type OutageInput, OutageField } from '../start/OutageField.tsx';
 import { MEMBERS, MODES, OPEN_INCIDENT, REMOVE_MEMBER } from './texts.ts';
@@ -38,7 +37,7 @@ function Chooser({
       <legend className="label">{legend}</legend>
       <div className="ticks">
         {options.map(({ id, label }) => (
-          <CheckField key={id} label={escapeInvisible(label)} {...memberOf(chosen, id, onChange)} />
+          <CheckField key={id} label={label} {...memberOf(chosen, id, onChange)} />
         ))}
       </div>
       {options.length === 0 && <p className="t3 s13">{empty}</p>}
@@ -125,7 +124,7 @@ export function MembersDialog({ view, member, onChanged, onClose }: Given & { me
   );
   return (
     <FormDialog
-      title={member === null ? MEMBERS.addTitle : MEMBERS.orderTitle(escapeInvisible(systemName(member.system)))}
+      title={member === null ? MEMBERS.addTitle : MEMBERS.orderTitle(systemName(member.system))}
       wide
       onClose={onClose}
       id={`add ${runbooks.join(' ')}`}
@@ -169,7 +168,7 @@ export function RemoveMemberDialog({ view, member, onChanged, onClose }: Given &
   const missing = firstMissing([reason, FORM.needReason], [by, FORM.needName]);
   return (
     <FormDialog
-      title={REMOVE_MEMBER.title(escapeInvisible(systemName(member.system)))}
+      title={REMOVE_MEMBER.title(systemName(member.system))}
       onClose={onClose}
       id={`remove ${member.runbook}`}
       label={REMOVE_MEMBER.submit}

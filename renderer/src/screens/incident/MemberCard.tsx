@@ -3,7 +3,6 @@ import type { IncidentMember, IncidentView } from '../../../../electron/contract
 import { Button } from '../../components/Buttons.tsx';
 import { Meter } from '../../components/Measures.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatMinutes, systemName } from '../../wording.ts';
 import { MEMBER, describeMember, describeTarget, memberStatusLabel, missingDependencyNames } from './texts.ts';
 
@@ -41,14 +40,14 @@ export function MemberCard({
     <section className={`card member${selected ? ' on' : ''}`} aria-label={name} onClick={onSelect}>
       <header>
         <kbd>{number}</kbd>
-        <h2>{escapeInvisible(name)}</h2>
+        <h2>{name}</h2>
         <span className="end nw">
           <StatusWord state={memberStatusLabel(member)} />
         </span>
       </header>
       <div className="body">
         <p className="t2 s13">
-          {escapeInvisible(title)}
+          {title}
           {critical && ` · ${MEMBER.criticalPath}`}
         </p>
         <RecoveryTime view={view} member={member} now={now} />
@@ -56,13 +55,13 @@ export function MemberCard({
         {member.despite !== null && (
           <p className="s12 tx c-amber">
             {MEMBER.startedEarly(
-              escapeInvisible(missingDependencyNames(view, member.despite)),
-              escapeInvisible(member.despite.by),
-              escapeInvisible(member.despite.reason),
+              missingDependencyNames(view, member.despite),
+              member.despite.by,
+              member.despite.reason,
             )}
           </p>
         )}
-        {run?.from != null && <p className="s12 t3">{MEMBER.takenOver(escapeInvisible(run.from))}</p>}
+        {run?.from != null && <p className="s12 t3">{MEMBER.takenOver(run.from)}</p>}
         <div className="row wrap">
           {run !== null && (
             <Button label={MEMBER.openNamed(run.state === 'interrupted', name)} onPress={onOpen}>

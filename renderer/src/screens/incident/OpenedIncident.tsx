@@ -9,7 +9,6 @@ import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { MoreMenu } from '../../components/MoreMenu.tsx';
 import { MODE_LABELS, systemName } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { CriticalPath } from './CriticalPath.tsx';
 import { MembersDialog, RemoveMemberDialog } from './IncidentDialogs.tsx';
 import { IncidentClocks } from './IncidentClocks.tsx';
@@ -141,7 +140,7 @@ function IncidentHead({
   const isOpen = view.state === 'open';
   return (
     <PageHead
-      title={escapeInvisible(view.title)}
+      title={view.title}
       badge={<span className="mode">{MODE_LABELS[view.mode]}</span>}
       detail={headline(view, now)}
     >

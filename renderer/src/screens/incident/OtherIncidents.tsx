@@ -4,7 +4,6 @@ import type { IncidentView } from '../../../../electron/contract/incident-view.t
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { MODE_LABELS, formatDayTime } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { INCIDENT } from './texts.ts';
 
 export function OtherIncidents({ incidents }: { incidents: readonly IncidentView[] }) {
@@ -16,7 +15,7 @@ export function OtherIncidents({ incidents }: { incidents: readonly IncidentView
           <tr key={id}>
             <td>
               <ScreenLink className="med" to={{ screen: 'incident', id }}>
-                {escapeInvisible(title)}
+                {title}
               </ScreenLink>
               <div className="t3 s12">{MODE_LABELS[mode]}</div>
             </td>

@@ -2,7 +2,6 @@
 import type { CriticalPathPart, IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
 import { type StatusLabel, RUN_LABELS } from '../../components/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatDayTime, formatHourMinute, formatMinutes, systemName } from '../../wording.ts';
 
 /** The screen, its report, and the list of other outages. */
@@ -35,12 +34,12 @@ export const ATTEMPTS = {
 
 export function headline({ opened, closed, total, state }: IncidentView, now: number): string {
   if (closed !== null)
-    return `Closed by ${escapeInvisible(closed.by)}, ${formatDayTime(closed.at, now)} UTC${closed.reason === null ? '.' : `: “${escapeInvisible(closed.reason)}”`}`;
+    return `Closed by ${closed.by}, ${formatDayTime(closed.at, now)} UTC${closed.reason === null ? '.' : `: “${closed.reason}”`}`;
   const back =
     total.achieved_s === null
       ? `${total.recovered} of ${pluralize(total.of, 'system is', 'systems are')} back`
       : `All are back, ${formatDuration(total.achieved_s)} after the outage`;
-  return `${back}. ${state === 'open' ? `Opened by ${escapeInvisible(opened.by)}, ${formatDayTime(opened.at, now)} UTC.` : ''}`;
+  return `${back}. ${state === 'open' ? `Opened by ${opened.by}, ${formatDayTime(opened.at, now)} UTC.` : ''}`;
 }
 
 /** The main button. */
@@ -127,11 +126,10 @@ export function describeMember(view: IncidentView, member: IncidentMember): stri
   const forecast =
     forecast_at === null ? '' : ` Expected back at ${formatHourMinute(forecast_at)}${describeSlack(slack_s)}.`;
   if (state === 'blocked')
-    return `Waits for ${escapeInvisible(missingDependencyNames(view, member))}${begins_at === null ? '' : `. Earliest start: ${formatHourMinute(begins_at)}`}.${forecast}`;
+    return `Waits for ${missingDependencyNames(view, member)}${begins_at === null ? '' : `. Earliest start: ${formatHourMinute(begins_at)}`}.${forecast}`;
   if (state === 'ready') return `Not started yet.${forecast}`;
   if (state === 'ended') return `Its run ended, but the system is not back.${forecast}`;
-  const step =
-    current === null ? '' : `Step ${current.number} of ${run?.steps ?? 0}: ${escapeInvisible(current.title)}.`;
+  const step = current === null ? '' : `Step ${current.number} of ${run?.steps ?? 0}: ${current.title}.`;
   if (state === 'recovered')
     return `Back at ${recovered_at === null ? '' : formatHourMinute(recovered_at)} UTC. ${step === '' ? 'Its run has ended.' : step}`;
   return `${step}${forecast}`;
@@ -169,7 +167,7 @@ export function describePathPart(
   { critical, members }: Pick<IncidentView, 'critical' | 'members'>,
   part: CriticalPathPart,
 ): string {
-  const names = critical.map(({ system }) => escapeInvisible(systemName(system)));
+  const names = critical.map(({ system }) => systemName(system));
   const index = critical.indexOf(part);
   const [before, next] = [names[index - 1], names[index + 1]];
   const last = part.measured ? 'It was the last system back.' : 'It is expected to be back last.';

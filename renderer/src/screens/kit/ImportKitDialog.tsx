@@ -12,7 +12,6 @@ import { Notice } from '../../components/StatusLabels.tsx';
 import { CONTROLS, FORM } from '../../components/texts.ts';
 import { useAction, useEngine, useEngineEvents, useQuery } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatShortDay } from '../../wording.ts';
 import { RemovedFiles, MissingItems } from './MissingItems.tsx';
 import { OnlyRunbooks, SignKitDialog } from './SignKitDialog.tsx';
@@ -27,8 +26,7 @@ function ChangeLine({ word, paths }: { word: string; paths: readonly string[] })
     <>
       <dt>{word}</dt>
       <dd>
-        <b className="med tn">{paths.length}</b>{' '}
-        <span className="t2 anywhere">{escapeInvisible(shortList(paths, NAMED))}</span>
+        <b className="med tn">{paths.length}</b> <span className="t2 anywhere">{shortList(paths, NAMED)}</span>
       </dd>
     </>
   );
@@ -46,9 +44,9 @@ function PlanFacts({ plan, folder }: { plan: KitImportPlan; folder: string }) {
         {IMPORT.made(formatShortDay(sheet.made_at, now), sheet)}
       </dd>
       <dt>{IMPORT.signedBy}</dt>
-      <dd>{sheet.signers.map(escapeInvisible).join(', ')}</dd>
+      <dd>{sheet.signers.join(', ')}</dd>
       <dt>{IMPORT.from}</dt>
-      <dd className="mono s12 anywhere">{escapeInvisible(folder)}</dd>
+      <dd className="mono s12 anywhere">{folder}</dd>
       <dt>{IMPORT.replaces}</dt>
       <dd>
         {in_place === null ? IMPORT.noKit : IMPORT.present(in_place.number, formatShortDay(in_place.made_at, now))}
@@ -92,7 +90,7 @@ function HowFar({ progress: { doing, done, total, eta_s } }: { progress: KitImpo
         <span className="t2">{eta_s === null ? '' : IMPORT.timeLeft(eta_s)}</span>
       </div>
       <Meter value={done} target={total} tone="blue" />
-      <div className="s12 t2 mono anywhere">{escapeInvisible(doing)}</div>
+      <div className="s12 t2 mono anywhere">{doing}</div>
       <p className="t2">{IMPORT.formerStays}</p>
     </>
   );
@@ -235,7 +233,7 @@ function Import({ folder, by, signing, onClose }: { folder: string; by: string; 
             <PlanFacts plan={plan} folder={folder} />
             {plan.older !== null && (
               <Notice tone="amber">
-                <b className="med">{escapeInvisible(plan.older)}</b> {IMPORT.older}
+                <b className="med">{plan.older}</b> {IMPORT.older}
               </Notice>
             )}
             {plan.older !== null && (

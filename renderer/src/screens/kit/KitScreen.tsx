@@ -10,7 +10,6 @@ import { QrCode } from '../../components/QrCode.tsx';
 import { StatusIcon, StatusWord } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine, useQuery, useReloadOnNews } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatShortDay } from '../../wording.ts';
 import { RemovedFiles, MissingItems } from './MissingItems.tsx';
 import { ImportKitDialog } from './ImportKitDialog.tsx';
@@ -39,8 +38,8 @@ function Rows({ title, rows, now }: { title: string; rows: readonly KitRow[]; no
           <td>
             <StatusIcon state={STATES[row.state]} />
           </td>
-          <td className="semi">{escapeInvisible(row.what)}</td>
-          <td>{escapeInvisible(row.found)}</td>
+          <td className="semi">{row.what}</td>
+          <td>{row.found}</td>
           <td className="tn nw">{row.verified_at === null ? '–' : formatShortDay(row.verified_at, now)}</td>
           <td className="tn nw">{until(row, now)}</td>
         </tr>
@@ -53,8 +52,7 @@ function Pins({ board }: { board: KitOverview }) {
   if (board.pins.length === 0) return null;
   return (
     <p className="s12">
-      {BOARD.pinned}{' '}
-      {board.pins.map(({ tool, sha256 }) => `${escapeInvisible(tool)} ${sha256.slice(0, 12)}`).join(', ')}.
+      {BOARD.pinned} {board.pins.map(({ tool, sha256 }) => `${tool} ${sha256.slice(0, 12)}`).join(', ')}.
     </p>
   );
 }
@@ -65,7 +63,7 @@ function Sheet({ board }: { board: KitOverview }) {
     <section className="sheet paper kitboard" aria-label={BOARD.title}>
       <header>
         <div>
-          <h2>{escapeInvisible(board.laptop)}</h2>
+          <h2>{board.laptop}</h2>
           <div className="t2">{BOARD.subtitle}</div>
         </div>
         <div className="until">
@@ -95,7 +93,7 @@ function Sheet({ board }: { board: KitOverview }) {
         {board.words !== null && (
           <div className="end">
             <div>{BOARD.words}</div>
-            <b className="s13">{escapeInvisible(board.words)}</b>
+            <b className="s13">{board.words}</b>
           </div>
         )}
         {board.words !== null && <QrCode text={board.words} label={BOARD.wordsAsCode} />}

@@ -3,7 +3,6 @@ import type { KitFile, MissingItem } from '../../../../electron/contract/kit.ts'
 import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { MISSING, shortList } from './texts.ts';
 
 function Items({ items }: { items: readonly MissingItem[] }) {
@@ -15,8 +14,8 @@ function Items({ items }: { items: readonly MissingItem[] }) {
             <StatusWord state={MISSING[severity]} />
           </td>
           <td>{kind}</td>
-          <td className="mono s12 anywhere">{escapeInvisible(what)}</td>
-          <td className="t2">{escapeInvisible(shortList([...new Set(needed_by.map(({ runbook }) => runbook))], 3))}</td>
+          <td className="mono s12 anywhere">{what}</td>
+          <td className="t2">{shortList([...new Set(needed_by.map(({ runbook }) => runbook))], 3)}</td>
         </tr>
       ))}
     </Table>
@@ -53,7 +52,7 @@ export function RemovedFiles({ gone }: { gone: readonly KitFile[] }) {
       <ul className="s13">
         {gone.map(({ path, kind, size }) => (
           <li key={path}>
-            <span className="mono s12 anywhere">{escapeInvisible(path)}</span>{' '}
+            <span className="mono s12 anywhere">{path}</span>{' '}
             <span className="t2">
               {kind}, {formatBytes(size)}
             </span>

@@ -8,7 +8,6 @@ import { NameField, useYourName } from '../../components/NameField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useCall } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { SIGN } from './texts.ts';
 
 interface SignKitProps {
@@ -33,7 +32,7 @@ export function SignKitDialog({ folder, wasRefused, onSigned, onClose }: SignKit
       submit={sign}
       onClose={onClose}
     >
-      <p className="mono s12 t2 anywhere">{escapeInvisible(folder)}</p>
+      <p className="mono s12 t2 anywhere">{folder}</p>
       {wasRefused && (
         <Notice tone="amber">
           <div className="row">

@@ -9,7 +9,6 @@ import { Glyph } from '../../components/Glyph.tsx';
 import { MoreMenu } from '../../components/MoreMenu.tsx';
 import { Notice, StatusIcon } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { CheckpointDialog } from '../record/CheckpointDialog.tsx';
 import { KeyProtection } from '../record/KeyProtection.tsx';
 import { CompareRecordDialog } from '../record/CompareRecordDialog.tsx';
@@ -40,7 +39,7 @@ function VerificationResult({ result }: { result: RecordVerification }) {
         {result.problems.slice(0, 20).map((problem, index) => (
           <li key={index}>
             <Glyph tone="red" size={12} />
-            <span>{VERIFICATION.problem(problem.seq, escapeInvisible(problem.message))}</span>
+            <span>{VERIFICATION.problem(problem.seq, problem.message)}</span>
           </li>
         ))}
       </ul>
@@ -57,8 +56,8 @@ function Condition({ rows }: { rows: HomeView['kit'] }) {
         {rows.map(({ title, value, state }) => (
           <li key={title}>
             <StatusIcon state={CONDITION_LABELS[state]} />
-            <span>{escapeInvisible(title)}</span>
-            <span className="t2">{escapeInvisible(value)}</span>
+            <span>{title}</span>
+            <span className="t2">{value}</span>
           </li>
         ))}
       </ul>

@@ -8,7 +8,6 @@ import { Glyph } from '../../components/Glyph.tsx';
 import { Pairs } from '../../components/SideSection.tsx';
 import { Notice, SavedNotice } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { systemName } from '../../wording.ts';
 import { ContactVerifiedDate } from '../run/comms/NotifyForm.tsx';
 import './contacts.css';
@@ -56,17 +55,14 @@ function Book({ book }: { book: ContactBook }) {
   return (
     <section className="card book">
       <h3>
-        {escapeInvisible(systemName(book.system))}{' '}
-        <span className="s12 t3 anywhere">
-          {CONTACTS.file(escapeInvisible(book.path), book.runbooks.length, book.max_age_days)}
-        </span>
+        {systemName(book.system)}{' '}
+        <span className="s12 t3 anywhere">{CONTACTS.file(book.path, book.runbooks.length, book.max_age_days)}</span>
       </h3>
-      {book.problem !== null && <Notice tone="red">{escapeInvisible(book.problem)}</Notice>}
+      {book.problem !== null && <Notice tone="red">{book.problem}</Notice>}
       {book.groups.map((group) => (
         <div key={group.id} className="group">
           <h4>
-            {[...new Set(group.audiences.map(({ title }) => escapeInvisible(title)))].join(', ') ||
-              escapeInvisible(group.id)}{' '}
+            {[...new Set(group.audiences.map(({ title }) => title))].join(', ') || group.id}{' '}
             <span className="s12 t3">
               {CONTACTS.rules([...new Set(group.audiences.map(CONTACTS.audience))]) || CONTACTS.unused}
             </span>
@@ -93,22 +89,17 @@ function Contact({ card }: { card: ContactCard }) {
   return (
     <li className="person">
       <div className="row">
-        <b className="semi">{escapeInvisible(card.name)}</b>
+        <b className="semi">{card.name}</b>
         {bad && (
           <Glyph shape={card.problem === null ? 'stale' : 'failed'} tone={card.problem === null ? 'amber' : 'red'} />
         )}
       </div>
-      <div className="s12 t2">
-        {[card.role, card.organisation]
-          .filter((part) => part !== null)
-          .map(escapeInvisible)
-          .join(', ')}
-      </div>
+      <div className="s12 t2">{[card.role, card.organisation].filter((part) => part !== null).join(', ')}</div>
       <Pairs
         className="anywhere"
-        rows={ways.flatMap(([label, way]) => (way === null ? [] : [[label, escapeInvisible(way)] as const]))}
+        rows={ways.flatMap(([label, way]) => (way === null ? [] : [[label, way] as const]))}
       />
-      {card.problem !== null && <div className="s12 tx c-red">{escapeInvisible(card.problem)}</div>}
+      {card.problem !== null && <div className="s12 tx c-red">{card.problem}</div>}
       <ContactVerifiedDate card={card} />
     </li>
   );

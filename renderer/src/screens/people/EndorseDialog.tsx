@@ -5,7 +5,6 @@ import { PassphraseField, SelectField, usePassphrase } from '../../components/Fi
 import { FormDialog } from '../../components/FormDialog.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { ENDORSE } from './texts.ts';
 
 /** Who was here before. */
@@ -27,7 +26,7 @@ export function EndorseDialog({
   const { client } = useEngine();
   const [by, setBy] = useState('');
   const passphrase = usePassphrase();
-  const name = escapeInvisible(person.name);
+  const name = person.name;
   const endorse = useAction(async () => {
     await client.call('people.endorse', { id: person.id, by, passphrase: passphrase.take() });
     onClose(true);
@@ -51,7 +50,7 @@ export function EndorseDialog({
           FORM.choose,
           ...eligibleEndorsers(person, people).map((other) => ({
             value: other.id,
-            label: escapeInvisible(other.name),
+            label: other.name,
           })),
         ]}
       />

@@ -10,7 +10,6 @@ import { useNewPassphrase, NewPassphraseFields } from '../../components/NewPassp
 import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { type Query, useAction, useEngine, useQuery, useCall } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { formatShortDay } from '../../wording.ts';
 import { ContactBooks } from './ContactBooks.tsx';
@@ -37,7 +36,7 @@ export function PeopleScreen() {
       <ErrorMessage error={people.error} />
       {endorsed !== null && (
         <Notice tone="green" shape="confirmed">
-          {PEOPLE.endorsed(escapeInvisible(endorsed.name))}
+          {PEOPLE.endorsed(endorsed.name)}
         </Notice>
       )}
       {all.length > 0 && <PeopleTable people={all} onRevoke={setLeaving} onEndorse={setEndorsing} />}
@@ -73,13 +72,13 @@ function PeopleTable({
       <Table columns={PEOPLE.columns}>
         {people.map((person) => (
           <tr key={person.id}>
-            <td className="semi">{escapeInvisible(person.name)}</td>
-            <td>{person.roles.map(escapeInvisible).join(', ')}</td>
+            <td className="semi">{person.name}</td>
+            <td>{person.roles.join(', ')}</td>
             <td>
               <StatusWord state={person.revoked_at === null ? ENROLLED : REVOKED} />
             </td>
             <td>{PEOPLE.period(formatShortDay(person.enrolled_at, now), person.revoked_at, now)}</td>
-            <td className="mono s12 t2 key">{escapeInvisible(person.vkey)}</td>
+            <td className="mono s12 t2 key">{person.vkey}</td>
             <td className="num">
               {person.revoked_at === null && eligibleEndorsers(person, people).length > 0 && (
                 <Button look="quiet" label={PEOPLE.endorseNamed(person.name)} onPress={() => onEndorse(person)}>
@@ -125,7 +124,7 @@ export function EnrolDialog({ people, suggested = '', onClose }: PeopleDialogPro
       title={ENROL.title}
       onClose={onClose}
       id="enrol-person"
-      label={ENROL.submit(escapeInvisible(name))}
+      label={ENROL.submit(name)}
       missing={firstMissing(
         [name, ENROL.enterName],
         [listed.problem === null, listed.problem ?? ''],
@@ -138,11 +137,7 @@ export function EnrolDialog({ people, suggested = '', onClose }: PeopleDialogPro
       <fieldset className="radios role-choice">
         <legend className="label">{ENROL.roles}</legend>
         {known.map(({ role, systems }) => (
-          <CheckField
-            key={role}
-            label={escapeInvisible(ENROL.role(role, systems))}
-            {...memberOf(ticked, role, setTicked)}
-          />
+          <CheckField key={role} label={ENROL.role(role, systems)} {...memberOf(ticked, role, setTicked)} />
         ))}
       </fieldset>
       <TextField label={ENROL.otherRoles} value={others} onChange={setOthers} problem={listed.problem} />
@@ -160,16 +155,16 @@ function RevokeDialog({ person, people, onClose }: PeopleDialogProps & { person:
   });
   return (
     <FormDialog
-      title={REVOKE.title(escapeInvisible(person.name))}
+      title={REVOKE.title(person.name)}
       role="alertdialog"
       onClose={onClose}
       id={`revoke ${person.id}`}
-      label={REVOKE.title(escapeInvisible(person.name))}
+      label={REVOKE.title(person.name)}
       missing={typed.trim() === person.name ? undefined : REVOKE.needName}
       submit={revoke}
     >
       <p>{REVOKE.consequence}</p>
-      <TextField label={REVOKE.confirm(escapeInvisible(person.name))} value={typed} onChange={setTyped} autoFocus />
+      <TextField label={REVOKE.confirm(person.name)} value={typed} onChange={setTyped} autoFocus />
     </FormDialog>
   );
 }

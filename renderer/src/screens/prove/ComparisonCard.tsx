@@ -10,7 +10,6 @@ import type { ProofView } from '../../../../electron/contract/prove-methods.ts';
 import { Card } from '../../components/Card.tsx';
 import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { AcceptChanges } from './AcceptChanges.tsx';
 import { COMPARED } from './texts.ts';
 
@@ -32,7 +31,7 @@ export function ComparisonCard({ view, comparison, onAccepted }: Props) {
           {changes.map((change, index) => (
             <li key={index}>
               <StatusIcon state={acceptedBy === null ? COMPARED.changed(change) : COMPARED.accepted} />
-              <span className="anywhere">{escapeInvisible(describeChange(change))}</span>
+              <span className="anywhere">{describeChange(change)}</span>
             </li>
           ))}
         </ul>
@@ -41,7 +40,7 @@ export function ComparisonCard({ view, comparison, onAccepted }: Props) {
         <Table columns={COMPARED.columns} className="counted">
           {counts.map((count, index) => (
             <tr key={index}>
-              <td className={count.is_warning ? 'med anywhere' : 'anywhere'}>{escapeInvisible(count.title)}</td>
+              <td className={count.is_warning ? 'med anywhere' : 'anywhere'}>{count.title}</td>
               {formatCompared(count).map((cell, column) => (
                 <td key={column} className={count.is_warning && column > 0 ? 'num nw med' : 'num nw t2'}>
                   {cell}
@@ -51,7 +50,7 @@ export function ComparisonCard({ view, comparison, onAccepted }: Props) {
           ))}
         </Table>
       )}
-      {leftOut !== null && <p className="card-foot">{escapeInvisible(leftOut)}</p>}
+      {leftOut !== null && <p className="card-foot">{leftOut}</p>}
       {acceptedBy !== null && <p className="card-foot">{COMPARED.acceptedBy(acceptedBy)}</p>}
       {acceptedBy === null && needsAccepting(comparison) && (
         <div className="card-foot">

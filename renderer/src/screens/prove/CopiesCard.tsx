@@ -1,6 +1,5 @@
 import type { RecognisedBackup } from '../../../../electron/contract/prove.ts';
 import { Card } from '../../components/Card.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { COPIES } from './texts.ts';
 
 const MAX_BARS = 60;
@@ -29,13 +28,13 @@ export function CopiesCard({ backup }: { backup: RecognisedBackup }) {
         )}
         <dl className="kv anywhere">
           <dt>{COPIES.newest}</dt>
-          <dd>{escapeInvisible(newest.name)}</dd>
+          <dd>{newest.name}</dd>
           <dt>{COPIES.place}</dt>
-          <dd>{escapeInvisible(backup.source.at)}</dd>
+          <dd>{backup.source.at}</dd>
           {backup.version !== null && (
             <>
               <dt>{COPIES.version}</dt>
-              <dd>{escapeInvisible(backup.version)}</dd>
+              <dd>{backup.version}</dd>
             </>
           )}
         </dl>

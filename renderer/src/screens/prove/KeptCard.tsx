@@ -3,7 +3,6 @@ import { describeTried, type KeptRunbook } from '../../../../electron/contract/p
 import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { KEPT } from './texts.ts';
 
 export function KeptCard({ kept, isSigned }: { kept: KeptRunbook; isSigned: boolean }) {
@@ -22,7 +21,7 @@ export function KeptCard({ kept, isSigned }: { kept: KeptRunbook; isSigned: bool
         {steps.map((step, index) => (
           <li key={step.id}>
             <span className="t3 num">{index + 1}</span>
-            <b className="med">{escapeInvisible(step.title)}</b>
+            <b className="med">{step.title}</b>
             <span className={step.tried ? 't2' : 'tx c-amber'}>{KEPT.took(step)}</span>
           </li>
         ))}
@@ -33,9 +32,9 @@ export function KeptCard({ kept, isSigned }: { kept: KeptRunbook; isSigned: bool
         {kept.rehearsal?.server_isolated === false && <p className="tx c-amber">{NOT_ISOLATED.rehearsal}</p>}
         {files.map(({ path, text }) => (
           <details key={path} className="folded" open>
-            <summary className="mono anywhere">{escapeInvisible(path)}</summary>
+            <summary className="mono anywhere">{path}</summary>
             <div className="cmd" translate="no">
-              {text.split(/\r?\n/u).map(escapeInvisible).join('\n')}
+              {text}
             </div>
           </details>
         ))}

@@ -3,7 +3,6 @@ import { SelectField, TextField } from '../../components/Fields.tsx';
 import { FormDialog, useForm } from '../../components/FormDialog.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useCall } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { WEBHOOK_SERVICE_NAMES, WebhookService } from '../../../../electron/contract/nightly.ts';
 import type { MethodParams } from '../../../../electron/contract/methods.ts';
 import type { TimerView } from '../../../../electron/contract/prove-methods.ts';
@@ -22,7 +21,7 @@ export function TimerNotice({ timer }: { timer: TimerView }) {
       <p className="semi">{NIGHTLY.mayFail}</p>
       {timer.warnings.map((warning) => (
         <p key={warning} className="anywhere">
-          {escapeInvisible(warning)}
+          {warning}
         </p>
       ))}
     </Notice>
@@ -59,7 +58,7 @@ export function NightlyDialog({ timer, onClose }: { timer: TimerView | null; onC
       <p className="t2">{NIGHTLY.what}</p>
       {timer !== null && (
         <p className="s13 anywhere">
-          {NIGHTLY.replaces} <span className="mono s12">{escapeInvisible(timer.command)}</span>
+          {NIGHTLY.replaces} <span className="mono s12">{timer.command}</span>
         </p>
       )}
       <div className="field-columns">

@@ -5,7 +5,6 @@ import { Card } from '../../components/Card.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { SelectField } from '../../components/Fields.tsx';
 import { useState } from 'react';
 import { OLDER, proofStatus } from './texts.ts';
@@ -36,13 +35,13 @@ export function OlderCopies({ view }: { view: ProofView }) {
       {search !== null && (search.table ?? '') === table && (
         <div className="body stack s13 anywhere">
           {table !== '' && <p>{OLDER.goodMeans(table)}</p>}
-          <p className="med">{escapeInvisible(search.summary)}</p>
+          <p className="med">{search.summary}</p>
           {search.checked
             .toSorted((a, b) => Date.parse(b.copy.made_at) - Date.parse(a.copy.made_at))
             .map(({ copy, outcome, proof: id }) => (
               <p key={id} className="row">
                 <ScreenLink className="link grow" to={{ screen: 'proof', id }}>
-                  {escapeInvisible(copy.name)}
+                  {copy.name}
                 </ScreenLink>
                 <StatusWord state={proofStatus({ outcome, level: 'restored' })} />
               </p>

@@ -7,7 +7,6 @@ import {
 } from '../../../../electron/contract/prove.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { CHOSEN } from './texts.ts';
 
 /** A proof keeps only the files that were passed over. */
@@ -39,11 +38,11 @@ export function OtherBackups({ dropped = [], backup }: { dropped?: readonly stri
             title={source.at}
             to={{ screen: 'prove', at: [source.at], source }}
           >
-            {escapeInvisible(source.stanza ?? source.at.replace(/^.*[/\\](?=.)/u, ''))}
+            {source.stanza ?? source.at.replace(/^.*[/\\](?=.)/u, '')}
           </ScreenLink>
         ))}
         {uncovered > 0 && <p className="tx c-amber">{CHOSEN.uncovered(uncovered)}</p>}
-        {passedOver !== null && <p className="t2">{escapeInvisible(passedOver)}</p>}
+        {passedOver !== null && <p className="t2">{passedOver}</p>}
       </div>
     </Card>
   );

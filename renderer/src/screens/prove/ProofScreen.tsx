@@ -11,7 +11,6 @@ import { Card } from '../../components/Card.tsx';
 import { countsAsBackup } from '../../components/Measures.tsx';
 import { Notice, StatusIcon, StatusWord } from '../../components/StatusLabels.tsx';
 import { useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { ladderLevels } from '../readiness/ladder.ts';
 import { restoreRate } from '../readiness/restore-rate.ts';
@@ -51,7 +50,7 @@ function CheckResults({ checks }: Pick<BackupProof, 'checks'>) {
           <li key={index}>
             <StatusIcon state={ok ? RESULT.passed : RESULT.notPassed} />
             <span>
-              {escapeInvisible(title)} <span className="block s12 t2">{escapeInvisible(found)}</span>
+              {title} <span className="block s12 t2">{found}</span>
             </span>
           </li>
         ))}
@@ -71,8 +70,8 @@ function TestFacts({ view: { proof, runbook, kept, picked_rows } }: { view: Proo
             <summary>{RESULT.pickedRows}</summary>
             {picked_rows.map(({ title, text }) => (
               <p key={title}>
-                {escapeInvisible(title)}
-                <span className="block mono s12 t1">{escapeInvisible(text)}</span>
+                {title}
+                <span className="block mono s12 t1">{text}</span>
               </p>
             ))}
           </details>
@@ -103,7 +102,7 @@ function ResultNotices({ view: { proof, kept } }: { view: ProofView }) {
           {RESULT.unknown}
         </Notice>
       )}
-      {kept?.untried != null && <Notice tone="amber">{escapeInvisible(kept.untried)}</Notice>}
+      {kept?.untried != null && <Notice tone="amber">{kept.untried}</Notice>}
     </>
   );
 }

@@ -1,7 +1,6 @@
 import { flattenTree, nameForPeople, type ProofNode } from '../../../../electron/contract/proof-tree.ts';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { TREE } from './texts.ts';
 
 /** The copy, and below it each dump, database and archive that was found inside. */
@@ -13,14 +12,14 @@ export function ProofTree({ tree }: { tree: ProofNode }) {
           <tr key={index}>
             <td className="anywhere">
               <span className="block" data-depth={node.depth} style={{ marginInlineStart: `${node.depth}rem` }}>
-                <b className="med">{escapeInvisible(nameForPeople(node.name))}</b>
+                <b className="med">{nameForPeople(node.name)}</b>
                 <span className="block s12 t2">{node.title}</span>
               </span>
             </td>
             <td className="nw">
               <StatusWord state={TREE.status(node)} />
             </td>
-            <td className="anywhere">{escapeInvisible(node.summary)}</td>
+            <td className="anywhere">{node.summary}</td>
           </tr>
         ))}
       </Table>

@@ -5,14 +5,13 @@ import {
   wordsAroundLimit,
   type ProposedCheck,
 } from '../../../../electron/contract/proposed-check.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { KEEP, formatCount } from './texts.ts';
 import { durationSeconds } from '../../../../electron/contract/scalars.ts';
 import { parseTypedDuration } from '../../../../electron/contract/typed-duration.ts';
 
 function CheckRow({ check, onChange }: { check: CheckDraft; onChange(check: CheckDraft): void }) {
-  const [before, after] = wordsAroundLimit(check).map(escapeInvisible);
-  const title = escapeInvisible(describeCheck(check));
+  const [before, after] = wordsAroundLimit(check);
+  const title = describeCheck(check);
   const isValid = parseLimit(check) !== null;
   const type = (typed: string): void =>
     onChange({ ...check, typed, ticked: true, limit: parseLimit({ ...check, typed }) ?? check.limit });

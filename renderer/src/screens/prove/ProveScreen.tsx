@@ -13,7 +13,6 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useQuery, useReloadOnNews } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 
 const PAGE = 20;
 
@@ -30,13 +29,13 @@ function EarlierProofs() {
           <tr key={proof.id}>
             <td>
               <ScreenLink className="med link" to={{ screen: 'proof', id: proof.id }}>
-                {escapeInvisible(proof.copy.name)}
+                {proof.copy.name}
               </ScreenLink>
             </td>
             <td>
               <StatusWord state={proofStatus(proof)} />
             </td>
-            <td className="t2 anywhere">{escapeInvisible(proof.summary)}</td>
+            <td className="t2 anywhere">{proof.summary}</td>
             <td className="num nw t2">{formatMoment(proof.ended_at)}</td>
           </tr>
         ))}

@@ -11,7 +11,6 @@ import { Meter } from '../../components/Measures.tsx';
 import { Flag } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useCall, useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { formatStepClock } from '../../wording.ts';
 import { LEVEL_MEANINGS } from '../readiness/texts.ts';
@@ -29,7 +28,7 @@ function TableProgress({ tables }: Pick<ProofProgress, 'tables'>) {
       <Table columns={PROVING.columns(done.length)} className="counted">
         {shown.map(({ name, rows, is_done }) => (
           <tr key={name}>
-            <td className="med anywhere">{escapeInvisible(name)}</td>
+            <td className="med anywhere">{name}</td>
             <td className="num">{rows === null ? '' : formatCount(rows)}</td>
             <td>
               <Flag tone={is_done ? 'green' : 'blue'}>{is_done ? PROVING.done : PROVING.notDone}</Flag>
@@ -73,10 +72,7 @@ function Running({ activity }: { activity: ProveActivity }) {
           {STOP.open}
         </Button>
       </PageHead>
-      <Levels
-        title={escapeInvisible(stage ?? activity.name)}
-        levels={pendingLevels(LEVEL_MEANINGS.seen, progress?.level ?? null)}
-      />
+      <Levels title={stage ?? activity.name} levels={pendingLevels(LEVEL_MEANINGS.seen, progress?.level ?? null)} />
       <Progress activity={activity} />
       {progress !== null && progress.tables.length > 0 && <TableProgress tables={progress.tables} />}
       {asksToStop && (

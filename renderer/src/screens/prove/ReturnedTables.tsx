@@ -2,7 +2,6 @@ import { useState } from 'react';
 import type { TableGroup } from '../../../../electron/contract/prove.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Table } from '../../components/Table.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatCount, formatMoment, TABLES } from './texts.ts';
 import { nameForPeople } from '../../../../electron/contract/proof-tree.ts';
 
@@ -25,7 +24,7 @@ export function ReturnedTables({ group }: { group: TableGroup }) {
       <Table columns={TABLES.columns(group)} className="counted">
         {shown.map(({ name, rows, newest }) => (
           <tr key={name}>
-            <td className="med anywhere">{escapeInvisible(nameForPeople(name))}</td>
+            <td className="med anywhere">{nameForPeople(name)}</td>
             <td className="num">{rows === 0 ? TABLES.empty : formatCount(rows)}</td>
             <td className="num t2 nw">{newest === null ? TABLES.noDate : formatMoment(newest.at)}</td>
           </tr>

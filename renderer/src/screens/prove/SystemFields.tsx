@@ -15,7 +15,6 @@ import {
   usualDatabaseLogin,
 } from '../../../../electron/contract/system-answers.ts';
 import { CheckField, TextField } from '../../components/Fields.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { KEEP } from './texts.ts';
 
 export type Answers = Omit<SystemAnswers, 'parts'>;
@@ -76,7 +75,7 @@ interface PartProps {
 
 export function PartFields({ part, host, onChange }: PartProps) {
   const labels = labelsOfPart(part);
-  const title = escapeInvisible(part.title);
+  const title = part.title;
   return (
     <div className="stack" role="group" aria-label={title}>
       <CheckField label={title} value={part.ticked} onChange={(ticked) => onChange({ ticked })} />

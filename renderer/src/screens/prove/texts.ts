@@ -18,7 +18,6 @@ import {
 } from '../../../../electron/contract/wording.ts';
 import { countsAsBackup } from '../../components/Measures.tsx';
 import type { StatusLabel } from '../../components/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatHourMinute, formatShortDay, formatStepClock } from '../../wording.ts';
 import { describeNodeOutcome, type ProofNode } from '../../../../electron/contract/proof-tree.ts';
 import {
@@ -32,8 +31,8 @@ import { factsOf } from '../../../../electron/contract/backup-facts.ts';
 
 export const formatCount = (count: number): string => count.toLocaleString('en-US');
 export const formatMoment = (at: string): string => `${formatShortDay(at, Date.now())} ${formatHourMinute(at)}`;
-const named = (name: string): string => escapeInvisible(capitalize(name));
-const sentence = (text: string): string => escapeInvisible(toSentence(text));
+const named = (name: string): string => capitalize(name);
+const sentence = (text: string): string => toSentence(text);
 const holdsFiles = (backup: RecognisedBackup): boolean => unitsOf(backup).item === 'file';
 
 export function proofStatus({ outcome, level }: Pick<BackupProof, 'outcome' | 'level'>): StatusLabel {
@@ -94,7 +93,7 @@ export const CHOSEN = {
     if (backup === null) return { title: hasFailed ? 'No backup could be opened' : 'A backup in an object store' };
     if (backup.needs === 'store-keys')
       return { title: 'The object store needs access keys', detail: sentence(backup.summary) };
-    const [title = '', ...rest] = escapeInvisible(backup.summary).split(/[;:] /u);
+    const [title = '', ...rest] = backup.summary.split(/[;:] /u);
     return { title, detail: rest.map((part) => toSentence(capitalize(part))).join(' ') };
   },
   another: 'Choose another',
@@ -135,7 +134,7 @@ export const PICK = {
     { value: 'auditor', label: 'The auditor picks' },
   ] as const,
   copy: 'Copy to restore',
-  option: ({ name, made_at }: DatedCopy) => `${formatMoment(made_at)} UTC, ${escapeInvisible(name)}`,
+  option: ({ name, made_at }: DatedCopy) => `${formatMoment(made_at)} UTC, ${name}`,
   words: 'Any words that the auditor gives',
   wordsHint: 'The copy and some rows are drawn by lot from these words. The signed page shows them.',
   needWords: 'Enter the auditor’s words.',
@@ -204,14 +203,14 @@ export const COMPARED = {
   meaning: 'Later backups are compared with this one. The audit log records your name.',
   by: 'Your name',
   accept: 'Accept the changes',
-  acceptedBy: (name: string) => `Accepted by ${escapeInvisible(name)}. Later copies are compared with this one.`,
+  acceptedBy: (name: string) => `Accepted by ${name}. Later copies are compared with this one.`,
 };
 
 export const TABLES = {
   label: 'What came back',
-  labelOf: ({ part }: TableGroup): string => (part === null ? TABLES.label : `Counted in ${escapeInvisible(part)}`),
+  labelOf: ({ part }: TableGroup): string => (part === null ? TABLES.label : `Counted in ${part}`),
   columns: (group: TableGroup) => [
-    escapeInvisible(titleOfGroup(group)),
+    titleOfGroup(group),
     { numeric: capitalize(`${group.units.item}s`) },
     { numeric: 'Newest entry, UTC' },
   ],
@@ -238,16 +237,13 @@ export const RESULT = {
     const verdict = outcome === 'fail' ? 'failed the test' : isRestored ? good : 'could not be proven on this laptop';
     return { title: `${named(backup.name)} ${verdict}`, detail: sentence(summary) };
   },
-  copy: ({ copy }: BackupProof) =>
-    `${escapeInvisible(copy.name)}, ${formatBytes(copy.size)}, made ${formatMoment(copy.made_at)} UTC`,
+  copy: ({ copy }: BackupProof) => `${copy.name}, ${formatBytes(copy.size)}, made ${formatMoment(copy.made_at)} UTC`,
   ransomware: 'Do not restore this backup. Isolate the server, and protect the older backups from rotation.',
   failed: 'Do not rely on this copy. Check the job that writes the backup, and find the last good copy.',
   unknown:
     'This does not mean that the backup is broken. The test did not finish, for the reason above. Prove it again.',
   tested: ({ by, ended_at, choice: { words } }: BackupProof) =>
-    escapeInvisible(
-      `Tested by ${by}, ${formatMoment(ended_at)} UTC.${words === undefined ? '' : ` The copy was drawn by lot, from the auditor’s words “${words}”.`}`,
-    ),
+    `Tested by ${by}, ${formatMoment(ended_at)} UTC.${words === undefined ? '' : ` The copy was drawn by lot, from the auditor’s words “${words}”.`}`,
   removed: 'The temporary data is removed. The backup was not changed.',
   projected: (time: string) => `${time}. A small sample overstates the time.`,
   pickedRows: 'Show the picked rows (real data, not recorded)',
@@ -301,7 +297,7 @@ export const KEEP = {
 };
 
 export const KEPT = {
-  title: (title: string) => `Runbook: ${escapeInvisible(title)}`,
+  title: (title: string) => `Runbook: ${title}`,
   unsigned: { shape: 'needs', tone: 'amber', word: 'Not signed' } as const,
   signed: { shape: 'sensed', tone: 'green', word: 'Signed' } as const,
   sign: 'Sign both files…',
@@ -316,8 +312,8 @@ export const OLDER = {
   title: 'Older copies',
   question: 'Question',
   fails: 'Since when does it fail?',
-  isEmpty: (table: string) => `Since when is ${escapeInvisible(table)} empty?`,
-  goodMeans: (table: string) => `In this search, a copy is good only if the table ${escapeInvisible(table)} has rows.`,
+  isEmpty: (table: string) => `Since when is ${table} empty?`,
+  goodMeans: (table: string) => `In this search, a copy is good only if the table ${table} has rows.`,
   search: 'Search older copies',
   cost: (copies: number) =>
     `About ${pluralize(Math.min(copies, Math.ceil(Math.log2(copies)) + 3), 'restore', 'restores')} for ${copies} copies. Each result is recorded.`,

@@ -1,7 +1,6 @@
 import { PROOF_LEVEL_NAMES, formatBytes, formatDuration } from '../../../../electron/contract/wording.ts';
 import type { CSSProperties } from 'react';
 import type { CheckResult, ReadinessReport } from '../../../../electron/contract/readiness.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { Meter } from '../../components/Measures.tsx';
 import { restoreRate, type RestoreRate } from './restore-rate.ts';
 import { countProvenLevels, provenLevel, ladderLevels, type LadderLevel } from './ladder.ts';
@@ -26,11 +25,8 @@ export function LevelList({ levels }: { levels: readonly LadderLevel[] }) {
         return (
           <li key={one.level} style={style} className={CLASS[one.state]}>
             <b>{PROOF_LEVEL_NAMES[one.level]}</b>
-            <span
-              className={`few-lines${one.state === 'failed' ? ' tx c-red' : ''}`}
-              title={escapeInvisible(one.detail)}
-            >
-              {escapeInvisible(one.detail)}
+            <span className={`few-lines${one.state === 'failed' ? ' tx c-red' : ''}`} title={one.detail}>
+              {one.detail}
             </span>
           </li>
         );
@@ -75,7 +71,7 @@ export function BackupLadder({
   return (
     <section className="card ladder-card" aria-label={BACKUP.label(check.title, provenLevel(check))}>
       <header>
-        <h2>{escapeInvisible(check.title)}</h2>
+        <h2>{check.title}</h2>
         <span className="t3 s12 cut">{facts.join(', ')}</span>
         <span className="end s12 t2 nw">{BACKUP.hint}</span>
       </header>

@@ -3,7 +3,6 @@ import { useState } from 'react';
 import { Button } from '../../components/Buttons.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { READINESS } from './texts.ts';
 import { type Action, useAction, useEngine, useQuery } from '../../engine-context.ts';
 
@@ -15,9 +14,7 @@ export function CachedSecretsLine({ held: { names, forget } }: { held: CachedSec
     <div className="gap">
       <Notice tone="grey" shape="confirmed">
         <div className="row wrap">
-          <span className="grow">
-            {READINESS.cachedSecrets(<b className="med">{names.map(escapeInvisible).join(', ')}</b>, one)}
-          </span>
+          <span className="grow">{READINESS.cachedSecrets(<b className="med">{names.join(', ')}</b>, one)}</span>
           <Button letter="F" disabled={forget.busy} onPress={forget.run}>
             {READINESS.forget(one)}
           </Button>

@@ -4,7 +4,7 @@ import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { checkStatusLabel } from '../../components/texts.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useNow } from '../../use-now.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
+import { escapeInvisible } from '../../../../electron/contract/escape-invisible.ts';
 import { formatDayTime } from '../../wording.ts';
 import type { ReadinessDialog } from './ReadinessDialogs.tsx';
 import { CHECKS, formatEvidence, evidenceLabel } from './texts.ts';

@@ -1,7 +1,6 @@
 import type { CheckProgress, ReadinessReport } from '../../../../electron/contract/readiness.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Meter } from '../../components/Measures.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { READINESS, describeProgress } from './texts.ts';
 
 /** What is being checked just now: how much, of what, how long yet. */
@@ -22,7 +21,7 @@ export function CheckProgressLine({
       <ul className="body">
         {reported.slice(0, 4).map(({ id, progress }) => (
           <li key={id} className="row">
-            <b className="med">{escapeInvisible(report.checks.find((check) => check.id === id)?.title ?? id)}</b>
+            <b className="med">{report.checks.find((check) => check.id === id)?.title ?? id}</b>
             <span className="t2 tn grow">{describeProgress(progress)}</span>
             {progress.done !== undefined && progress.total !== undefined && (
               <Meter value={progress.done} target={progress.total} tone="blue" />

@@ -3,7 +3,6 @@ import type { CheckProgress, ReadinessReport, CheckResult } from '../../../../el
 import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { checkStatusLabel } from '../../components/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { CHECKS, describeProgress, validFor } from './texts.ts';
 import { checkGroupsOf, READINESS_GROUPS } from '../../../../electron/contract/check-groups.ts';
@@ -37,12 +36,12 @@ export function CheckTable({ report, selected, running, onSelect }: CheckTablePr
                   </td>
                   <td className="med">
                     <button type="button" className="plain" aria-pressed={check.id === selected}>
-                      {escapeInvisible(check.title)}
+                      {check.title}
                     </button>
                   </td>
                   <td className="ev">
                     {progress === undefined
-                      ? escapeInvisible(check.summary)
+                      ? check.summary
                       : progress === null
                         ? CHECKS.waiting
                         : describeProgress(progress)}

@@ -5,7 +5,6 @@ import type { ReadinessReport } from '../../../../electron/contract/readiness.ts
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { Notice, StatusWord, StatusIcon } from '../../components/StatusLabels.tsx';
 import { FAILED_BACKUP_LABEL, READINESS_LABELS } from '../../components/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { listShortcuts, neighbour, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { Dependents } from '../services/Dependents.tsx';
 import type { ParamValues } from '../start/param-values.ts';
@@ -85,7 +84,7 @@ function ChecksHead({ readiness, report, runbooks, onRunbook, onValues }: Checks
         >
           {runbooks.map(({ id, title }) => (
             <option key={id} value={id}>
-              {escapeInvisible(title)}
+              {title}
             </option>
           ))}
         </select>
@@ -115,7 +114,7 @@ export function Checks(props: ChecksProps) {
       <BackupLadder report={report} selected={selected === null ? null : check} rto={rto} />
       {report.warnings.map((warning) => (
         <div className="gap-top" key={warning}>
-          <Notice tone="amber">{escapeInvisible(warning)}</Notice>
+          <Notice tone="amber">{warning}</Notice>
         </div>
       ))}
       <UnavailableDependencies dependencies={report.dependencies} />
@@ -154,7 +153,7 @@ function UnavailableDependencies({ dependencies }: { dependencies: readonly Unav
         <details key={on}>
           <summary className="row">
             <StatusIcon state={DOWN} />
-            <b className="semi">{escapeInvisible(on)}</b>
+            <b className="semi">{on}</b>
             <span className="t2">{READINESS.serviceNeeded(WHY_DOWN[because], dependents.length)}</span>
           </summary>
           <Dependents dependents={dependents} />

@@ -10,7 +10,6 @@ import { SecretField } from '../../components/SecretField.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useDraft } from '../../drafts.ts';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { ParamFields } from '../start/ParamFields.tsx';
 import type { ParamValues } from '../start/param-values.ts';
 import { usePreparedStart } from '../start/use-prepared-start.ts';
@@ -59,14 +58,14 @@ function SignOffDialog({ kind, check, runbook, params, onReport, onClose }: OfCh
   const override = kind === 'override';
   return (
     <FormDialog
-      title={override ? SIGN_OFF.title(escapeInvisible(check.title)) : escapeInvisible(check.title)}
+      title={override ? SIGN_OFF.title(check.title) : check.title}
       onClose={onClose}
       id={`${kind} ${check.id}`}
       label={SIGN_OFF.submit(override)}
       missing={missing}
       submit={send}
     >
-      <p className="t2">{override ? SIGN_OFF.consequence : escapeInvisible(check.summary)}</p>
+      <p className="t2">{override ? SIGN_OFF.consequence : check.summary}</p>
       <NameField value={by} onChange={setBy} autoFocus />
       <TextArea label={SIGN_OFF.reason(override)} hint={SIGN_OFF.hint} value={text} onChange={setText} />
     </FormDialog>

@@ -11,7 +11,6 @@ import {
   formatUtcDateTime,
   pluralize,
 } from '../../../../electron/contract/wording.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { rich } from '../../rich.ts';
 import { formatDayTime } from '../../wording.ts';
 import { FORM } from '../../components/texts.ts';
@@ -51,7 +50,7 @@ export function describeProgress(progress: CheckProgress): string {
         ? `, ${amount(progress.done)}`
         : `, ${amount(progress.done)} of ${amount(progress.total)}`;
   const eta = progress.eta_s === undefined ? '' : `, about ${formatDuration(progress.eta_s)} left`;
-  return `${escapeInvisible(progress.doing)}${done}${eta}`;
+  return `${progress.doing}${done}${eta}`;
 }
 
 export const DOWN = { word: 'Down', shape: 'dead', tone: 'red' } as const;
@@ -215,7 +214,7 @@ export function formatEvidence(key: string, value: EvidenceValue): string {
   if (key === 'reason' && value === 'not-attested') return 'nobody has signed off yet';
   if (key === 'strength' && value === 'authenticated') return 'a wrong key always fails';
   if (typeof value === 'boolean') return value ? 'yes' : 'no';
-  if (typeof value === 'string') return MOMENT.test(value) ? formatUtcDateTime(value) : escapeInvisible(value);
+  if (typeof value === 'string') return MOMENT.test(value) ? formatUtcDateTime(value) : value;
   if (value === null) return 'none';
   if (Array.isArray(value)) return value.map((item) => formatEvidence(key, item)).join(', ');
   return Object.entries(value)

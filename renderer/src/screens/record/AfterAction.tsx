@@ -4,7 +4,6 @@ import type { RecordedHotWash } from '../../../../electron/contract/after-action
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { useQuery, useReloadOnNews } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { NewActionItemDialog } from '../findings/ActionItemDialogs.tsx';
 import { actionItemLabel } from '../findings/texts.ts';
 import { HotWashDialog } from './HotWashDialog.tsx';
@@ -37,16 +36,14 @@ export function AfterAction({ run, isTabletop, asked, onChanged }: AfterActionPr
   return (
     <>
       <h2 className="label">{REPORT.afterwards}</h2>
-      {hasDebrief && (
-        <p className="s13 t2">{said === null ? REPORT.noDebrief : REPORT.debriefBy(escapeInvisible(said.by))}</p>
-      )}
+      {hasDebrief && <p className="s13 t2">{said === null ? REPORT.noDebrief : REPORT.debriefBy(said.by)}</p>}
       {found.length > 0 && (
         <ul className="signed">
           {found.map((finding) => (
             <li key={`${finding.runbook}/${finding.id}`}>
               <StatusIcon state={actionItemLabel(finding)} />
               <ScreenLink className="anywhere" to={{ screen: 'findings' }}>
-                {escapeInvisible(finding.title)}
+                {finding.title}
               </ScreenLink>
               {finding.retest_run === run && <span className="end t3 s12">{REPORT.retested}</span>}
             </li>

@@ -5,7 +5,6 @@ import { Button } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
 import { QrCode } from '../../components/QrCode.tsx';
 import { useCall } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { CHECKPOINT } from './texts.ts';
 
 /** A signed checkpoint as words to write down or read aloud, and as a QR code to photograph: what anchors the record outside this laptop. */
@@ -36,7 +35,7 @@ export function CheckpointDialog({ onClose }: { onClose(): void }) {
           <p className="t2">{CHECKPOINT.advice}</p>
           <div className="anchor">
             <div>
-              <p className="words-big">{escapeInvisible(checkpoint.words)}</p>
+              <p className="words-big">{checkpoint.words}</p>
               <dl className="kv">
                 <dt>{CHECKPOINT.entries}</dt>
                 <dd className="tn">{checkpoint.size}</dd>
@@ -50,7 +49,7 @@ export function CheckpointDialog({ onClose }: { onClose(): void }) {
           </div>
           <p className="s12 t3">{CHECKPOINT.aboutNote}</p>
           <pre className="fulloutput" tabIndex={0} aria-label={CHECKPOINT.signedNote}>
-            {escapeInvisible(checkpoint.note)}
+            {checkpoint.note}
           </pre>
         </div>
       )}

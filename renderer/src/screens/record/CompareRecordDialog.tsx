@@ -7,7 +7,6 @@ import { FormDialog } from '../../components/FormDialog.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { readQrCode } from '../../read-qr.ts';
 import { COMPARE } from './texts.ts';
 
@@ -77,7 +76,7 @@ function MatchResult({ match }: { match: RecordMatch }) {
                 tone={holds === null ? 'amber' : holds ? 'green' : 'red'}
                 size={12}
               />
-              <span>{COMPARE.signer(escapeInvisible(name), kind, time, holds === null)}</span>
+              <span>{COMPARE.signer(name, kind, time, holds === null)}</span>
             </li>
           ))}
         </ul>

@@ -16,7 +16,6 @@ import { SecretField } from '../../components/SecretField.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { formatShortDay } from '../../wording.ts';
 import { ADD_CREDENTIAL, CREDENTIALS, FILE_STATES, STORED, STORE_LABELS, UNKNOWN } from './texts.ts';
@@ -70,12 +69,12 @@ function CredentialList({ view, onView }: { view: CredentialsView; onView(view: 
       <dl className="kv">
         <dt>{CREDENTIALS.defaultStore}</dt>
         <dd>
-          {CREDENTIALS.store(view.place)} <span className="t2">{escapeInvisible(view.why)}</span>
+          {CREDENTIALS.store(view.place)} <span className="t2">{view.why}</span>
         </dd>
         <dt>{CREDENTIALS.encryptedFile}</dt>
         <dd>
-          {FILE_STATES[view.vault.state]} <span className="mono s12 t3">{escapeInvisible(view.vault.path)}</span>
-          {view.vault.detail === null ? null : <div className="tx c-red">{escapeInvisible(view.vault.detail)}</div>}
+          {FILE_STATES[view.vault.state]} <span className="mono s12 t3">{view.vault.path}</span>
+          {view.vault.detail === null ? null : <div className="tx c-red">{view.vault.detail}</div>}
         </dd>
       </dl>
       {view.vault.state === 'locked' && <UnlockFile onView={onView} />}
@@ -91,14 +90,14 @@ function CredentialList({ view, onView }: { view: CredentialsView; onView(view: 
         <Table columns={CREDENTIALS.columns}>
           {view.credentials.map((one) => (
             <tr key={`${one.place} ${one.name}`}>
-              <td className="mono">{escapeInvisible(one.name)}</td>
+              <td className="mono">{one.name}</td>
               <td>{STORE_LABELS[one.place]}</td>
               <td>
                 <StatusWord state={one.state === 'kept' ? STORED : UNKNOWN} />
               </td>
               <td>
                 {formatShortDay(one.at, now)}
-                {one.by === null ? '' : `, ${escapeInvisible(one.by)}`}
+                {one.by === null ? '' : `, ${one.by}`}
               </td>
               <td className="num">
                 <Button
@@ -116,7 +115,7 @@ function CredentialList({ view, onView }: { view: CredentialsView; onView(view: 
       )}
       {remove.error !== null && (
         <p className="tx c-red" role="alert">
-          {escapeInvisible(remove.error.message)}
+          {remove.error.message}
         </p>
       )}
     </div>
@@ -142,7 +141,7 @@ function UnlockFile({ onView }: { onView(view: CredentialsView): void }) {
         label={CREDENTIALS.passphrase}
         source={field}
         onPresence={setPresent}
-        problem={open.error === null ? null : escapeInvisible(open.error.message)}
+        problem={open.error?.message ?? null}
       />
       <Button disabled={!present || open.busy} onPress={open.run}>
         {CREDENTIALS.unlockEncryptedFile}

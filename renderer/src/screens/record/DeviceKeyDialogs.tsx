@@ -9,7 +9,6 @@ import { NameField } from '../../components/NameField.tsx';
 import { useNewPassphrase, NewPassphraseFields } from '../../components/NewPassphrase.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { PROTECT, PROTECTIONS, UNLOCK } from './texts.ts';
 
 type Choice = (typeof PROTECTIONS)[number]['value'];
@@ -116,10 +115,10 @@ export function UnlockDialog({ view, onClose }: { view: DeviceKeyView; onClose()
             source={field}
             onPresence={setPresent}
             autoFocus
-            problem={still === null ? null : UNLOCK.stillLocked(escapeInvisible(still))}
+            problem={still === null ? null : UNLOCK.stillLocked(still)}
           />
         )}
-        {!hasPassphrase && <p role="status">{escapeInvisible(UNLOCK.locked(still ?? view.locked ?? ''))}</p>}
+        {!hasPassphrase && <p role="status">{UNLOCK.locked(still ?? view.locked ?? '')}</p>}
       </div>
     </DialogBox>
   );

@@ -12,7 +12,6 @@ import { FormDialog, firstMissing } from '../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../components/NameField.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useCall } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { DEBRIEF } from './texts.ts';
 
 export function HotWashDialog({
@@ -42,9 +41,7 @@ export function HotWashDialog({
       submit={record}
     >
       <p className="t2">
-        {before === null
-          ? DEBRIEF.introduction
-          : DEBRIEF.recordedBy(escapeInvisible(before.by), formatUtcDateTime(before.at))}
+        {before === null ? DEBRIEF.introduction : DEBRIEF.recordedBy(before.by, formatUtcDateTime(before.at))}
       </p>
       {HOT_WASH_PARTS.map((part, index) => (
         <TextArea

@@ -6,7 +6,6 @@ import { Button } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { runLabel } from '../reports/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { MODE_LABELS, formatAgainstTarget, formatDayTime } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
 import { TakeOverDialog } from './TakeOverDialog.tsx';
@@ -40,19 +39,19 @@ function ImportedRow({ imported, here, onTake }: { imported: ImportedRun; here: 
   return (
     <tr>
       <td>
-        <span className="semi">{summary === null ? run : escapeInvisible(summary.title)}</span>
+        <span className="semi">{summary === null ? run : summary.title}</span>
         <div className="t3 s12">
           {summary === null ? '' : `${MODE_LABELS[summary.mode]}, `}
           <span className="mono">{run.slice(0, 13)}</span>
         </div>
       </td>
       <td>
-        <span className="mono s12">{escapeInvisible(device)}</span>
+        <span className="mono s12">{device}</span>
         <div className="t3 s12">{IMPORTED.importedAt(formatDayTime(imported_at, now))}</div>
       </td>
       <td>
         <StatusWord state={!ok ? BROKEN : known ? VERIFIED : UNKNOWN_LAPTOP} />
-        {problems[0] !== undefined && <div className="s12 t2">{escapeInvisible(problems[0])}</div>}
+        {problems[0] !== undefined && <div className="s12 t2">{problems[0]}</div>}
       </td>
       <td>{summary === null ? '–' : <StatusWord state={runLabel(summary)} />}</td>
       <td>

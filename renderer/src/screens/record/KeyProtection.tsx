@@ -5,7 +5,6 @@ import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { useQuery, useReloadOnNews } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { CredentialsDialog } from './CredentialsDialog.tsx';
 import { ProtectDialog, UnlockDialog } from './DeviceKeyDialogs.tsx';
 import { KEYS, keyState } from './texts.ts';
@@ -32,7 +31,7 @@ export function KeyProtection() {
             </span>
           </header>
           <div className="body">
-            <p className="t2">{escapeInvisible(view.words)}</p>
+            <p className="t2">{view.words}</p>
             <span className="row">
               {view.locked !== null && <Button onPress={() => setOpen('unlock')}>{KEYS.unlock}</Button>}
               <Button onPress={() => setOpen('protect')}>{KEYS.protect(view.guards.length)}</Button>

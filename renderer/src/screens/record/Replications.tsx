@@ -14,7 +14,6 @@ import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { FORM } from '../../components/texts.ts';
 import { type Query, useAction, useEngine, useEngineEvents, useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime, formatShortDay } from '../../wording.ts';
 import { COPIES, COPY, copyLabel } from './texts.ts';
@@ -30,11 +29,11 @@ function Row({ replication, running }: { replication: Replication; running: bool
     <tr>
       <td className="nw tn">
         {formatDayTime(started_at, now)}
-        <div className="sub">{by === null ? '' : escapeInvisible(by)}</div>
+        <div className="sub">{by === null ? '' : by}</div>
       </td>
       <td>
-        <span className="mono s12 anywhere">{escapeInvisible(folder)}</span>
-        <div className="sub wrap">{endpoint === null ? COPIES.aws : escapeInvisible(endpoint)}</div>
+        <span className="mono s12 anywhere">{folder}</span>
+        <div className="sub wrap">{endpoint === null ? COPIES.aws : endpoint}</div>
       </td>
       <td className="tn">
         {isCopied ? entries : '–'}
@@ -44,9 +43,9 @@ function Row({ replication, running }: { replication: Replication; running: bool
         <StatusWord state={copyLabel(replication, running)} />
         <div className="sub wrap">
           {reason !== null
-            ? escapeInvisible(reason)
+            ? reason
             : problems[0] !== undefined
-              ? COPIES.problems(escapeInvisible(problems[0]), problems.length)
+              ? COPIES.problems(problems[0], problems.length)
               : objects === null
                 ? ''
                 : COPIES.objects(objects, created ?? 0, formatBytes(bytes ?? 0))}
@@ -182,7 +181,7 @@ function Copying({ progress }: { progress: ReplicationProgress | null }) {
   const { doing, done, total } = progress ?? COPY.connecting;
   return (
     <div className="stack loose" role="status">
-      <p>{COPY.progress(escapeInvisible(doing), total, done)}</p>
+      <p>{COPY.progress(doing, total, done)}</p>
       <Meter value={done} target={total === 0 ? null : total} tone="blue" />
       <p className="t2">{COPY.stopHint}</p>
     </div>
@@ -195,11 +194,11 @@ function Result({ state, entries, objects, created, bytes, folder, problems }: R
     <Notice tone={good ? 'green' : 'red'}>
       <b className="med">{good ? COPY.copied(entries, objects ?? 0) : COPY.problems(problems.length)}</b>{' '}
       {COPY.added(created ?? 0, formatBytes(bytes ?? 0))}
-      <div className="mono s12 t2 gap-top anywhere">{escapeInvisible(folder)}</div>
+      <div className="mono s12 t2 gap-top anywhere">{folder}</div>
       {problems.length > 0 && (
         <ul className="problems">
           {problems.slice(0, 12).map((problem) => (
-            <li key={problem}>{escapeInvisible(problem)}</li>
+            <li key={problem}>{problem}</li>
           ))}
         </ul>
       )}

@@ -6,7 +6,6 @@ import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { runLabel, runTitle } from '../reports/texts.ts';
 import { useEngine, useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { AfterAction } from './AfterAction.tsx';
 import { EnrolFacilitatorDialog } from './EnrolFacilitatorDialog.tsx';
 import { ReportParts } from './ReportParts.tsx';
@@ -62,7 +61,7 @@ export function ReportScreen({ route: { run, ask } }: ScreenProps<'report'>) {
           {summary !== null && <StatusWord state={runLabel(summary)} badge />}
           {from !== null && (
             <StatusWord state={FROM_OTHER_LAPTOP} badge>
-              {REPORT.importedFrom(escapeInvisible(from.device))}
+              {REPORT.importedFrom(from.device)}
             </StatusWord>
           )}
           <VerifiedBadge verified={verified.result} />

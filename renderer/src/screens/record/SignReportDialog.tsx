@@ -5,7 +5,6 @@ import { PassphraseField, SelectField, usePassphrase } from '../../components/Fi
 import { FormDialog } from '../../components/FormDialog.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { unsignedRoles } from './signing.ts';
 import { SIGN_REPORT } from './texts.ts';
 
@@ -42,7 +41,7 @@ export function SignReportDialog({ status, onClose }: { status: ReportStatus; on
         label={SIGN_REPORT.whoSigns}
         value={person}
         onChange={setPerson}
-        options={may.map(({ id, name }) => ({ value: id, label: escapeInvisible(name) }))}
+        options={may.map(({ id, name }) => ({ value: id, label: name }))}
       />
       <PassphraseField
         key={`${role} ${person}`}

@@ -2,7 +2,6 @@
 import type { ReportStatus } from '../../../../electron/contract/report-signature.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { shownRoles, signingNeed } from './signing.ts';
 import { REPORT, signingStatus } from './texts.ts';
 
@@ -21,7 +20,7 @@ export function Signatures({ status, onDialog }: { status: ReportStatus; onDialo
               tone={signed === null ? 'grey' : 'green'}
               size={16}
             />
-            <span>{signed === null ? <span className="t2 nw">{REPORT.notSigned}</span> : escapeInvisible(signed)}</span>
+            <span>{signed === null ? <span className="t2 nw">{REPORT.notSigned}</span> : signed}</span>
             <span className="end t3 s12">{title}</span>
           </li>
         ))}

@@ -8,7 +8,6 @@ import { useActivePeople } from '../../components/NameField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { OperatorFields, useOperatorChoice } from '../start/OperatorFields.tsx';
 import { TAKE_OVER } from './texts.ts';
 
@@ -63,8 +62,8 @@ export function TakeOverDialog({ imported, onClose }: { imported: ImportedRun; o
       <div className="start">
         <p>
           {TAKE_OVER.introduction(
-            <b className="med">{summary === null ? run : escapeInvisible(summary.title)}</b>,
-            <span className="mono s12">{escapeInvisible(device)}</span>,
+            <b className="med">{summary === null ? run : summary.title}</b>,
+            <span className="mono s12">{device}</span>,
           )}
         </p>
         <Notice tone="amber">{TAKE_OVER.warning}</Notice>

@@ -7,7 +7,6 @@ import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { RUN_LABELS } from '../../components/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { formatDayTime } from '../../wording.ts';
 import { RUNS } from '../record/texts.ts';
@@ -36,7 +35,7 @@ interface RowProps {
 function Row({ outage, attempts, onExport }: RowProps) {
   const now = useNow();
   const { id, mode, state, members } = outage;
-  const [title, since] = [escapeInvisible(outage.title), formatDayTime(outage.outage_at, now)];
+  const [title, since] = [outage.title, formatDayTime(outage.outage_at, now)];
   const last = attempts.at(-1);
   const systems =
     last === undefined
@@ -62,7 +61,7 @@ function Row({ outage, attempts, onExport }: RowProps) {
           {attempts.map((run, index) => (
             <li key={run.id}>
               <ScreenLink className="attempt" to={{ screen: 'run', run: run.id }}>
-                {OUTAGES.attempt(index + 1, escapeInvisible(run.title), RUN_LABELS[run.state].word)}
+                {OUTAGES.attempt(index + 1, run.title, RUN_LABELS[run.state].word)}
               </ScreenLink>
             </li>
           ))}

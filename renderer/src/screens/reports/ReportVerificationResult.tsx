@@ -2,7 +2,6 @@ import type { ReportVerification } from '../../../../electron/contract/report-si
 import { formatUtcDateTime } from '../../../../electron/contract/wording.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { VERIFICATION } from '../record/texts.ts';
 
 /** What a check of a saved report found. */
@@ -10,13 +9,13 @@ export function ReportVerificationResult({ ok, run, revision, signatures, proble
   return (
     <Notice tone={ok ? 'green' : 'red'}>
       <b className="med">
-        {ok ? VERIFICATION.reportValid(escapeInvisible(run), revision, signatures.length) : VERIFICATION.reportInvalid}
+        {ok ? VERIFICATION.reportValid(run, revision, signatures.length) : VERIFICATION.reportInvalid}
       </b>
       <ul className="problems">
         {problems.map((problem, index) => (
           <li key={`p${index}`}>
             <Glyph tone="red" size={12} />
-            <span>{escapeInvisible(problem.message)}</span>
+            <span>{problem.message}</span>
           </li>
         ))}
         {signatures.map(({ name, role, at, holds, known }, index) => (
@@ -26,9 +25,7 @@ export function ReportVerificationResult({ ok, run, revision, signatures, proble
               tone={holds ? (known ? 'green' : 'amber') : 'red'}
               size={12}
             />
-            <span>
-              {VERIFICATION.signer(escapeInvisible(name), escapeInvisible(role), formatUtcDateTime(at), known)}
-            </span>
+            <span>{VERIFICATION.signer(name, role, formatUtcDateTime(at), known)}</span>
           </li>
         ))}
       </ul>

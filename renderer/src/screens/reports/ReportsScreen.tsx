@@ -7,7 +7,6 @@ import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine, useQuery, useReloadOnNews } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { ImportedTable } from '../record/ImportedTable.tsx';
 import { RUNS } from '../record/texts.ts';
 import { useBundleExport } from '../record/use-bundle-export.ts';
@@ -45,19 +44,14 @@ function FileResults({ imported, report, importBundle, verifyReport, bundle }: R
       <ErrorMessage error={bundle.error} />
       {bundle.done !== null && (
         <Notice tone="green" shape="confirmed">
-          <b className="med">{RUNS.evidenceBundleSaved}</b>{' '}
-          <span className="mono s12">{escapeInvisible(bundle.done.path)}</span>
+          <b className="med">{RUNS.evidenceBundleSaved}</b> <span className="mono s12">{bundle.done.path}</span>
           <div className="mono s12 t2 gap-top">{RUNS.digest(bundle.done.sha256)}</div>
         </Notice>
       )}
       {imported !== null && (
         <Notice tone={imported.known ? 'green' : 'amber'} shape={imported.known ? 'confirmed' : 'needs'}>
           <b className="med">{REPORTS.importedReadOnly}</b>{' '}
-          {REPORTS.imported(
-            imported.run,
-            <span className="mono s12">{escapeInvisible(imported.device)}</span>,
-            imported.known,
-          )}
+          {REPORTS.imported(imported.run, <span className="mono s12">{imported.device}</span>, imported.known)}
         </Notice>
       )}
       {report !== null && (

@@ -2,7 +2,6 @@ import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { MODE_LABELS, formatAgainstTarget, formatDayTime } from '../../wording.ts';
 import { useNow } from '../../use-now.ts';
 import { RUNS } from '../record/texts.ts';
@@ -32,7 +31,7 @@ export function RunsTable({ runs, onExport }: { runs: readonly RunSummary[]; onE
             <tr key={run.id}>
               <td>
                 <ScreenLink className="semi" to={{ screen: 'run', run: run.id }}>
-                  {escapeInvisible(runTitle(run))}
+                  {runTitle(run)}
                 </ScreenLink>
                 <div className="t3 s12">
                   {MODE_LABELS[run.mode]}, <span className="mono">{run.id}</span>

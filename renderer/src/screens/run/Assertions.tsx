@@ -1,13 +1,12 @@
 import type { StepView } from '../../../../electron/contract/run.ts';
 import { Glyph } from '../../components/Glyph.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { EXPECTATIONS } from './texts.ts';
 
 /** A few lines of it; the whole is in the report and under the pointer. */
 function Cut({ text }: { text: string }) {
   return (
-    <span className="few-lines" title={escapeInvisible(text)}>
-      {escapeInvisible(text)}
+    <span className="few-lines" title={text}>
+      {text}
     </span>
   );
 }
@@ -54,7 +53,7 @@ export function Assertions({ step }: { step: Pick<StepView, 'assertions' | 'unju
               <Glyph shape="pending" />
               <span className="sr">{judged.length > 0 ? EXPECTATIONS.notChecked : EXPECTATIONS.notCheckedYet}</span>
             </td>
-            <td colSpan={2}>{escapeInvisible(expected)}</td>
+            <td colSpan={2}>{expected}</td>
             <td className="t3">
               {judged.length > 0 ? EXPECTATIONS.doneByHand : EXPECTATIONS.notMeasured(UNDECIDED.has(step.state))}
             </td>

@@ -14,7 +14,6 @@ import { Prose } from '../../components/Prose.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { focusRequiredField, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useNow } from '../../use-now.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatStepClock, formatUntilDue } from '../../wording.ts';
 import { StepQuestion } from './questions/StepQuestion.tsx';
 import { Assertions } from './Assertions.tsx';
@@ -104,7 +103,7 @@ function Body({
       )}
       {!failed && step.waiting_for !== 'host-key' && step.reason !== undefined && step.reason !== '' && (
         <Notice tone={step.state === 'unknown' ? 'amber' : 'grey'} shape={stepStatusLabel(step).shape}>
-          {escapeInvisible(reasonLine(step, step.reason))}
+          {reasonLine(step, step.reason)}
         </Notice>
       )}
       <InterruptedStepNotice step={step} />
@@ -122,11 +121,7 @@ function Body({
       {isProseLast && <Prose text={step.prose} />}
       {!failed && <Assertions step={step} />}
       {areCommandsLast && <StepCommands step={step} />}
-      <Pairs
-        mono
-        className="captures"
-        rows={Object.entries(step.captures).map(([name, value]) => [name, escapeInvisible(value)])}
-      />
+      <Pairs mono className="captures" rows={Object.entries(step.captures)} />
     </>
   );
 }

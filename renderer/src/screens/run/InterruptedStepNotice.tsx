@@ -1,10 +1,7 @@
 /** What the checks of a step found after it was interrupted. */
 import type { StepView } from '../../../../electron/contract/run.ts';
 import { Notice } from '../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 
 export function InterruptedStepNotice({ step: { looked } }: { step: StepView }) {
-  return looked === undefined ? null : (
-    <Notice tone={looked.holds === true ? 'green' : 'amber'}>{escapeInvisible(looked.words)}</Notice>
-  );
+  return looked === undefined ? null : <Notice tone={looked.holds === true ? 'green' : 'amber'}>{looked.words}</Notice>;
 }

@@ -7,7 +7,6 @@ import { findDataLoss } from '../../../../electron/contract/run/status-text.ts';
 import { Clock } from '../../components/Clock.tsx';
 import { LegendKey } from '../../components/Measures.tsx';
 import { useNow } from '../../use-now.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatHourMinute, parseMillis } from '../../wording.ts';
 import { dueNotifications, DUE_SOON_S } from './comms/due-notifications.ts';
 import { formatDueTime } from './comms/texts.ts';
@@ -147,7 +146,7 @@ function NextMessage({ view, received, now }: { view: RunView; received: number;
     <Clock
       className="told-next"
       alert={next.in_s < DUE_SOON_S && !isJustNotified && 'amber'}
-      label={CLOCKS.notify(escapeInvisible(next.audience.title))}
+      label={CLOCKS.notify(next.audience.title)}
       value={CLOCKS.dueIn(next.in_s, formatRoughDuration(Math.abs(next.in_s)))}
       note={CLOCKS.dueAt(next.in_s, formatDueTime(view, next, received, now), late)}
     />

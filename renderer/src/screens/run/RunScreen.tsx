@@ -28,7 +28,6 @@ import { recallValues } from '../start/param-values.ts';
 import './run.css';
 import { BarLink, TopBar } from '../../app/TopBar.tsx';
 import { MODE_LABELS } from '../../wording.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 
 const ICON = { size: 14, strokeWidth: 2, 'aria-hidden': true } as const;
 
@@ -41,12 +40,12 @@ function RunBar({ view }: { view: RunView }) {
         <ModeIcon {...ICON} />
         {MODE_LABELS[view.mode]}
       </span>
-      <b className="semi cut title">{escapeInvisible(view.title)}</b>
+      <b className="semi cut title">{view.title}</b>
       <span className="run-record cut s12 t3">{RUN.id(<span className="mono s12">{view.id}</span>)}</span>
       {view.dead.length > 0 && (
         <span className="offline">
           <Unplug {...ICON} />
-          {RUN.down(view.dead.map(escapeInvisible).join(', '))}
+          {RUN.down(view.dead.join(', '))}
         </span>
       )}
       {incident !== undefined && (

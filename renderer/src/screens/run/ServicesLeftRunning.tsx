@@ -1,7 +1,6 @@
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { CommandText } from '../../components/CommandText.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { LEFT_RUNNING } from './texts.ts';
 
 /** Services that a live recovery brought back: they outlive it, so its last screen says how each is stopped. */
@@ -17,7 +16,7 @@ export function ServicesLeftRunning({ view }: { view: RunView }) {
           return (
             <li key={step}>
               <div>
-                {LEFT_RUNNING.startedBy(from, step)} <span className="mono s12">{escapeInvisible(command)}</span>
+                {LEFT_RUNNING.startedBy(from, step)} <span className="mono s12">{command}</span>
                 {pids.length > 0 && <span className="t2"> {LEFT_RUNNING.process(pids.join(', '))}</span>}
               </div>
               {stop.length > 0 && (

@@ -5,7 +5,6 @@ import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { Audiences } from './comms/Audiences.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { formatHourMinute, formatMinutes } from '../../wording.ts';
 import { runClocks } from './run-clocks.ts';
@@ -23,7 +22,7 @@ function Warnings({ view }: { view: RunView }) {
           .map((line, index) => (
             <div className="notice c-amber" key={index}>
               <Glyph shape="overridden" tone="amber" />
-              <div>{escapeInvisible(line)}</div>
+              <div>{line}</div>
             </div>
           ))}
       </div>
@@ -39,8 +38,8 @@ function Suspects({ step }: { step: StepView | null }) {
         <li key={suspect.symptom}>
           <span className="t3">{index + 1}</span>
           <span>
-            {escapeInvisible(suspect.cause)}
-            <span className="block t3 s12">{escapeInvisible(suspect.see)}</span>
+            {suspect.cause}
+            <span className="block t3 s12">{suspect.see}</span>
           </span>
         </li>
       ))}
@@ -57,11 +56,11 @@ function People({ view }: { view: RunView }) {
     <SideList title={SIDE_PANEL.people} end={people.length}>
       {people.map((person) => (
         <li key={`${person.id} ${person.role}`}>
-          <span className="name">{escapeInvisible(person.name)}</span>
+          <span className="name">{person.name}</span>
           <span className="end">
             {SIDE_PANEL.role(
               person.role === 'operator' && view.operator !== null && person.id !== view.operator.id,
-              escapeInvisible(person.role),
+              person.role,
               person.id === view.operator?.id && person.role !== 'operator',
             )}
           </span>
@@ -76,15 +75,13 @@ function LastHandover({ view }: { view: RunView }) {
   if (last === undefined) return null;
   return (
     <SideSection title={SIDE_PANEL.handover} end={view.handovers.length > 1 ? view.handovers.length : undefined}>
-      <p className="semi">
-        {SIDE_PANEL.handedOver(formatHourMinute(last.at), escapeInvisible(last.from), escapeInvisible(last.to))}
-      </p>
+      <p className="semi">{SIDE_PANEL.handedOver(formatHourMinute(last.at), last.from, last.to)}</p>
       <Pairs
         className="side-kv handed"
         rows={[
-          [SIDE_PANEL.concerns, escapeInvisible(last.worries)],
-          [SIDE_PANEL.runningThen, escapeInvisible(last.running)],
-          [SIDE_PANEL.doneThen, escapeInvisible(last.done)],
+          [SIDE_PANEL.concerns, last.worries],
+          [SIDE_PANEL.runningThen, last.running],
+          [SIDE_PANEL.doneThen, last.done],
         ]}
       />
     </SideSection>
@@ -98,9 +95,9 @@ function Notes({ view }: { view: RunView }) {
         .slice(-6)
         .reverse()
         .map((note, index) => (
-          <li key={index} title={escapeInvisible(note.by)}>
+          <li key={index} title={note.by}>
             <span className="t3 tn">{formatHourMinute(note.at)}</span>
-            <span className="note-text">{escapeInvisible(note.text)}</span>
+            <span className="note-text">{note.text}</span>
           </li>
         ))}
     </SideList>
@@ -110,7 +107,7 @@ function Notes({ view }: { view: RunView }) {
 function Unplanned({ view }: { view: RunView }) {
   const all = [
     ...view.changed_values.map(({ at, label, now }) => ({ at, words: SIDE_PANEL.changed(label, now) })),
-    ...view.commands.map((command) => ({ at: command.at, words: escapeInvisible(describeCommand(command)) })),
+    ...view.commands.map((command) => ({ at: command.at, words: describeCommand(command) })),
     ...view.status_updates.map(({ at, whom }) => ({ at, words: SIDE_PANEL.told(whom) })),
   ].sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
   return (
@@ -130,7 +127,7 @@ function Values({ view }: { view: RunView }) {
   if (rows.length === 0) return null;
   return (
     <SideSection title={SIDE_PANEL.values}>
-      <Pairs mono className="side-kv" rows={rows.map(([name, value]) => [name, escapeInvisible(value)])} />
+      <Pairs mono className="side-kv" rows={rows} />
     </SideSection>
   );
 }
@@ -166,7 +163,7 @@ function Checksum({ view: { checkpoint_words: words } }: { view: RunView }) {
   if (words == null) return null;
   return (
     <FoldedSection title={SIDE_PANEL.checksum} about={SIDE_PANEL.aboutChecksum}>
-      <p className="mono">{escapeInvisible(words)}</p>
+      <p className="mono">{words}</p>
     </FoldedSection>
   );
 }
@@ -193,7 +190,7 @@ export function SidePanel({
           <li key={candidate.id}>
             <Glyph shape="deferred" />
             <button type="button" className="plain" onClick={() => onSelect(candidate.id)}>
-              {candidate.number} {escapeInvisible(candidate.title)}
+              {candidate.number} {candidate.title}
             </button>
           </li>
         ))}
@@ -211,7 +208,7 @@ export function SidePanel({
       <SideList title={SIDE_PANEL.attachments} end={view.attachments.length}>
         {view.attachments.map((file) => (
           <li key={file.sha256}>
-            <span className="cut">{escapeInvisible(file.name)}</span>
+            <span className="cut">{file.name}</span>
             <span className="end">{formatBytes(file.size)}</span>
           </li>
         ))}

@@ -1,6 +1,5 @@
 import type { StepView } from '../../../../electron/contract/run.ts';
 import { CommandText } from '../../components/CommandText.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { ROWS } from './texts.ts';
 import { actionsShown } from '../../../../electron/contract/run/step-commands.ts';
 
@@ -9,7 +8,7 @@ export function StepCommands({ step, ...named }: { step: StepView; label?: strin
   const actions = actionsShown(step);
   return (
     <>
-      {step.place !== undefined && <p className="step-place s13 t2">{ROWS.place(escapeInvisible(step.place))}</p>}
+      {step.place !== undefined && <p className="step-place s13 t2">{ROWS.place(step.place)}</p>}
       {actions.length === 0 ? <OneCommand step={step} {...named} /> : <Actions actions={actions} />}
     </>
   );
@@ -26,9 +25,9 @@ function Actions({ actions }: { actions: NonNullable<StepView['rows']> }) {
         <li key={index}>
           <details open={!done && commands.flat().join(' ').length <= MOST_SHOWN_CHARACTERS}>
             <summary className="s13">
-              {escapeInvisible(name)} {done && <span className="tx c-green">{ROWS.state(done)}</span>}
+              {name} {done && <span className="tx c-green">{ROWS.state(done)}</span>}
             </summary>
-            <CommandText commands={commands} label={escapeInvisible(name)} />
+            <CommandText commands={commands} label={name} />
           </details>
         </li>
       ))}
@@ -56,7 +55,7 @@ function OneCommand({ step: { commands, rows = [] }, ...named }: { step: StepVie
               <tr key={index}>
                 {columns.map((column) => (
                   <td key={column} className="mono">
-                    {escapeInvisible(values[column] ?? '')}
+                    {values[column] ?? ''}
                   </td>
                 ))}
                 <td className={done ? 'tx c-green' : 't3'}>{ROWS.state(done)}</td>

@@ -2,7 +2,6 @@
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { Prose } from '../../components/Prose.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { Assertions } from './Assertions.tsx';
 import { FAILURE, STANCE, describeMissingPrograms, describeStepResult, FALLBACK } from './texts.ts';
 import type { RunSession } from './use-run.ts';
@@ -16,22 +15,22 @@ function SuspectRow({ suspect, rank }: { suspect: RankedSuspect; rank: number })
   return (
     <div className={`sus${rank === 1 ? ' first' : ''}${suspect.gone ? ' gone' : ''}`}>
       <span className="rank">{rank}</span>
-      <h3>{escapeInvisible(suspect.cause)}</h3>
+      <h3>{suspect.cause}</h3>
       <div className="evi">
         <span>
           <i>{FAILURE.symptom}</i>
-          {escapeInvisible(suspect.see)}
+          {suspect.see}
         </span>
         {suspect.evidence.map((item, index) => (
           <span key={index}>
             <i>{STANCE[item.stance]}</i>
-            {escapeInvisible(item.text)}
+            {item.text}
           </span>
         ))}
       </div>
       <div className="fix">
         <b>{FAILURE.whatToDo}</b>
-        {escapeInvisible(suspect.fix)}
+        {suspect.fix}
       </div>
     </div>
   );
@@ -44,14 +43,7 @@ function MissingPrograms({ step }: { step: StepView }) {
     <Notice tone="amber">
       <b className="med">{FAILURE.install(missing.length)}</b> {FAILURE.otherWays}
       <ul className="ways">
-        {other_way !== null && (
-          <li>
-            {FAILURE.alternative(
-              escapeInvisible(other_way.words),
-              other_way.when_dead.map(escapeInvisible).join(' or '),
-            )}
-          </li>
-        )}
+        {other_way !== null && <li>{FAILURE.alternative(other_way.words, other_way.when_dead.join(' or '))}</li>}
         <li>{FAILURE.byHand(<kbd>H</kbd>)}</li>
       </ul>
     </Notice>
@@ -82,15 +74,15 @@ export function StepFailure({
         <div className="verdict c-red" role="alert">
           {words !== null && (
             <pre className="said" translate="no">
-              {escapeInvisible(words)}
+              {words}
             </pre>
           )}
-          <b>{escapeInvisible(verdict)}</b>
+          <b>{verdict}</b>
         </div>
         {looked !== null && (
           <details className="again gap">
             <summary>{FAILURE.searchedFolders}</summary>
-            <p className="s13 t2 mono anywhere">{escapeInvisible(looked)}</p>
+            <p className="s13 t2 mono anywhere">{looked}</p>
           </details>
         )}
         {isMeasured && <Assertions step={step} />}
@@ -99,12 +91,12 @@ export function StepFailure({
       {surviving.length > 0 && (
         <Notice tone="amber">
           <b className="med">{FAILURE.stillRunning(surviving.length)}</b>{' '}
-          {surviving.map((survivor) => FAILURE.process(escapeInvisible(survivor.what), survivor.pid)).join(', ')}.
+          {surviving.map((survivor) => FAILURE.process(survivor.what, survivor.pid)).join(', ')}.
         </Notice>
       )}
       {step.typed_secrets !== undefined && (
         <Notice tone="grey" shape="needs">
-          {FAILURE.typedSecrets(step.typed_secrets.map(escapeInvisible).join(', '), <kbd>R</kbd>)}
+          {FAILURE.typedSecrets(step.typed_secrets.join(', '), <kbd>R</kbd>)}
         </Notice>
       )}
       {suspects.length === 0 && step.missing.length === 0 && step.waiting_for !== null && step.kind === 'run' && (
@@ -149,7 +141,7 @@ function StepFallback({ run, view, step, target }: StepFallbackProps) {
   useShortcuts([hasKey && { key: 'f', label, run: take }]);
   return (
     <Notice tone="grey" shape="needs">
-      <b className="med">{FALLBACK.title(escapeInvisible(target.title))}</b>
+      <b className="med">{FALLBACK.title(target.title)}</b>
       <JumpedSteps view={view} from={step} to={target} />
       <div className="row gap-top">
         <Button {...(hasKey ? { letter: 'F' } : {})} onPress={take}>

@@ -2,7 +2,6 @@ import type { ReactNode } from 'react';
 import type { StepView } from '../../../../electron/contract/run.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { stepStatusLabel } from '../../components/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 
 /** The step that is looked at: its state, number and title, and a line about it. */
 export function StepHead({ step, detail, children }: { step: StepView; detail: string; children?: ReactNode }) {
@@ -12,7 +11,7 @@ export function StepHead({ step, detail, children }: { step: StepView; detail: s
       <Glyph shape={state.shape} tone={state.tone} size={24} />
       <div className="grow">
         <h1>
-          {step.number}&ensp;{escapeInvisible(step.title)}
+          {step.number}&ensp;{step.title}
         </h1>
         <span className="s13 t2">{detail}</span>
       </div>

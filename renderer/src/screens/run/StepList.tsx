@@ -6,7 +6,6 @@ import { Meter } from '../../components/Measures.tsx';
 import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { stepStatusLabel } from '../../components/texts.ts';
 import { useNow } from '../../use-now.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatStepClock } from '../../wording.ts';
 import { type PhaseRow, phaseRows, stepSeconds, formatStepTime } from './step-list.ts';
 import { STEP_LIST } from './texts.ts';
@@ -71,7 +70,7 @@ function Row({ step, view, selected: selectedId, onSelect }: StepListProps & { s
     >
       <StatusIcon state={state} />
       <span className="no">{step.number}</span>
-      <span>{escapeInvisible(step.title)}</span>
+      <span>{step.title}</span>
       {selected ? (
         <span />
       ) : (
@@ -92,14 +91,14 @@ function Phase({ phase, view, selected, onSelect }: StepListProps & { phase: Pha
       <button type="button" className="phase" onClick={() => onSelect(first.id)}>
         <Glyph shape={phase.measured ? 'sensed' : 'confirmed'} tone="green" size={12} />
         <span className="sr">{STEP_LIST.done} </span>
-        {escapeInvisible(phase.title)}
+        {phase.title}
         <span className="end">{STEP_LIST.phase(phase.done, phase.steps.length, formatStepClock(phase.seconds))}</span>
       </button>
     );
   }
   return (
     <>
-      <div className="phase">{escapeInvisible(phase.title)}</div>
+      <div className="phase">{phase.title}</div>
       {phase.steps.map((step) => (
         <Row key={step.id} step={step} view={view} selected={selected} onSelect={onSelect} />
       ))}

@@ -4,7 +4,6 @@ import type { RunView } from '../../../../electron/contract/run.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { LegendKey } from '../../components/Measures.tsx';
 import { useNow } from '../../use-now.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { TIMELINE, describeTimeline, KIND_WORD } from './texts.ts';
 import { layoutTimeline, type TimelineMark, type TimelineLayout } from './timeline-layout.ts';
 
@@ -51,7 +50,7 @@ function Lane({ lane }: { lane: TimelineLayout['lanes'][number] }) {
             key={bar.key}
             className={`bar-i p-${bar.kind}${bar.live ? ' live' : ''}`}
             style={spot(bar.at, bar.width)}
-            title={escapeInvisible(bar.title)}
+            title={bar.title}
           >
             {bar.label !== '' && <span>{bar.label}</span>}
           </span>
@@ -96,7 +95,7 @@ export function Timeline({ view }: { view: RunView }) {
             <span className="name">{TIMELINE.notified}</span>
             <div className="lane">
               {layout.notifications.map((sent) => (
-                <span key={sent.key} className="ev" style={spot(sent.at)} title={escapeInvisible(sent.title)}>
+                <span key={sent.key} className="ev" style={spot(sent.at)} title={sent.title}>
                   <Glyph
                     shape={sent.sent ? 'confirmed' : sent.late ? 'needs' : 'pending'}
                     tone={sent.sent ? 'green' : sent.late ? 'amber' : 'grey'}

@@ -3,7 +3,6 @@ import type { ReactNode } from 'react';
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { capitalize, formatDuration, formatUtcTime, pluralize } from '../../../../electron/contract/wording.ts';
 import { stepStatusLabel } from '../../components/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { rich } from '../../rich.ts';
 import { formatHourMinute, formatMinutes, formatStepClock } from '../../wording.ts';
 import { isDeferredStepDue, waitingLabel } from './waiting-label.ts';
@@ -40,7 +39,7 @@ export const CLOCKS = {
     left === null ? `step ${step} has stopped the run` : `${formatMinutes(left)} of work once step ${step} runs`,
   dataLostExpected: 'Data loss, expected',
   nextStatus: 'Next status update',
-  promisedTo: (time: string, whom: string) => `${time}, to ${escapeInvisible(whom)}`,
+  promisedTo: (time: string, whom: string) => `${time}, to ${whom}`,
   allowed: (target: string) => `target: at most ${target}`,
   dataLost: 'Data loss',
   notMeasured: (isOver: boolean) => (isOver ? 'not measured' : 'not measured yet'),
@@ -189,7 +188,7 @@ export const LEFT_RUNNING = {
       ? 'A service that this recovery started is still running.'
       : `${count} services that this recovery started are still running.`,
   startedBy: (from: { number: number; title: string } | undefined, step: string) =>
-    `${from === undefined ? step : `Step ${from.number}, ${escapeInvisible(from.title)}`}:`,
+    `${from === undefined ? step : `Step ${from.number}, ${from.title}`}:`,
   process: (pids: string) => `(process ${pids})`,
   howToStop: 'To stop it, run in a terminal',
   stopCommand: (step: string) => `Stops the service of step ${step}`,
@@ -276,8 +275,8 @@ export const SIDE_PANEL = {
   doneThen: 'Done before handover',
   notes: 'Notes',
   unplanned: 'Beyond the runbook',
-  changed: (label: string, now: string) => escapeInvisible(`${label} is now ${now}`),
-  told: (whom: string) => `Status update to ${escapeInvisible(whom)}`,
+  changed: (label: string, now: string) => `${label} is now ${now}`,
+  told: (whom: string) => `Status update to ${whom}`,
   values: 'Values of this run',
   checksum: 'Checksum of the record',
   aboutChecksum: 'These words change as the run goes on. They are not secret, and the run does not need them.',
@@ -333,8 +332,7 @@ export function describeTimeline(view: RunView, now: number): string {
   return `Timeline at ${formatHourMinute(now)} UTC: ${done} of ${view.steps.length} steps are done.${forecast}${target}`;
 }
 
-export function describeMissingPrograms(missing: readonly string[]): string {
-  const names = missing.map(escapeInvisible);
+export function describeMissingPrograms(names: readonly string[]): string {
   const last = names.at(-1) ?? '';
   return names.length <= 1
     ? `${last} is not on this laptop`

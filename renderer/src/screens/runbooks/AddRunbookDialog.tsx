@@ -11,7 +11,6 @@ import { NameField, useYourName } from '../../components/NameField.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { CONTROLS, FORM } from '../../components/texts.ts';
 import { useCall, useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { LintFindings } from './LintDialog.tsx';
 import { ADD, LINTER } from './texts.ts';
 import { useReloadOnReturn } from './use-reload-on-return.ts';
@@ -23,7 +22,7 @@ function Linted({ file, title, findings }: AddPlan['runbooks'][number]) {
     <div>
       <div className="row">
         <Glyph tone={errors.length > 0 ? 'red' : 'green'} />
-        <b className="semi grow">{escapeInvisible(title ?? file)}</b>
+        <b className="semi grow">{title ?? file}</b>
         <span className="s13 t2 nw">{LINTER.errors(errors.length)}</span>
       </div>
       <div className="linted">
@@ -42,7 +41,7 @@ function Linted({ file, title, findings }: AddPlan['runbooks'][number]) {
 function Files({ plan: { files, is_folder, before } }: { plan: AddPlan }) {
   return (
     <div className="s13 t2 anywhere">
-      {before !== null && <p>{escapeInvisible(ADD.changes(before.changes))}</p>}
+      {before !== null && <p>{ADD.changes(before.changes)}</p>}
       <details>
         <summary>
           {ADD.files(
@@ -53,7 +52,7 @@ function Files({ plan: { files, is_folder, before } }: { plan: AddPlan }) {
         <ul>
           {files.map(({ path, size, data }) => (
             <li key={path}>
-              <span className="mono s12">{escapeInvisible(path)}</span> ({ADD.fileSize(size, data)})
+              <span className="mono s12">{path}</span> ({ADD.fileSize(size, data)})
             </li>
           ))}
         </ul>
@@ -130,7 +129,7 @@ function AddDialog({ path, onClose }: { path: string; onClose(): void }) {
       onClose={onClose}
     >
       <div className="stack loose">
-        <p className="mono s12 t2 anywhere">{escapeInvisible(path)}</p>
+        <p className="mono s12 t2 anywhere">{path}</p>
         <ErrorMessage error={look.error} />
         {plan === null && look.error === null && <p className="t2">{ADD.checking}</p>}
         {plan?.only_copy === true && <Notice tone="amber">{ADD.onlyCopy}</Notice>}
@@ -141,7 +140,7 @@ function AddDialog({ path, onClose }: { path: string; onClose(): void }) {
         {plan !== null && isSound && (
           <>
             <Files plan={plan} />
-            {plan.link_only !== null && <Notice tone="amber">{escapeInvisible(plan.link_only)}</Notice>}
+            {plan.link_only !== null && <Notice tone="amber">{plan.link_only}</Notice>}
             <RadioField inline legend={ADD.how} value={way} onChange={setChosen} options={ways} />
             <NameField value={by} onChange={setBy} required autoFocus />
             <div className="stack">
@@ -163,7 +162,7 @@ export function AddRunbookDialog({ path, onClose }: { path: string; onClose(): v
   return (
     <DialogBox title={ADD.words.add.title} escape={CONTROLS.escapeCancels} actions={actions} onClose={onClose}>
       <div className="stack loose">
-        <p className="mono s12 t2 anywhere">{escapeInvisible(path)}</p>
+        <p className="mono s12 t2 anywhere">{path}</p>
         <p>{ADD.notRunbook}</p>
       </div>
     </DialogBox>

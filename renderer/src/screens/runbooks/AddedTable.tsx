@@ -8,7 +8,6 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { FORM, SIGNATURE_LABELS } from '../../components/texts.ts';
 import { useCall } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { formatShortDay } from '../../wording.ts';
 import { fileNameOf } from './LintDialog.tsx';
@@ -43,8 +42,8 @@ export function AddedTable({ added, onUpdate }: { added: readonly AddedRunbooks[
           const name = fileNameOf(one.from);
           return (
             <tr key={one.from}>
-              <td className="mono s12 anywhere">{escapeInvisible(one.from)}</td>
-              <td>{escapeInvisible(ADDED.how(one, formatShortDay(one.at, now)))}</td>
+              <td className="mono s12 anywhere">{one.from}</td>
+              <td>{ADDED.how(one, formatShortDay(one.at, now))}</td>
               <td>
                 <StatusWord state={SIGNATURE_LABELS[one.signature.state]} />
               </td>

@@ -2,10 +2,9 @@ import type { LintFinding, LintReport } from '../../../../electron/contract/runb
 import { Button } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { LINTER } from './texts.ts';
 
-export const fileNameOf = (path: string): string => escapeInvisible(path.split(/[/\\]/u).at(-1) ?? path);
+export const fileNameOf = (path: string): string => path.split(/[/\\]/u).at(-1) ?? path;
 
 export function LintFindings({
   file,
@@ -21,9 +20,9 @@ export function LintFindings({
           <Glyph tone={severity === 'error' ? 'red' : 'amber'} />
           <div className="grow anywhere">
             <span className="sr">{severity}: </span>
-            <b className="med">{escapeInvisible(message)}</b>
-            <div className="t2">{escapeInvisible(fix)}</div>
-            {text.trim() !== '' && <div className="mono s12 source-line">{escapeInvisible(text)}</div>}
+            <b className="med">{message}</b>
+            <div className="t2">{fix}</div>
+            {text.trim() !== '' && <div className="mono s12 source-line">{text}</div>}
             <div className="mono s12 t3">
               {fileNameOf(file)}:{line}:{column} {rule}
             </div>

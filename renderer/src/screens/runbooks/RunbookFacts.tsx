@@ -8,7 +8,6 @@ import { durationSeconds } from '../../../../electron/contract/scalars.ts';
 import { formatDuration } from '../../../../electron/contract/wording.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { FACTS, LINTER } from './texts.ts';
 import { shownParams } from '../../../../electron/contract/shown-params.ts';
 
@@ -29,10 +28,10 @@ function Targets({ targets }: { targets: MethodResult<'runbook.get'>['runbook'][
 function Classes({ targets }: { targets: MethodResult<'runbook.get'>['runbook']['front']['targets'] }) {
   return (targets?.classes ?? []).map((row) => (
     <Fragment key={row.id}>
-      <dt>{FACTS.otherTargets(escapeInvisible(row.id))}</dt>
+      <dt>{FACTS.otherTargets(row.id)}</dt>
       <dd>
         <Targets targets={{ rto: row.rto, rpo: row.rpo }} />
-        <span className="block t3 s12">{escapeInvisible(row.title)}</span>
+        <span className="block t3 s12">{row.title}</span>
       </dd>
     </Fragment>
   ));
@@ -46,9 +45,9 @@ function Values({ read }: { read: MethodResult<'runbook.get'> }) {
       {rows.map(([name, param]) => (
         <li key={name} className="symptom">
           <span>
-            {escapeInvisible(param.prompt ?? name)}
+            {param.prompt ?? name}
             <span className="block t2 mono s12">
-              {param.default === undefined ? FACTS.noDefault(param.type) : escapeInvisible(String(param.default))}
+              {param.default === undefined ? FACTS.noDefault(param.type) : String(param.default)}
             </span>
           </span>
         </li>
@@ -66,13 +65,11 @@ function Background({ runbook }: { runbook: MethodResult<'runbook.get'>['runbook
         {runbook.injects.map((inject) => (
           <li key={inject.id} className="symptom">
             <span>
-              <b className="med">{escapeInvisible(inject.title)}</b>
+              <b className="med">{inject.title}</b>
               <span className="block t2">
-                {escapeInvisible(
-                  [inject.text, ...expectationsOf(inject).map(({ action }) => FACTS.expected(action))]
-                    .filter((part) => part !== undefined)
-                    .join(' '),
-                )}
+                {[inject.text, ...expectationsOf(inject).map(({ action }) => FACTS.expected(action))]
+                  .filter((part) => part !== undefined)
+                  .join(' ')}
               </span>
             </span>
           </li>
@@ -82,8 +79,8 @@ function Background({ runbook }: { runbook: MethodResult<'runbook.get'>['runbook
         {runbook.findings.map((finding) => (
           <li key={finding.id} className="symptom">
             <span>
-              <b className="med">{escapeInvisible(finding.title)}</b>
-              {finding.text !== undefined && <span className="block t2">{escapeInvisible(finding.text)}</span>}
+              <b className="med">{finding.title}</b>
+              {finding.text !== undefined && <span className="block t2">{finding.text}</span>}
             </span>
           </li>
         ))}
@@ -91,7 +88,7 @@ function Background({ runbook }: { runbook: MethodResult<'runbook.get'>['runbook
       {source !== undefined && (
         <SideList title={FACTS.sources}>
           {[source.document, ...(source.references ?? [])].flatMap((name) =>
-            name === undefined ? [] : [<li key={name}>{escapeInvisible(name)}</li>],
+            name === undefined ? [] : [<li key={name}>{name}</li>],
           )}
         </SideList>
       )}
@@ -151,7 +148,7 @@ export function RunbookFacts({
           <dt>{FACTS.severity}</dt>
           <dd>{front.severity}</dd>
           <dt>{FACTS.owner}</dt>
-          <dd>{escapeInvisible(front.owner)}</dd>
+          <dd>{front.owner}</dd>
           <dt>{FACTS.reviewed}</dt>
           <dd>
             {front.reviewed}
@@ -175,7 +172,7 @@ export function RunbookFacts({
         {gates.map((step) => (
           <li key={step.id}>
             <Glyph shape="ponr" tone="amber" />
-            {numbers.get(step.id)} {escapeInvisible(step.title)}
+            {numbers.get(step.id)} {step.title}
           </li>
         ))}
       </SideList>
@@ -184,8 +181,8 @@ export function RunbookFacts({
           {front.drills.map((drill) => (
             <li key={drill.title} className="symptom">
               <span>
-                {escapeInvisible(drill.title)}
-                {drill.scope !== undefined && <span className="block t2">{escapeInvisible(drill.scope)}</span>}
+                {drill.title}
+                {drill.scope !== undefined && <span className="block t2">{drill.scope}</span>}
               </span>
               <span className="end">{drill.every === undefined ? drill.kind : formatEvery(drill.every)}</span>
             </li>
@@ -196,10 +193,8 @@ export function RunbookFacts({
         {runbook.checks.map((check) => (
           <li key={check.id} className="symptom">
             <span>
-              {escapeInvisible(check.block.title)}
-              {check.block.remedy !== undefined && (
-                <span className="block t2">{escapeInvisible(check.block.remedy)}</span>
-              )}
+              {check.block.title}
+              {check.block.remedy !== undefined && <span className="block t2">{check.block.remedy}</span>}
             </span>
             <span className="end">{FACTS.checkSeverity[check.block.severity]}</span>
           </li>
@@ -209,9 +204,9 @@ export function RunbookFacts({
         {runbook.symptoms.map((symptom) => (
           <li key={symptom.id} className="symptom">
             <span>
-              <b className="med">{escapeInvisible(symptom.see)}</b>
+              <b className="med">{symptom.see}</b>
               <span className="block t2">
-                {escapeInvisible(symptom.cause)}. {escapeInvisible(symptom.fix)}
+                {symptom.cause}. {symptom.fix}
               </span>
             </span>
           </li>

@@ -13,7 +13,6 @@ import { Notice } from '../../components/StatusLabels.tsx';
 import { Prose } from '../../components/Prose.tsx';
 import { useQuery } from '../../engine-context.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { LintDialog } from './LintDialog.tsx';
 import { RunbookFacts } from './RunbookFacts.tsx';
 import { StepArticle } from './StepArticle.tsx';
@@ -32,13 +31,13 @@ function Contents({ runbook, numbers }: { runbook: Runbook; numbers: ReadonlyMap
         .filter((phase) => phase.steps.length > 0)
         .map((phase) => (
           <div key={phase.id}>
-            <div className="phase">{escapeInvisible(phase.title)}</div>
+            <div className="phase">{phase.title}</div>
             {phase.steps.map((id) => {
               const step = runbook.steps.find((candidate) => candidate.id === id);
               return step === undefined ? null : (
                 <button type="button" key={id} onClick={() => goTo(id)}>
                   <span>{numbers.get(id)}</span>
-                  <span>{escapeInvisible(step.title)}</span>
+                  <span>{step.title}</span>
                 </button>
               );
             })}
@@ -56,7 +55,7 @@ function Parts({ runbook: { parts = [], part_of } }: { runbook: Runbook }) {
       {part_of === undefined && <span className="t2">{RUNBOOK.parts}:</span>}
       {others.map(({ id, title }) => (
         <Button key={id} to={{ screen: 'runbook', id }}>
-          {escapeInvisible(title)}
+          {title}
         </Button>
       ))}
     </nav>
@@ -81,7 +80,7 @@ export function RunbookDocument({
         .map((phase) => (
           <section key={phase.id}>
             <h2>
-              {escapeInvisible(phase.title)}
+              {phase.title}
               <span>
                 {[
                   ...lines.filter(({ id }) => id === phase.id).map(({ number }) => RUNBOOK.line(number, lines.length)),
@@ -134,7 +133,7 @@ function Reading({
   ]);
   return (
     <Page>
-      <PageHead title={escapeInvisible(runbook.front.title)}>
+      <PageHead title={runbook.front.title}>
         <Button onPress={() => window.print()}>
           <Printer size={16} strokeWidth={1.75} aria-hidden="true" />
           {RUNBOOK.print}

@@ -3,7 +3,6 @@ import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { formatDuration } from '../../../../electron/contract/wording.ts';
 import { Pairs, SideSection } from '../../components/SideSection.tsx';
 import { Table } from '../../components/Table.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { summariseRunbook } from './summarise-runbook.ts';
 import { SUMMARY } from './texts.ts';
 
@@ -22,15 +21,15 @@ export function RunbookSummary({ runbook, called }: { runbook: Runbook; called: 
     [SUMMARY.secrets]: secrets.join(', '),
     [SUMMARY.values]: values.join('; '),
     [SUMMARY.people]: people.join(', '),
-  }).flatMap(([name, text]): [string, string][] => (text === '' ? [] : [[name, escapeInvisible(text)]]));
+  }).flatMap(([name, text]): [string, string][] => (text === '' ? [] : [[name, text]]));
   const alsoPrint = called.filter(({ path }) => path !== runbook.path).map(({ front }) => front.title);
   return (
     <section className="card in-short" aria-label={SUMMARY.title}>
       <div>
         <SideSection title={SUMMARY.when}>
-          <p>{escapeInvisible(scenario)}</p>
-          {activation !== undefined && <p>{escapeInvisible(activation.criterion)}</p>}
-          {activation?.by !== undefined && <p>{escapeInvisible(SUMMARY.declaredBy(activation.by))}</p>}
+          <p>{scenario}</p>
+          {activation !== undefined && <p>{activation.criterion}</p>}
+          {activation?.by !== undefined && <p>{SUMMARY.declaredBy(activation.by)}</p>}
           <p className="med">{SUMMARY.targets(targets?.rto, targets?.rpo)}</p>
         </SideSection>
         <SideSection title={SUMMARY.needs}>
@@ -44,7 +43,7 @@ export function RunbookSummary({ runbook, called }: { runbook: Runbook; called: 
               <tr key={id}>
                 <td>{number}</td>
                 <td>
-                  <b className="med">{escapeInvisible(title)}</b>{' '}
+                  <b className="med">{title}</b>{' '}
                   {noReturn && <span className="tx c-amber nw">({SUMMARY.noReturn})</span>}
                 </td>
                 <td className="nw">{range}</td>
@@ -52,7 +51,7 @@ export function RunbookSummary({ runbook, called }: { runbook: Runbook; called: 
               </tr>
             ))}
           </Table>
-          {alsoPrint.length > 0 && <p className="t2">{escapeInvisible(SUMMARY.calls(alsoPrint))}</p>}
+          {alsoPrint.length > 0 && <p className="t2">{SUMMARY.calls(alsoPrint)}</p>}
           {missingCalls.map((id) => (
             <p key={id} className="tx c-red">
               {SUMMARY.missingCall(id)}
@@ -63,7 +62,7 @@ export function RunbookSummary({ runbook, called }: { runbook: Runbook; called: 
           {approvals.length === 0 && <p>{SUMMARY.nobody}</p>}
           {approvals.map(([who, numbers]) => (
             <p key={who}>
-              {escapeInvisible(who)}: {SUMMARY.inSteps(numbers)}
+              {who}: {SUMMARY.inSteps(numbers)}
             </p>
           ))}
         </SideSection>

@@ -13,7 +13,6 @@ import { Flag, StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { SIGNATURE_LABELS } from '../../components/texts.ts';
 import { useAction, useEngine, useQuery, useReloadOnNews } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { AddedTable } from './AddedTable.tsx';
 import { AddRunbookDialog } from './AddRunbookDialog.tsx';
@@ -33,10 +32,8 @@ function Signature({ row: { signature, example } }: { row: RunbookRow }) {
   return (
     <>
       <StatusWord state={SIGNATURE_LABELS[signature.state]} />
-      {signature.signers.length > 0 && (
-        <div className="s12 t3">{signature.signers.map(escapeInvisible).join(', ')}</div>
-      )}
-      {signature.reason !== undefined && <div className="s12 t3">{escapeInvisible(signature.reason)}</div>}
+      {signature.signers.length > 0 && <div className="s12 t3">{signature.signers.join(', ')}</div>}
+      {signature.reason !== undefined && <div className="s12 t3">{signature.reason}</div>}
     </>
   );
 }
@@ -49,22 +46,22 @@ function Row({ row, added, onSign }: Signing & { row: RunbookRow }) {
       <td>
         {row.error === null ? (
           <ScreenLink className="semi" to={{ screen: 'runbook', id: row.id }}>
-            {escapeInvisible(row.title)}
+            {row.title}
           </ScreenLink>
         ) : (
-          <b className="semi">{escapeInvisible(row.title)}</b>
+          <b className="semi">{row.title}</b>
         )}
         {row.draft === true && (
           <div>
             <Flag tone="amber">{RUNBOOKS.draft}</Flag>
           </div>
         )}
-        {row.error !== null && <div className="tx c-red s12">{escapeInvisible(row.error)}</div>}
-        <div className="t3 s12 mono cut path" title={escapeInvisible(row.path)}>
-          {escapeInvisible(row.path.split(/[/\\]/u).slice(-2).join('/'))}
+        {row.error !== null && <div className="tx c-red s12">{row.error}</div>}
+        <div className="t3 s12 mono cut path" title={row.path}>
+          {row.path.split(/[/\\]/u).slice(-2).join('/')}
         </div>
       </td>
-      <td>{escapeInvisible(row.system)}</td>
+      <td>{row.system}</td>
       <td>{row.severity}</td>
       <td className="num">{row.steps}</td>
       <td>

@@ -8,7 +8,6 @@ import { CommandText } from '../../components/CommandText.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
 import { Prose } from '../../components/Prose.tsx';
 import { Table } from '../../components/Table.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { approvalText, durationText, RUNBOOK, STEP } from './texts.ts';
 import { withoutQuotingMarks } from '../../../../electron/contract/quoting.ts';
 
@@ -102,7 +101,7 @@ function rowsOf(step: Step, runbook: Runbook): [string, string][] {
     [STEP.provenBy, block.proven_by],
   ];
   return rows.flatMap(([label, value]): [string, string][] =>
-    value === null || value === undefined || value === '' ? [] : [[label, escapeInvisible(withoutQuotingMarks(value))]],
+    value === null || value === undefined || value === '' ? [] : [[label, withoutQuotingMarks(value)]],
   );
 }
 
@@ -120,7 +119,7 @@ function ForEach({ rows }: { rows: NonNullable<StepOf<'run'>['for_each']> }) {
         <tr key={index}>
           {names.map((name) => (
             <td key={name} className="mono s12 anywhere">
-              {escapeInvisible(row[name] ?? '')}
+              {row[name] ?? ''}
             </td>
           ))}
         </tr>
@@ -139,11 +138,9 @@ function Action({ action }: { action: StepAction }) {
   ];
   return (
     <section className="step-action">
-      <h4>{escapeInvisible(title)}</h4>
+      <h4>{title}</h4>
       <CommandText commands={pipe ?? (run === undefined ? [] : [run])} />
-      {rows.length > 0 && (
-        <Pairs rows={rows.map(([label, text]) => [label, escapeInvisible(withoutQuotingMarks(text))])} />
-      )}
+      {rows.length > 0 && <Pairs rows={rows.map(([label, text]) => [label, withoutQuotingMarks(text)])} />}
     </section>
   );
 }
@@ -155,7 +152,7 @@ export function StepArticle({ step, number, runbook }: { step: Step; number: num
   return (
     <article id={`step-${step.id}`}>
       <h3>
-        {number}&ensp;{escapeInvisible(step.title)}
+        {number}&ensp;{step.title}
         {step.block.budget !== undefined && <span className="end">{RUNBOOK.budget(step.block.budget)}</span>}
       </h3>
       <Prose text={step.prose} />

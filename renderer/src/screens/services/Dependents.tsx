@@ -1,6 +1,5 @@
 import type { Dependent } from '../../../../electron/contract/outage.ts';
 import { StatusIcon } from '../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { DEPENDENT_KINDS, HAS_ALTERNATIVE, NO_ALTERNATIVE, ONLY_WARNING, SERVICES } from './texts.ts';
 
 /** What needs a service that is down: red without an alternative, amber with one. */
@@ -14,10 +13,8 @@ export function Dependents({ dependents }: { dependents: readonly Dependent[] })
             <StatusIcon state={state} />
             <div>
               <span className="s12 t3">{DEPENDENT_KINDS[kind]}</span>{' '}
-              {kind === 'secret' ? <b className="med">{escapeInvisible(id)}</b> : escapeInvisible(title)}
-              <div className="s12 t2">
-                {otherwise === null ? `${state.word}.` : SERVICES.alternative(escapeInvisible(otherwise))}
-              </div>
+              {kind === 'secret' ? <b className="med">{id}</b> : title}
+              <div className="s12 t2">{otherwise === null ? `${state.word}.` : SERVICES.alternative(otherwise)}</div>
             </div>
           </li>
         );

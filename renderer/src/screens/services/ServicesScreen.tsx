@@ -12,7 +12,6 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
 import { type Query, useQuery, useCall } from '../../engine-context.ts';
 import { useNow } from '../../use-now.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatDayTime } from '../../wording.ts';
 import { Dependents } from './Dependents.tsx';
 import './services.css';
@@ -44,7 +43,7 @@ function DependencyTable({
               </td>
               <td className="med">
                 <button type="button" className="plain" aria-pressed={line.id === selected}>
-                  {escapeInvisible(line.id)}
+                  {line.id}
                 </button>
               </td>
               <td className="ev">{dependentsText(line)}</td>
@@ -77,7 +76,7 @@ function SaveStatusDialog({
   });
   return (
     <FormDialog
-      title={SAVE_STATUS.title(dead.length, dead.map(escapeInvisible).join(', '))}
+      title={SAVE_STATUS.title(dead.length, dead.join(', '))}
       onClose={onClose}
       id={`mark ${dead.join(' ')}`}
       label={SAVE_STATUS.submit}
@@ -94,12 +93,12 @@ function Detail({ line }: { line: ServiceDependency }) {
   return (
     <aside className="card detail" aria-label={SERVICES.neededBy}>
       <header>
-        <h2>{SERVICES.whatNeeds(escapeInvisible(line.id))}</h2>
+        <h2>{SERVICES.whatNeeds(line.id)}</h2>
       </header>
       <div className="body">
         {line.runbooks.map((runbook) => (
           <div key={runbook.id}>
-            <h3 className="label gap">{escapeInvisible(runbook.title)}</h3>
+            <h3 className="label gap">{runbook.title}</h3>
             <Dependents dependents={runbook.dependents} />
           </div>
         ))}
@@ -128,9 +127,7 @@ export function ServicesScreen() {
     line !== undefined && { key: 'd', label: OUTAGE.toggle, run: () => turn(line.id) },
   ]);
   const detail =
-    view?.marked == null
-      ? OUTAGE.introduction
-      : OUTAGE.saved(escapeInvisible(view.marked.by), formatDayTime(view.marked.at, now));
+    view?.marked == null ? OUTAGE.introduction : OUTAGE.saved(view.marked.by, formatDayTime(view.marked.at, now));
   return (
     <Page>
       <PageHead title={outageTitle(view)} detail={detail}>

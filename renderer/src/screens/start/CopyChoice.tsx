@@ -4,7 +4,6 @@ import { type CopySlot, isLateCopy, type OfferedCopy, recommendCopy } from '../.
 import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Flag, Notice } from '../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { COPIES } from './texts.ts';
 import './start.css';
@@ -31,17 +30,17 @@ export function CopyChoice({ slot, value, since, onChoose, action }: CopyChoiceP
   return (
     <fieldset className="copies">
       <legend className="label">{COPIES.legend(slot, now)}</legend>
-      {slot.problem !== null && <Notice tone="amber">{escapeInvisible(slot.problem)}</Notice>}
+      {slot.problem !== null && <Notice tone="amber">{slot.problem}</Notice>}
       {shown.map((copy) => (
         <div key={copy.value} className="row">
-          <label className={`radio grow${copy.value === value ? ' on' : ''}`} title={escapeInvisible(copy.source)}>
+          <label className={`radio grow${copy.value === value ? ' on' : ''}`} title={copy.source}>
             <input type="radio" name={name} checked={copy.value === value} onChange={() => onChoose(copy.value)} />
             <b className="med tn">{COPIES.made(copy, now)}</b>
             <span className="tn t2">{formatBytes(copy.size)}</span>
             <span className="tn">{COPIES.lost(copy, since ?? now)}</span>
             <span>
               <Flag tone={TONES[copy.standing]}>{COPIES.standing(copy)}</Flag>{' '}
-              <span className="s13 t2">{escapeInvisible(copy.note)}</span>
+              <span className="s13 t2">{copy.note}</span>
             </span>
           </label>
           {action?.(copy)}

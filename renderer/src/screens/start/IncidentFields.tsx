@@ -3,7 +3,6 @@ import type { MethodParams } from '../../../../electron/contract/methods.ts';
 import { CheckField, TextField } from '../../components/Fields.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useNow } from '../../use-now.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatDayTime, systemName } from '../../wording.ts';
 import type { StartDraft } from './start-draft.ts';
 import type { IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
@@ -82,16 +81,13 @@ export function IncidentFields({
         <CheckField
           value={draft.joins}
           onChange={(joins) => onChange({ joins })}
-          label={JOIN.label(
-            <b className="med">{escapeInvisible(incident.title)}</b>,
-            formatDayTime(incident.outage_at, now),
-          )}
+          label={JOIN.label(<b className="med">{incident.title}</b>, formatDayTime(incident.outage_at, now))}
         />
       )}
       {draft.joins && member.lacking.length > 0 && (
         <>
           <Notice tone="amber">
-            {escapeInvisible(JOIN.notBack(systemName(member.system), missingSystemNames(part), member.lacking.length))}
+            {JOIN.notBack(systemName(member.system), missingSystemNames(part), member.lacking.length)}
           </Notice>
           <TextField label={JOIN.reason} value={draft.despite} onChange={(despite) => onChange({ despite })} />
           {needsName && <TextField label={JOIN.by} value={draft.by} onChange={(by) => onChange({ by })} />}

@@ -4,7 +4,6 @@ import type { Person } from '../../../../electron/contract/record.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { PassphraseField, RadioField } from '../../components/Fields.tsx';
 import { FORM } from '../../components/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { EnrolDialog } from '../people/PeopleScreen.tsx';
 import type { OperatorChoice } from './OperatorFields.tsx';
 import { OPERATOR } from './texts.ts';
@@ -19,7 +18,7 @@ interface OperatorPickerProps {
 export function OperatorPicker({ operator, people, required, onEnrolled }: OperatorPickerProps) {
   const [isEnrolling, setEnrolling] = useState(false);
   const options = [
-    ...people.map(({ id, name }) => ({ value: id, label: escapeInvisible(name) })),
+    ...people.map(({ id, name }) => ({ value: id, label: name })),
     ...(required ? [] : [{ value: '', label: OPERATOR.nobody }]),
   ];
   return (

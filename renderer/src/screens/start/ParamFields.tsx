@@ -3,7 +3,6 @@ import type { ParamQuestion } from '../../../../electron/contract/run-methods.ts
 import { Button } from '../../components/Buttons.tsx';
 import { SelectField, TextField } from '../../components/Fields.tsx';
 import { useEngine } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { isFilledAtStart, withValue, type ParamValues } from './param-values.ts';
 import { VALUES } from './texts.ts';
 
@@ -63,7 +62,7 @@ function Question({ question, set, onType, onSet }: QuestionProps) {
         value={now}
         problem={question.problem}
         onChange={take}
-        options={[...none, ...values.map((value) => ({ value, label: escapeInvisible(value) }))]}
+        options={[...none, ...values.map((value) => ({ value, label: value }))]}
       />
     );
   }

@@ -7,7 +7,6 @@ import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Flag } from '../../components/StatusLabels.tsx';
 import type { Query } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { PLACES } from './texts.ts';
 import './start.css';
 
@@ -28,14 +27,14 @@ export function PlaceTests({ query: { result, error, reload }, slots = [] }: Pla
         {result === null && <li className="t2">{PLACES.testing}</li>}
         {listFindings(result?.tests ?? [], slots).map(({ title, findings }) => (
           <li key={title}>
-            <span className="s13 t2">{escapeInvisible(capitalize(title))}</span>
+            <span className="s13 t2">{capitalize(title)}</span>
             <ul className="place-findings">
               {findings.map(({ about, outcome, words }) => (
                 <li key={about}>
                   <Flag tone={TONES[outcome]}>
                     <span className="sr">{PLACES.outcomes[outcome]}</span>
                   </Flag>
-                  {escapeInvisible(words)}
+                  {words}
                 </li>
               ))}
             </ul>

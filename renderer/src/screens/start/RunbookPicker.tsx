@@ -5,7 +5,6 @@ import type { RunbookRow } from '../../../../electron/contract/methods.ts';
 import { isMeasuredRecovery } from '../../../../electron/contract/run/summary.ts';
 import { Button, EnterKey } from '../../components/Buttons.tsx';
 import { useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { usePrimaryShortcut } from '../../shortcuts/use-shortcuts.tsx';
 import { PICKER } from './texts.ts';
 import { compareCodeUnits } from '../../../../electron/contract/compare-code-units.ts';
@@ -76,14 +75,14 @@ export function RunbookPicker({ rows, onChoose }: { rows: readonly RunbookRow[];
             <div id={`${list}-${id}`} role="option" aria-selected={id === marked} onClick={() => onChoose(id)}>
               <div className="row">
                 <span className="sr">{headings[index]}</span>
-                <span>{escapeInvisible(title)}</span>
+                <span>{title}</span>
                 {id === marked && <EnterKey />}
                 <span className="grow" />
                 <span className="s12 t2 nw">
                   {runs !== undefined && PICKER.lastRun(runs.find(({ runbook }) => runbook.id === id))}
                 </span>
               </div>
-              {id === marked && <p className="s12 t2">{escapeInvisible(scenario)}</p>}
+              {id === marked && <p className="s12 t2">{scenario}</p>}
             </div>
           </Fragment>
         ))}

@@ -6,7 +6,6 @@ import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { CopyChoice } from './CopyChoice.tsx';
 import { COPIES } from './texts.ts';
 
@@ -48,7 +47,7 @@ export function StartCopies({ runbook, question, by, onProven, ...choice }: Star
     <div className="stack tight">
       <CopyChoice {...choice} action={action} />
       {!slot.copies.some((copy) => copy.value === value) && (value !== '' || slot.problem === null) && (
-        <Notice tone="amber">{escapeInvisible(COPIES.unlisted(value))}</Notice>
+        <Notice tone="amber">{COPIES.unlisted(value)}</Notice>
       )}
       {(question?.type === 'file' || question?.type === 'directory') && (
         <div className="row">

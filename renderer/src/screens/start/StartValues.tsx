@@ -2,7 +2,6 @@
 import { type ReactNode, useState } from 'react';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { needsConfirmation } from './start-draft.ts';
 import { ParamFields, type ParamFieldsProps } from './ParamFields.tsx';
 import { VALUES } from './texts.ts';
@@ -43,7 +42,7 @@ export function StartValues({ prepared, mode, children, ...fields }: StartValues
             {questions
               .filter(({ name }) => fixed.includes(name))
               .map((question) => (
-                <li key={question.name}>{escapeInvisible(VALUES.fixed(question, mode))}</li>
+                <li key={question.name}>{VALUES.fixed(question, mode)}</li>
               ))}
           </ul>
         </details>

@@ -6,7 +6,6 @@ import { CheckField, TextField } from '../../components/Fields.tsx';
 import { Flag, Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { FAILED_BACKUP_LABEL, READINESS_LABELS, SIGNATURE_LABELS } from '../../components/texts.ts';
 import type { StartDraft } from './start-draft.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { WARNINGS } from './texts.ts';
 
 /** What speaks against starting, each with a reason of the person's own, for the record. */
@@ -34,15 +33,15 @@ export function StartWarnings({
             state={isReadyToRun(readiness) && doubt !== null ? FAILED_BACKUP_LABEL : READINESS_LABELS[readiness]}
           />
         )}
-        {doubt !== null && <span>{escapeInvisible(doubt)}</span>}
+        {doubt !== null && <span>{doubt}</span>}
         <StatusWord state={SIGNATURE_LABELS[signature.state]}>
-          {signature.state === 'signed' ? escapeInvisible(WARNINGS.signedBy(signature.signers)) : undefined}
+          {signature.state === 'signed' ? WARNINGS.signedBy(signature.signers) : undefined}
         </StatusWord>
-        {signature.reason !== undefined && <span className="s12 t3">{escapeInvisible(signature.reason)}</span>}
+        {signature.reason !== undefined && <span className="s12 t3">{signature.reason}</span>}
       </div>
       {short_of.map(({ role, wanted, enrolled }) => (
         <p key={role} className="s12 t2">
-          {WARNINGS.tooFewPeople(escapeInvisible(role), wanted, enrolled)}
+          {WARNINGS.tooFewPeople(role, wanted, enrolled)}
         </p>
       ))}
       {prepared.is_unisolated === true && (

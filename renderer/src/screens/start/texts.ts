@@ -14,7 +14,6 @@ import type { ParamQuestion } from '../../../../electron/contract/run-methods.ts
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { isReadyToRun, type Mode } from '../../../../electron/contract/vocabulary.ts';
 import { formatUtcDateTime, pluralize } from '../../../../electron/contract/wording.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { rich } from '../../rich.ts';
 import { timeZoneName } from '../../use-now.ts';
 import { formatDayTime, formatLocalTime, formatMinutes, systemName } from '../../wording.ts';
@@ -55,7 +54,7 @@ const atLeast = (copies: readonly (OfferedCopy | null)[]): string =>
 /** The frame around the questions. */
 export const START = {
   starting: 'Starting',
-  title: (mode: Mode, row: NamedRunbook) => `${MODES[mode].verb} ${escapeInvisible(systemName(row.system))}`,
+  title: (mode: Mode, row: NamedRunbook) => `${MODES[mode].verb} ${systemName(row.system)}`,
   /** A time is promised only for a recovery that is ready. */
   outlook: (
     mode: Mode,
@@ -66,13 +65,13 @@ export const START = {
     if (mode !== 'live' || expected_s === null || !isReadyToRun(readiness)) return START.title(mode, row);
     const losses = copies.map(({ chosen }) => (chosen === null ? null : secondsLostWith(chosen, since)) ?? Number.NaN);
     const lost = Math.max(...losses);
-    const back = `${escapeInvisible(systemName(row.system))} can be back in about ${roundedDuration(Math.max(60, expected_s))}`;
+    const back = `${systemName(row.system)} can be back in about ${roundedDuration(Math.max(60, expected_s))}`;
     return Number.isFinite(lost)
       ? `${back}, with ${atLeast(copies.map(({ chosen }) => chosen))}${roundedDuration(lost)} of data lost`
       : back;
   },
-  runbook: (row: NamedRunbook) => `${PICKER.system(row)}: ${escapeInvisible(row.title)}`,
-  knownCause: (what: string) => `What happened: ${escapeInvisible(what)}`,
+  runbook: (row: NamedRunbook) => `${PICKER.system(row)}: ${row.title}`,
+  knownCause: (what: string) => `What happened: ${what}`,
   happened: { label: 'What happened? (optional)', placeholder: 'For example: the disk of the server died' },
   when: 'Since when?',
   copy: 'From which copy?',
@@ -86,7 +85,7 @@ export const START = {
 
 export const COPIES = {
   legend: ({ title, before }: CopySlot, now: number) =>
-    `Copies of ${escapeInvisible(title)}${before === undefined ? '' : ` from before ${formatDayTime(before, now)}`}, in UTC`,
+    `Copies of ${title}${before === undefined ? '' : ` from before ${formatDayTime(before, now)}`}, in UTC`,
   made: ({ made_at }: OfferedCopy, now: number) => formatDayTime(made_at, now),
   lost: (copy: OfferedCopy, since: number) => {
     const lost = secondsLostWith(copy, since);
@@ -96,7 +95,7 @@ export const COPIES = {
   standing: ({ standing }: OfferedCopy) => STANDING_WORDS[standing],
   older: (count: number) => `Show ${pluralize(count, 'more copy', 'more copies')}`,
   prove: 'Prove it first',
-  proveNamed: (name: string) => `Prove it first: ${escapeInvisible(name)}`,
+  proveNamed: (name: string) => `Prove it first: ${name}`,
   proving: 'Proving…',
   otherFile: 'Take a copy from somewhere else',
   unlisted: (value: string) => (value === '' ? 'No copy is chosen.' : `The run takes ${value}.`),
@@ -114,8 +113,7 @@ export const PICKER = {
   placeholder: 'Type the name of the system, or what happened',
   list: 'Runbooks',
   choose: 'Choose the marked runbook',
-  system: ({ system, example }: NamedRunbook) =>
-    `${escapeInvisible(systemName(system))}${example === true ? ' (example)' : ''}`,
+  system: ({ system, example }: NamedRunbook) => `${systemName(system)}${example === true ? ' (example)' : ''}`,
   lastRun: (run: RunSummary | undefined) =>
     run?.rto.achieved_s == null
       ? 'not rehearsed'
@@ -194,7 +192,7 @@ export const VALUES = {
   fixed: (question: ParamQuestion, mode: Mode) =>
     `${question.prompt}: ${isFilledAtStart(question) ? 'made at the start' : (question.value ?? '')} (fixed in a ${mode})`,
   label: ({ prompt, required, value, problem }: ParamQuestion) =>
-    `${escapeInvisible(prompt)}${required || problem !== null || (value ?? '') !== '' ? '' : ' (optional)'}`,
+    `${prompt}${required || problem !== null || (value ?? '') !== '' ? '' : ' (optional)'}`,
   hint: ({ name, type }: ParamQuestion, isChanged: boolean) =>
     [isChanged && 'changed by you', VALUE_KINDS[type], `called “${name}” in the runbook`].filter(Boolean).join('; '),
   filledAtStart: 'Filled in when the run starts',
@@ -242,8 +240,8 @@ export const WARNINGS = {
 /** What to fill in next. */
 export const MISSING = {
   outage: 'Enter when the outage began.',
-  value: (prompt: string) => `Fill in: ${escapeInvisible(prompt)}`,
-  validValue: (prompt: string, problem: string) => escapeInvisible(`${prompt}: ${problem}`),
+  value: (prompt: string) => `Fill in: ${prompt}`,
+  validValue: (prompt: string, problem: string) => `${prompt}: ${problem}`,
   values: 'Confirm the values.',
   isolation: 'Confirm the rehearsal without isolation.',
   unsigned: 'Enter why you start without a trusted signature.',

@@ -4,7 +4,6 @@ import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { formatShortDay } from '../../wording.ts';
 import { NightsCurve } from './NightsCurve.tsx';
@@ -26,8 +25,8 @@ function Backup({ backup, allowed_s }: { backup: BackupHistory; allowed_s: numbe
   );
   return (
     <div className="backup-row">
-      <b className="cut" title={escapeInvisible(`${title}: ${at}`)}>
-        {escapeInvisible(title)}
+      <b className="cut" title={`${title}: ${at}`}>
+        {title}
       </b>
       {newest === null ? word : <ScreenLink to={{ screen: 'proof', id: newest }}>{word}</ScreenLink>}
       <div className="nights" role="img" aria-label={NIGHTS.count(nights)}>

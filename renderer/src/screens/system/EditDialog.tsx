@@ -9,7 +9,6 @@ import { firstMissing, FormDialog } from '../../components/FormDialog.tsx';
 import { NameField, usePeopleNames, useYourName } from '../../components/NameField.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useCall } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { EDIT } from './texts.ts';
 
 export type Editing =
@@ -30,7 +29,7 @@ interface Form {
 
 function contactForm(card: ContactCard | null): Form {
   return {
-    title: card === null ? EDIT.newContact : EDIT.contact(escapeInvisible(card.name)),
+    title: card === null ? EDIT.newContact : EDIT.contact(card.name),
     fields: [
       ...(card === null ? [{ name: 'name', label: EDIT.name, value: '' }] : []),
       { name: 'phone', label: EDIT.phone, value: card?.phone ?? '' },
@@ -58,7 +57,7 @@ function formOf(editing: Editing, { rto_s, rpo_s }: SystemRow): Form {
     };
   if (editing.kind === 'place')
     return {
-      title: EDIT.place(escapeInvisible(editing.place.name)),
+      title: EDIT.place(editing.place.name),
       fields: editing.place.fields,
       toEdit: (_, values) => ({ values }),
     };
@@ -109,7 +108,7 @@ export function EditDialog({ editing, row, onSaved, onClose }: EditDialogProps) 
         <TextField
           key={name}
           {...field}
-          label={escapeInvisible(label)}
+          label={label}
           value={all[name] ?? ''}
           onChange={(value) => setTyped({ ...typed, [name]: value })}
           autoFocus={index === 0}

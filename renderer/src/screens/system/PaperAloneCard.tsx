@@ -8,7 +8,6 @@ import { NameField, usePeopleNames, useYourName } from '../../components/NameFie
 import { Flag } from '../../components/StatusLabels.tsx';
 import { FORM } from '../../components/texts.ts';
 import { useCall, useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { EDIT, PAPER } from './texts.ts';
 
 const KINDS = Keeper.shape.kind.options;
@@ -25,14 +24,14 @@ function KeptDialog({ of, onSaved, onClose }: { of: SecretWhereabouts; onSaved()
   const save = useCall('system.secret-kept', { system: of.system, secret: of.secret, kept, by }, onSaved);
   return (
     <FormDialog
-      title={PAPER.question(escapeInvisible(of.secret))}
+      title={PAPER.question(of.secret)}
       id="secret kept"
       label={EDIT.save}
       missing={firstMissing([kept.length + of.kept.length > 0, PAPER.needKeeper], [by, FORM.needName])}
       submit={save}
       onClose={onClose}
     >
-      <p>{PAPER.help(of.title === of.secret ? null : escapeInvisible(of.title))}</p>
+      <p>{PAPER.help(of.title === of.secret ? null : of.title)}</p>
       {KINDS.map((kind, index) => (
         <TextField
           key={kind}
@@ -62,15 +61,13 @@ export function PaperAloneCard({ system }: { system: string }) {
       <Flag tone={own.answer === 'yes' ? 'green' : 'amber'}>{PAPER.answer(own.answer)}</Flag>
       {warnings.map(({ words }) => (
         <Flag key={words} tone="amber">
-          {escapeInvisible(words)}
+          {words}
         </Flag>
       ))}
       {secrets.map((one) => (
         <div key={one.secret} className="row wrap">
           <span>
-            {one.kept.length === 0
-              ? PAPER.question(escapeInvisible(one.secret))
-              : PAPER.kept(escapeInvisible(one.secret), escapeInvisible(describeKeepers(one.kept)))}
+            {one.kept.length === 0 ? PAPER.question(one.secret) : PAPER.kept(one.secret, describeKeepers(one.kept))}
           </span>
           <Button onPress={() => setAsked(one)}>{one.kept.length === 0 ? PAPER.say : PAPER.change}</Button>
         </div>

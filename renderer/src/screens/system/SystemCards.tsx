@@ -7,7 +7,6 @@ import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { SIGNATURE_LABELS } from '../../components/texts.ts';
 import { useQuery } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { useNow } from '../../use-now.ts';
 import { AddRunbookDialog } from '../runbooks/AddRunbookDialog.tsx';
 import { EditDialog, type Editing } from './EditDialog.tsx';
@@ -49,7 +48,7 @@ function Targets({ view, edit }: CardProps) {
         {people.map((card) => (
           <li key={card.name}>
             {edit === null ? (
-              <b className="med">{escapeInvisible(card.name)}</b>
+              <b className="med">{card.name}</b>
             ) : (
               <button
                 type="button"
@@ -57,10 +56,10 @@ function Targets({ view, edit }: CardProps) {
                 aria-label={CARDS.changeNamed(card.name)}
                 onClick={() => edit({ kind: 'contact', card })}
               >
-                {escapeInvisible(card.name)}
+                {card.name}
               </button>
             )}{' '}
-            <span className="t2">{escapeInvisible(card.phone ?? card.email ?? '')}</span>
+            <span className="t2">{card.phone ?? card.email ?? ''}</span>
           </li>
         ))}
       </ul>
@@ -81,9 +80,9 @@ function Places({ view: { places }, edit }: CardProps) {
       {places.length === 0 && <p>{CARDS.noPlace}</p>}
       {places.map(({ name, title, tested }) => (
         <div key={name}>
-          <h3>{escapeInvisible(name)}</h3>
-          <p>{escapeInvisible(title)}</p>
-          <span title={escapeInvisible(tested?.summary ?? '')}>
+          <h3>{name}</h3>
+          <p>{title}</p>
+          <span title={tested?.summary ?? ''}>
             <StatusWord state={testedLabel(tested, now)} />
           </span>
         </div>
@@ -94,7 +93,7 @@ function Places({ view: { places }, edit }: CardProps) {
             .filter(({ fields }) => fields.length > 0)
             .map((place) => (
               <Button key={place.name} onPress={() => edit({ kind: 'place', place })}>
-                {CARDS.changePlace(escapeInvisible(place.name))}
+                {CARDS.changePlace(place.name)}
               </Button>
             ))}
       </div>
@@ -111,8 +110,8 @@ function Keys({ view: { keys, row } }: Pick<CardProps, 'view'>) {
       <ul className="short-list" tabIndex={keys.length > 0 ? 0 : undefined}>
         {keys.map(({ title, sources }, index) => (
           <li key={index}>
-            <b className="med">{escapeInvisible(title)}</b>
-            <p>{CARDS.sources(sources.map(escapeInvisible))}</p>
+            <b className="med">{title}</b>
+            <p>{CARDS.sources(sources)}</p>
           </li>
         ))}
       </ul>
@@ -139,7 +138,7 @@ function Runbooks({ view: { runbooks, row, drill_every }, edit, onSign }: CardPr
         {runbooks.map(({ id, title, steps, signature }) => (
           <li key={id}>
             <ScreenLink className="med" to={{ screen: 'runbook', id }}>
-              {escapeInvisible(title)}
+              {title}
             </ScreenLink>
             <p>{CARDS.runbook(steps, SIGNATURE_LABELS[signature.state].word)}</p>
           </li>
@@ -192,7 +191,7 @@ export function SystemCards({ view, onChanged }: { view: SystemView; onChanged()
         <Keys view={view} />
         <Runbooks view={view} edit={edit} onSign={setSigning} />
       </div>
-      {view.fixed !== null && <p className="s13 t2">{escapeInvisible(view.fixed)}</p>}
+      {view.fixed !== null && <p className="s13 t2">{view.fixed}</p>}
       {editing !== null && (
         <EditDialog editing={editing} row={view.row} onSaved={done} onClose={() => setEditing(null)} />
       )}

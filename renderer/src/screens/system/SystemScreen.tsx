@@ -7,7 +7,6 @@ import type { ScreenProps } from '../../app/route.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { useQuery, useReloadOnNews } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { systemName } from '../../wording.ts';
 import { RecoverButton } from '../home/RecoverButton.tsx';
 import { CheckProgressLine } from '../readiness/CheckProgressLine.tsx';
@@ -71,7 +70,7 @@ function System({ system, first, runbooks, row }: SystemProps) {
   useReloadOnNews(query);
   const [view, report] = [query.result, readiness.report];
   const failed = view === null ? null : lastFailedProof(view.backups);
-  const name = escapeInvisible(systemName(system));
+  const name = systemName(system);
   const acceptId = row?.ransomware?.accept_id;
   const reload = (): void => {
     query.reload();

@@ -4,7 +4,6 @@ import { NightState, type BackupHistory, type SystemPlace } from '../../../../el
 import { PAPER_ALONE, PAPER_ANSWERS, type PaperAnswer } from '../../../../electron/contract/paper-alone.ts';
 import { capitalize, formatAgo, formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatDayTime, formatMinutes, formatShortDay } from '../../wording.ts';
 import { RANSOMWARE } from '../../../../electron/contract/comparison.ts';
 
@@ -47,7 +46,7 @@ export const SYSTEM = {
       row.takes_s === null || row.ransomware !== undefined
         ? ''
         : ` The last recovery took ${formatDuration(row.takes_s)}.`;
-    return `${escapeInvisible(row.because)}${takes}`;
+    return `${row.because}${takes}`;
   },
 };
 
@@ -69,14 +68,14 @@ export const NIGHTS = {
   none: 'No check of this system tests a backup.',
   prove: 'Prove a backup…',
   night: (day: string, state: NightState, summary: string) =>
-    `${day}: ${STATES[state]}${summary === '' ? '' : `. ${escapeInvisible(summary)}`}`,
+    `${day}: ${STATES[state]}${summary === '' ? '' : `. ${summary}`}`,
   count: (nights: BackupHistory['nights']) =>
     NightState.options
       .map((state) => `${nights.filter((night) => night.state === state).length} ${STATES[state]}`)
       .join(', '),
   size: 'Size',
   rows: (item: string) => capitalize(`${item}s`),
-  ofBackup: (backup: string) => `of the backup “${escapeInvisible(backup)}”`,
+  ofBackup: (backup: string) => `of the backup “${backup}”`,
   change: (before: number, last: number, day: string) => {
     const percent = before === 0 ? 100 : Math.round((Math.abs(last - before) / before) * 100);
     return percent === 0 || last === before

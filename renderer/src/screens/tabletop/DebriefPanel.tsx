@@ -11,7 +11,6 @@ import type { ExerciseView } from '../../../../electron/contract/tabletop/view.t
 import { Button } from '../../components/Buttons.tsx';
 import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { useAction, useEngine } from '../../engine-context.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import type { TabletopDialog } from './dialogs/TabletopDialogs.tsx';
 import { DEBRIEF } from './texts.ts';
 import type { TabletopSession } from './use-exercise.ts';
@@ -40,8 +39,8 @@ function ObjectiveRating({ table, objective: { id, text, rating, reason }, isOpe
   });
   return (
     <li className="objective">
-      <b className="med">{escapeInvisible(text)}</b>
-      <div className="seg" role="group" aria-label={escapeInvisible(text)}>
+      <b className="med">{text}</b>
+      <div className="seg" role="group" aria-label={text}>
         {Rating.options.map((value) => (
           <button
             key={value}
@@ -61,7 +60,7 @@ function ObjectiveRating({ table, objective: { id, text, rating, reason }, isOpe
       {isOpen && rating !== null ? (
         <input
           className="input"
-          aria-label={DEBRIEF.reasonFor(escapeInvisible(text))}
+          aria-label={DEBRIEF.reasonFor(text)}
           placeholder={DEBRIEF.reason}
           maxLength={2000}
           data-keys="text"
@@ -73,7 +72,7 @@ function ObjectiveRating({ table, objective: { id, text, rating, reason }, isOpe
           }}
         />
       ) : (
-        reason !== null && <span className="s13 t2">{escapeInvisible(reason)}</span>
+        reason !== null && <span className="s13 t2">{reason}</span>
       )}
       <ErrorMessage error={saveReason.error} />
     </li>
@@ -102,7 +101,7 @@ function Findings({ table, onDialog, kind }: DebriefProps & { kind: Extract<Note
       <ul>
         {notes.map(({ text, owner, due }, index) => (
           <li key={index}>
-            {escapeInvisible(text)}
+            {text}
             {kind === 'lesson' && <span className="block s12 t3">{DEBRIEF.owner(owner, due)}</span>}
           </li>
         ))}

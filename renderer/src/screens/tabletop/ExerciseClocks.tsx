@@ -3,7 +3,6 @@ import { formatExerciseTime } from '../../../../electron/contract/tabletop/plan.
 import type { ExerciseView } from '../../../../electron/contract/tabletop/view.ts';
 import { formatClock } from '../../../../electron/contract/wording.ts';
 import { Clock } from '../../components/Clock.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatStepClock } from '../../wording.ts';
 import { CLOCKS, speedWords } from './texts.ts';
 import { newestInject, nextInject, useExerciseClock, type TabletopSession } from './use-exercise.ts';
@@ -20,7 +19,7 @@ function NextInject({ table, now }: { table: TabletopSession; now: number }) {
       />
     );
   const value = next.due_ms === null ? CLOCKS.untimed(next.after !== null) : CLOCKS.dueIn((next.due_ms - now) / 1000);
-  return <Clock className="next-up grow" label={CLOCKS.nextInject} value={value} note={escapeInvisible(next.title)} />;
+  return <Clock className="next-up grow" label={CLOCKS.nextInject} value={value} note={next.title} />;
 }
 
 /** From here on the time left is amber: the debrief needs about this long. */

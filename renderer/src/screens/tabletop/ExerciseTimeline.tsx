@@ -3,7 +3,6 @@ import type { CSSProperties } from 'react';
 import { formatExerciseTime } from '../../../../electron/contract/tabletop/plan.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { LegendKey } from '../../components/Measures.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { TIMELINE } from './texts.ts';
 import { nextInject, useExerciseClock, type TabletopSession } from './use-exercise.ts';
 
@@ -75,12 +74,7 @@ export function ExerciseTimeline({ table }: { table: TabletopSession }) {
           {injects
             .filter(({ fired, due_ms, state }) => fired !== null || (due_ms !== null && state === 'to-come'))
             .map(({ id, title, fired, due_ms }) => (
-              <span
-                key={id}
-                className="ev"
-                style={at(fired?.h_ms ?? due_ms ?? 0, 0, span)}
-                title={escapeInvisible(title)}
-              >
+              <span key={id} className="ev" style={at(fired?.h_ms ?? due_ms ?? 0, 0, span)} title={title}>
                 <Glyph tone={fired === null ? 'grey' : 'violet'} />
               </span>
             ))}

@@ -6,7 +6,6 @@ import type { ExerciseView, InjectView } from '../../../../electron/contract/tab
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { stepStatusLabel, type StatusLabel } from '../../components/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { DEBRIEF_ROW, type ListSelection, STORY_ROW } from './selection.ts';
 import { type Stage, stagesOf } from './stages.ts';
 import { DEBRIEF, INJECT_LIST, PANEL, describeInjectEffect } from './texts.ts';
@@ -58,9 +57,9 @@ function InjectRow({ inject, letter, ...list }: Selecting & { inject: InjectView
   return (
     <Row {...list} kind="inject" id={inject.id} past={inject.state !== 'to-come'}>
       <StatusIcon state={injectLabel(inject)} />
-      <span>{escapeInvisible(inject.title)}</span>
+      <span>{inject.title}</span>
       <span className="end">{letter !== undefined ? <kbd>{letter}</kbd> : when(inject)}</span>
-      {effect !== '' && <span className="s12">{escapeInvisible(effect)}</span>}
+      {effect !== '' && <span className="s12">{effect}</span>}
     </Row>
   );
 }
@@ -70,7 +69,7 @@ function StepRow({ step, current, ...list }: Selecting & { step: StepView; curre
     <Row {...list} kind="step" id={step.id} past={step.state === 'succeeded' || step.state === 'skipped'}>
       <StatusIcon state={stepStatusLabel(step)} />
       <span className={current ? 'med' : ''}>
-        {step.number} {escapeInvisible(step.title)}
+        {step.number} {step.title}
       </span>
       <span className="end">{current ? INJECT_LIST.currentStep : ''}</span>
     </Row>
@@ -100,7 +99,7 @@ function StageRows({ stage, current, ...list }: Selecting & { stage: Stage; curr
         onClick={() => entry !== undefined && list.onSelect({ kind: 'step', id: entry.id })}
       >
         <b className="semi">{number}</b>
-        <b className="semi">{escapeInvisible(title)}</b>
+        <b className="semi">{title}</b>
         <span className="end">{INJECT_LIST.stageState(stage)}</span>
       </button>
       {isOpen && rows(taken)}

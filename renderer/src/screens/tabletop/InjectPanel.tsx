@@ -2,7 +2,6 @@
 import { formatExerciseTime, type ExpectationVerdict } from '../../../../electron/contract/tabletop/plan.ts';
 import type { ExpectationView, InjectView } from '../../../../electron/contract/tabletop/view.ts';
 import { Glyph } from '../../components/Glyph.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { PANEL, VERDICTS, dueWords, describeInjectState } from './texts.ts';
 import type { TabletopSession } from './use-exercise.ts';
 
@@ -21,11 +20,11 @@ function Expectation({ table, inject, index, row }: OfInject & { index: number; 
   return (
     <tr>
       <td>
-        <span className="med">{escapeInvisible(row.action)}</span>
+        <span className="med">{row.action}</span>
         <div className="s12 t3">{dueWords(row)}</div>
       </td>
       <td>
-        <div className="seg" role="group" aria-label={escapeInvisible(row.action)}>
+        <div className="seg" role="group" aria-label={row.action}>
           {VERDICTS.map(({ verdict, word, tone, shape }) => (
             <button
               key={verdict}
@@ -62,8 +61,7 @@ function NotesOfInject({ table, inject }: OfInject) {
                 {formatExerciseTime(note.h_ms, 'never')}
               </span>
               <span>
-                <b>{escapeInvisible(note.who)}</b> {note.kind !== 'answer' && <span className="tag">{note.kind}</span>}{' '}
-                {escapeInvisible(note.text)}
+                <b>{note.who}</b> {note.kind !== 'answer' && <span className="tag">{note.kind}</span>} {note.text}
               </span>
             </li>
           ))}
@@ -80,7 +78,7 @@ export function Sentences({ title, items }: { title: string; items: readonly str
       <h2>{title}</h2>
       <ol className="sentences">
         {items.map((item, index) => (
-          <li key={index}>{escapeInvisible(item)}</li>
+          <li key={index}>{item}</li>
         ))}
       </ol>
     </section>
@@ -92,7 +90,7 @@ export function FacilitatorNote({ note }: { note: string | null }) {
   return (
     <section>
       <h2>{PANEL.note}</h2>
-      <p className="own-note s13 t2">{escapeInvisible(note)}</p>
+      <p className="own-note s13 t2">{note}</p>
     </section>
   );
 }
@@ -107,7 +105,7 @@ export function InjectPanel({ table, inject }: OfInject) {
         <div className="grow">
           <h1>
             {number !== undefined && <>{number}&ensp;</>}
-            {escapeInvisible(inject.title)}
+            {inject.title}
           </h1>
           <span className="s13 t2">{describeInjectState(inject)}</span>
         </div>
@@ -115,7 +113,7 @@ export function InjectPanel({ table, inject }: OfInject) {
       {aloud.length > 0 && (
         <div className="say">
           <span className="label">{PANEL.readAloud}</span>
-          {escapeInvisible(aloud.join(' '))}
+          {aloud.join(' ')}
         </div>
       )}
       <Sentences title={PANEL.questions(inject.for)} items={inject.questions} />

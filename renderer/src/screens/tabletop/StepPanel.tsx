@@ -7,7 +7,6 @@ import { ErrorMessage } from '../../components/ErrorMessage.tsx';
 import { StepCommands } from '../run/StepCommands.tsx';
 import { Prose } from '../../components/Prose.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { StepFormContext, useStepFormSlot } from '../run/step-form.ts';
 import { StepQuestion } from '../run/questions/StepQuestion.tsx';
 import { Assertions } from '../run/Assertions.tsx';
@@ -35,7 +34,7 @@ const ASKED_IN_FORM = new Set<StepView['waiting_for']>([
 function StepSentence({ step }: { step: StepView }) {
   const isPreviewed = step.kind === 'decide' && step.state === 'pending';
   const sentence = ASKED_IN_FORM.has(step.waiting_for) || isPreviewed ? null : describeSimulatedStep(step);
-  return sentence === null ? null : <p className="step-sentence t2">{escapeInvisible(sentence)}</p>;
+  return sentence === null ? null : <p className="step-sentence t2">{sentence}</p>;
 }
 
 export function StepPanel({ bar, step, covered }: StepPanelProps) {
@@ -69,7 +68,7 @@ export function StepPanel({ bar, step, covered }: StepPanelProps) {
               tone={step.state === 'failed' ? 'red' : step.state === 'unknown' ? 'amber' : 'violet'}
               shape={step.state === 'failed' ? 'failed' : step.state === 'unknown' ? 'unknown' : 'sim'}
             >
-              {escapeInvisible(step.reason)}
+              {step.reason}
             </Notice>
           )}
           <Prose text={step.prose} />

@@ -1,7 +1,6 @@
 /** What the facilitator reads aloud at the start, and what they should know. */
 import { maskContacts } from '../../../../electron/contract/tabletop/mask-contacts.ts';
 import type { ExerciseView } from '../../../../electron/contract/tabletop/view.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { FacilitatorNote, Sentences } from './InjectPanel.tsx';
 import { PANEL } from './texts.ts';
 
@@ -11,11 +10,11 @@ export function StoryPanel({ exercise: { plan, scenario } }: { exercise: Exercis
       <h1>{PANEL.story}</h1>
       <div className="say">
         <span className="label">{PANEL.readAloud}</span>
-        {escapeInvisible(scenario)}
+        {scenario}
       </div>
       <Sentences title={PANEL.objectives} items={plan.objectives.map(({ text }) => maskContacts(text))} />
       <Sentences title={PANEL.rules} items={plan.rules.map(maskContacts)} />
-      {plan.end.when !== '' && <p className="s13 t2">{PANEL.endsWhen(escapeInvisible(plan.end.when))}</p>}
+      {plan.end.when !== '' && <p className="s13 t2">{PANEL.endsWhen(plan.end.when)}</p>}
       <FacilitatorNote note={plan.note === undefined ? null : maskContacts(plan.note)} />
     </>
   );

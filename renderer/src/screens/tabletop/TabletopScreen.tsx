@@ -24,7 +24,6 @@ import { createTabletopSession, newestInject, useParticipantsRun, type TabletopS
 import './tabletop.css';
 import '../start/start.css';
 import { BarLink, TopBar } from '../../app/TopBar.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { EXERCISE_BAR, EMERGENCY, PANEL } from './texts.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
@@ -42,9 +41,9 @@ function ExerciseBar({ table, wall }: { table: TabletopSession; wall: string | n
         <Presentation {...ICON} />
         {EXERCISE_BAR.mode(exercise.ended)}
       </span>
-      <b className="semi cut title">{escapeInvisible(exercise.plan.title)}</b>
+      <b className="semi cut title">{exercise.plan.title}</b>
       {view.steps.length > 0 && !exercise.plan.title.includes(view.title) && (
-        <span className="t3 cut">{escapeInvisible(view.title)}</span>
+        <span className="t3 cut">{view.title}</span>
       )}
       <span className="grow" />
       <span className="t2 row nw">

@@ -6,7 +6,6 @@ import { Audiences } from '../run/comms/Audiences.tsx';
 import { DEBRIEF, SIDE_PANEL } from './texts.ts';
 import type { TabletopSession } from './use-exercise.ts';
 import { Glyph } from '../../components/Glyph.tsx';
-import { escapeInvisible } from '../../escape-invisible.ts';
 
 function People({ people, ended }: Pick<ExerciseView, 'people' | 'ended'>) {
   return (
@@ -18,10 +17,10 @@ function People({ people, ended }: Pick<ExerciseView, 'people' | 'ended'>) {
       {people.map(({ id, name, role, presence, reason }) => (
         <li key={id} className={presence === 'here' ? '' : 't3'}>
           <span className="name">
-            {escapeInvisible(name)}
+            {name}
             {presence !== 'here' && <span className="block s12">{SIDE_PANEL.absence(presence, reason)}</span>}
           </span>
-          <span className="end">{escapeInvisible(role)}</span>
+          <span className="end">{role}</span>
         </li>
       ))}
     </SideList>
@@ -36,10 +35,8 @@ function Noted({ notes, kind }: Pick<ExerciseView, 'notes'> & { kind: 'decision'
         <li key={index}>
           <span className="t3 tn nw">{formatExerciseTime(note.h_ms, 'never')}</span>
           <span className="anywhere">
-            {escapeInvisible(note.text)}
-            <span className="block s12 t3">
-              {kind === 'lesson' ? DEBRIEF.owner(note.owner, note.due) : escapeInvisible(note.who)}
-            </span>
+            {note.text}
+            <span className="block s12 t3">{kind === 'lesson' ? DEBRIEF.owner(note.owner, note.due) : note.who}</span>
           </span>
         </li>
       ))}
@@ -58,7 +55,7 @@ function Notes({ notes }: Pick<ExerciseView, 'notes'>) {
         <li key={index}>
           <span className="t3 tn">{formatExerciseTime(note.h_ms, 'never')}</span>
           <span>
-            <b className="med">{escapeInvisible(note.who)}</b> {escapeInvisible(note.text)}
+            <b className="med">{note.who}</b> {note.text}
           </span>
         </li>
       ))}
@@ -82,7 +79,7 @@ export function TabletopSidePanel({ table, onTell }: { table: TabletopSession; o
         {dead.map((name) => (
           <li key={name}>
             <Glyph shape="dead" tone="red" size={12} />
-            {escapeInvisible(name)}
+            {name}
           </li>
         ))}
       </SideList>
@@ -94,7 +91,7 @@ export function TabletopSidePanel({ table, onTell }: { table: TabletopSession; o
         {objectives.map(({ id, text, rating }) => (
           <li key={id}>
             <span>
-              {escapeInvisible(text)}
+              {text}
               <span className="block s12 t3">{rating === null ? SIDE_PANEL.notRated : RATING_WORDS[rating]}</span>
             </span>
           </li>

@@ -4,7 +4,6 @@ import { formatExerciseTime, type Presence } from '../../../../electron/contract
 import type { ExpectationView, InjectView, ExerciseView } from '../../../../electron/contract/tabletop/view.ts';
 import { formatDuration, formatUtcTime, pluralize } from '../../../../electron/contract/wording.ts';
 import { stepStatusLabel } from '../../components/texts.ts';
-import { escapeInvisible } from '../../escape-invisible.ts';
 import { formatHourMinute } from '../../wording.ts';
 import { waitingLabel } from '../run/waiting-label.ts';
 import type { Stage } from './stages.ts';
@@ -133,8 +132,7 @@ export const PANEL = {
   answersAndNotes: 'Answers and notes',
   noNotesYet: 'None yet.',
   readAloud: 'Read aloud',
-  questions: (asked: readonly string[]) =>
-    asked.length === 0 ? 'Questions' : `Questions for ${escapeInvisible(asked.join(', '))}`,
+  questions: (asked: readonly string[]) => (asked.length === 0 ? 'Questions' : `Questions for ${asked.join(', ')}`),
   expected: 'Expected actions',
   points: (possible: number) => `${possible > 0 ? `${possible} points, ` : ''}hidden from participants`,
   hints: 'Hints, if the participants need help',
@@ -163,7 +161,7 @@ export const DEBRIEF = {
     none: 'Nothing is written down. A lesson with an owner becomes an action item.',
   },
   owner: (owner: string | null, due: string | null) =>
-    `${owner === null ? 'no owner' : escapeInvisible(owner)}${due === null ? '' : `, by ${due}`}`,
+    `${owner === null ? 'no owner' : owner}${due === null ? '' : `, by ${due}`}`,
 };
 
 export const VERDICTS = [
@@ -177,7 +175,7 @@ function firedWords({ fired, due_ms, after, state }: InjectView): string {
   if (fired === null) {
     const moments = [
       ...(due_ms === null ? [] : [`at ${formatExerciseTime(due_ms)}`]),
-      ...(after === null ? [] : [`after the step “${escapeInvisible(after.title)}”`]),
+      ...(after === null ? [] : [`after the step “${after.title}”`]),
     ];
     return moments.length === 0 ? 'You announce it by hand' : `Comes by itself ${moments.join(', or earlier ')}`;
   }
@@ -188,15 +186,15 @@ function firedWords({ fired, due_ms, after, state }: InjectView): string {
       : early > 0
         ? `, ${formatDuration(early / 1000)} early`
         : `, ${formatDuration(-early / 1000)} late`;
-  return `Announced at ${formatExerciseTime(fired.h_ms, 'always')}${fired.timed ? '' : ` by ${escapeInvisible(fired.by)}`}${off}`;
+  return `Announced at ${formatExerciseTime(fired.h_ms, 'always')}${fired.timed ? '' : ` by ${fired.by}`}${off}`;
 }
 
 export function describeInjectState(inject: InjectView): string {
   const fired = firedWords(inject);
-  if (inject.state === 'withdrawn') return `${fired}: ${escapeInvisible(inject.withdrawn?.reason ?? '')}`;
+  if (inject.state === 'withdrawn') return `${fired}: ${inject.withdrawn?.reason ?? ''}`;
   if (inject.affects.length === 0) return fired;
   const open = inject.affects.filter(({ over }) => !over);
-  const titles = (steps: InjectView['affects']) => steps.map(({ title }) => `“${escapeInvisible(title)}”`).join(', ');
+  const titles = (steps: InjectView['affects']) => steps.map(({ title }) => `“${title}”`).join(', ');
   return open.length === 0
     ? `${fired}; no effect on ${titles(inject.affects)} (already finished)`
     : `${fired}; changes the outcome of ${titles(open)}`;
@@ -245,7 +243,7 @@ export function stateLine(step: StepView): string {
   const waits = waitingLabel(step);
   return [
     step.state === 'waiting' && waits !== null ? waits : stepStatusLabel(step).word,
-    step.role === null ? '' : `for the ${escapeInvisible(step.role)}`,
+    step.role === null ? '' : `for the ${step.role}`,
     'nothing runs',
   ]
     .filter((part) => part !== '')
@@ -289,7 +287,7 @@ export const SIDE_PANEL = {
   atTable: 'At the table',
   nobody: (isOver: boolean) => (isOver ? 'Nobody was added.' : 'Nobody yet. Press R to add people.'),
   absence: (presence: Exclude<Presence, 'here'>, reason: string | null) =>
-    `${{ absent: 'not available', gone: 'has left', missing: 'did not come' }[presence]}${reason === null ? '' : `: ${escapeInvisible(reason)}`}`,
+    `${{ absent: 'not available', gone: 'has left', missing: 'did not come' }[presence]}${reason === null ? '' : `: ${reason}`}`,
   decision: 'Decisions',
   lesson: 'Lessons',
   noneYet: 'None.',
@@ -329,7 +327,7 @@ export const SHORTCUTS = {
 export const EMERGENCY = {
   title: 'Real emergency. This is not an exercise.',
   stopped: ({ h_ms, at, by, reason }: NonNullable<ExerciseView['ended']>) =>
-    `Stopped at ${formatExerciseTime(h_ms, 'always')}, real time ${formatUtcTime(at)} UTC, by ${escapeInvisible(by)}: ${escapeInvisible(reason)}. The record shows it as stopped, not as finished.`,
+    `Stopped at ${formatExerciseTime(h_ms, 'always')}, real time ${formatUtcTime(at)} UTC, by ${by}: ${reason}. The record shows it as stopped, not as finished.`,
   startRecovery: 'Start recovery…',
   openReport: 'Open the report',
 };

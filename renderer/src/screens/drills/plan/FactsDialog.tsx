@@ -6,7 +6,6 @@ import type { CompanyView, Scenario } from '../../../../../electron/contract/sce
 import { TextField } from '../../../components/Fields.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
 import { useCall } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { FACTS } from './texts.ts';
 
 interface FactsDialogProps {
@@ -47,9 +46,7 @@ export function FactsDialog({ scenario, company: { facts, systems, people, prepa
         {recorded.map((name) => (
           <Fragment key={name}>
             <dt>{FACTS.label(name)}</dt>
-            <dd className={facts[name] === undefined ? 't3' : 'anywhere'}>
-              {escapeInvisible(facts[name] ?? FACTS.unknown)}
-            </dd>
+            <dd className={facts[name] === undefined ? 't3' : 'anywhere'}>{facts[name] ?? FACTS.unknown}</dd>
           </Fragment>
         ))}
       </dl>

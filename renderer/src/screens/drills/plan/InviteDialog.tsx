@@ -16,7 +16,6 @@ import { filledLines, firstMissing, FormDialog } from '../../../components/FormD
 import { NameField, useYourName } from '../../../components/NameField.tsx';
 import { SavedNotice } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { readParticipantLines, writeParticipantLine } from './participant-lines.ts';
 import { FACTS, INVITE } from './texts.ts';
 
@@ -51,7 +50,7 @@ function KnownPeople({
           onPress={() => onChange([...filledLines(text), writeParticipantLine(person), ''].join('\n'))}
         >
           <Plus size={12} aria-hidden="true" />
-          {escapeInvisible(person.name)}
+          {person.name}
         </Button>
       ))}
     </div>

@@ -6,7 +6,6 @@ import { Button } from '../../../components/Buttons.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { RadioField } from '../../../components/Fields.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { CHOICE } from './texts.ts';
 
 interface ScenarioChoiceProps {
@@ -26,8 +25,8 @@ export function ScenarioChoice({ scenarios, facts, chosen, onChoose, onOpened, o
   });
   const options = scenarios.map(({ id, scenario }) => ({
     value: id,
-    label: <b>{scenario === null ? id : escapeInvisible(fillText(scenario.title, facts))}</b>,
-    detail: scenario === null ? CHOICE.invalid : escapeInvisible(fillText(scenario.summary, facts)),
+    label: <b>{scenario === null ? id : fillText(scenario.title, facts)}</b>,
+    detail: scenario === null ? CHOICE.invalid : fillText(scenario.summary, facts),
   }));
   return (
     <div className="scenario-choice">

@@ -14,7 +14,6 @@ import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { MoreMenu } from '../../../components/MoreMenu.tsx';
 import { Notice, SavedNotice } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { MarkedText } from './MarkedText.tsx';
 import { CHOICE, PREVIEW } from './texts.ts';
 
@@ -79,7 +78,7 @@ function Story({ scenario, facts, onFacts }: { scenario: Scenario; facts: Facts;
       )}
       <dl className="kv">
         <dt>{PREVIEW.objectives}</dt>
-        <dd>{escapeInvisible(scenario.objectives.flatMap((text) => fillText(text, facts) || []).join(' · '))}</dd>
+        <dd>{scenario.objectives.flatMap((text) => fillText(text, facts) || []).join(' · ')}</dd>
       </dl>
       <Hour scenario={scenario} facts={facts} />
     </>

@@ -4,7 +4,6 @@ import { type AskedFact, FACT_LABELS, type FactName } from '../../../../../elect
 import { type Scenario, USUAL_MINUTES } from '../../../../../electron/contract/scenario/scenario.ts';
 import { parseExerciseTime } from '../../../../../electron/contract/tabletop/plan.ts';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { formatShortDay } from '../../../wording.ts';
 
 export const PLANNER = {
@@ -45,7 +44,7 @@ export const PREVIEW = {
     const ms = parseExerciseTime(at);
     return ms === null ? 'by hand' : `${ms / 60_000} min`;
   },
-  askedOf: (who: readonly string[]) => (who.length === 0 ? '' : `for ${escapeInvisible(who.join(', '))}`),
+  askedOf: (who: readonly string[]) => (who.length === 0 ? '' : `for ${who.join(', ')}`),
   objectives: 'Objectives',
   unknown: (names: readonly FactName[]) => `This laptop does not know ${listWithOr(names)}.`,
   add: 'Add facts…',
@@ -54,7 +53,7 @@ export const PREVIEW = {
 
 export const REMOVE = {
   title: (isEdited: boolean) => (isEdited ? 'Go back to the ready text?' : 'Delete this scenario?'),
-  detail: (path: string) => `This deletes ${escapeInvisible(path)}. Tabletops that were held stay in the record.`,
+  detail: (path: string) => `This deletes ${path}. Tabletops that were held stay in the record.`,
   submit: (isEdited: boolean) => (isEdited ? 'Delete my changes' : 'Delete the scenario'),
 };
 
@@ -83,7 +82,7 @@ export const INVITE = {
   peopleHint: 'One person on each line, with the role behind a comma, such as “Kim Lee, legal”.',
   known: 'Known on this laptop',
   invite: (name: string) => `Invite ${name}`,
-  roles: (who: readonly string[]) => `The scenario has questions for ${escapeInvisible(who.join(', '))}.`,
+  roles: (who: readonly string[]) => `The scenario has questions for ${who.join(', ')}.`,
   nothingYet: 'Nothing is recorded until you start the clock.',
   escape: 'keep for later',
   start: 'Start the clock',
@@ -103,7 +102,7 @@ export const EDITOR = {
   discard: 'Discard changes',
   parts: 'Parts of the scenario',
   story: 'Story and objectives',
-  inject: (at: string, title: string) => `${PREVIEW.time(at)}: ${escapeInvisible(title) || 'New inject'}`,
+  inject: (at: string, title: string) => `${PREVIEW.time(at)}: ${title || 'New inject'}`,
   add: 'Add an inject',
   remove: 'Remove this inject',
   fields: {

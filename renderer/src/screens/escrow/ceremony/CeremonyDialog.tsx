@@ -6,7 +6,6 @@ import type { Mode } from '../../../../../electron/contract/vocabulary.ts';
 import { PrimaryButton } from '../../../components/Buttons.tsx';
 import { DialogBox, ModalLayer } from '../../../components/DialogBox.tsx';
 import { useEngine } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { StartCeremonyDialog } from '../dialogs/StartDialog.tsx';
 import { RefusedShare } from '../RefusedShare.tsx';
 import { useShareGuard } from '../share-guard.ts';
@@ -44,15 +43,11 @@ export function CeremonyDialog({ keyId, run, step, mode, onClose }: CeremonyDial
   // Another ceremony has shares out of their bags, so it comes first.
   const other = openCeremony(view);
   if (other !== null)
-    return (
-      <Message title={IN_RUN.otherCeremony} text={IN_RUN.finishOther(escapeInvisible(other.title))} onClose={onClose} />
-    );
+    return <Message title={IN_RUN.otherCeremony} text={IN_RUN.finishOther(other.title)} onClose={onClose} />;
   const key = view.keys.find((one) => one.key === keyId);
   const version = key?.versions.find(({ state }) => state === 'current');
   if (key === undefined || version === undefined)
-    return (
-      <Message title={IN_RUN.unknownKey(escapeInvisible(keyId))} text={IN_RUN.unknownKeyAdvice} onClose={onClose} />
-    );
+    return <Message title={IN_RUN.unknownKey(keyId)} text={IN_RUN.unknownKeyAdvice} onClose={onClose} />;
   return (
     <StartCeremonyDialog
       view={key}
@@ -95,7 +90,7 @@ function Running({ escrow, view, ceremony, run, step, onClose }: RunningProps) {
     <ModalLayer className="ceremony-holder" onClose={onClose}>
       <div className="head row">
         <Heading slot="title" level={2} className="s16 grow">
-          {IN_RUN.title(escapeInvisible(ceremony.title), ceremony.version, escapeInvisible(step))}
+          {IN_RUN.title(ceremony.title, ceremony.version, step)}
         </Heading>
         <NetworkWord ceremony={ceremony} />
       </div>

@@ -2,7 +2,6 @@
 import type { CeremonyView } from '../../../../../electron/contract/escrow-register.ts';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
 import { StatusWord } from '../../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { Proofs } from './Proofs.tsx';
 import { failedShares } from './stages.ts';
@@ -28,14 +27,13 @@ export function CeremonyFindings({ ceremony }: { ceremony: CeremonyView }) {
   const agreement = ceremony.agreement?.state === 'cannot-tell' ? null : ceremony.agreement;
   return (
     <>
-      {quorum !== null && quorum.state !== 'match' && <p className="s13 t2">{escapeInvisible(quorum.detail)}</p>}
+      {quorum !== null && quorum.state !== 'match' && <p className="s13 t2">{quorum.detail}</p>}
       {failed.map((share) => (
         <p key={share.x} className="s13 with-state">
           <StatusWord state={ceremonyShareLabel(share)} />{' '}
           <span className="t1">
             {capitalize(share.slot)}
-            {share.custody === null ? '' : `, ${escapeInvisible(share.custody.custodian)}`}:{' '}
-            {escapeInvisible(share.detail ?? '')}
+            {share.custody === null ? '' : `, ${share.custody.custodian}`}: {share.detail ?? ''}
           </span>
         </p>
       ))}
@@ -44,8 +42,7 @@ export function CeremonyFindings({ ceremony }: { ceremony: CeremonyView }) {
       )}
       {agreement !== null && (
         <p className="s13 with-state">
-          <StatusWord state={FINDINGS[agreement.state]} />{' '}
-          <span className="t2">{escapeInvisible(agreement.detail)}</span>
+          <StatusWord state={FINDINGS[agreement.state]} /> <span className="t2">{agreement.detail}</span>
         </p>
       )}
       <Proofs ceremony={ceremony} />

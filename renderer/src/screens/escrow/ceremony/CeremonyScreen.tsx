@@ -7,7 +7,6 @@ import { useNavigation } from '../../../app/navigation.ts';
 import { useWindowLayout } from '../../../app/use-window-layout.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { RefusedShare } from '../RefusedShare.tsx';
 import { useShareGuard } from '../share-guard.ts';
 import { PURPOSE_LABELS } from '../texts.ts';
@@ -58,7 +57,7 @@ function Ceremony({ escrow, view, ceremony }: { escrow: EscrowQuery; view: Escro
         <span className="sep" />
         <b className="semi nw">{PURPOSE_LABELS[ceremony.purpose]}</b>
         <span className="t3 cut">
-          {escapeInvisible(ceremony.title)} v{ceremony.version}
+          {ceremony.title} v{ceremony.version}
         </span>
         <span className="grow" />
         <NetworkWord ceremony={ceremony} />

@@ -6,7 +6,6 @@ import { TextField } from '../../../components/Fields.tsx';
 import { firstMissing } from '../../../components/FormDialog.tsx';
 import type { StatusLabel } from '../../../components/texts.ts';
 import { useAction, useEngine, useCall } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { VerificationReportDialog } from '../dialogs/SheetDialog.tsx';
 import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { ShareResults, CeremonyFindings } from './CeremonyFindings.tsx';
@@ -160,7 +159,7 @@ function Finished({ ceremony, history, onDone, deliver }: EndProps) {
     <CeremonyFrame
       title={
         <BigVerdict state={state}>
-          {END.recorded(row?.ok === false, row?.signatures.map(({ name }) => escapeInvisible(name)) ?? [])}
+          {END.recorded(row?.ok === false, row?.signatures.map(({ name }) => name) ?? [])}
         </BigVerdict>
       }
       error={done.error}
@@ -179,7 +178,7 @@ function Finished({ ceremony, history, onDone, deliver }: EndProps) {
         </>
       }
     >
-      {row !== undefined && <p className="said">{escapeInvisible(row.result)}</p>}
+      {row !== undefined && <p className="said">{row.result}</p>}
       <CeremonyFindings ceremony={ceremony} />
       <ShareResults ceremony={ceremony} />
       {reading && ceremony.verification !== null && (

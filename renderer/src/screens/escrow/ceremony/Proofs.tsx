@@ -2,7 +2,6 @@
 import type { CeremonyView } from '../../../../../electron/contract/escrow-register.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { StatusWord } from '../../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { WEAKNESS } from '../texts.ts';
 import { FINDINGS, PROOF_LABELS } from './texts.ts';
 import { describeCopy, warnOfOldCopies, withoutRepeats } from '../../../../../electron/contract/tried-copies.ts';
@@ -24,11 +23,11 @@ export function Proofs({ ceremony: { proofs, goal, quorum } }: { ceremony: Cerem
       {withoutRepeats(proofs).map((proof) => (
         <li key={`${proof.set ?? ''} ${proof.which} ${proof.name}`}>
           <span className="grow">
-            {escapeInvisible(describeCopy(proof, now))}{' '}
+            {describeCopy(proof, now)}{' '}
             <span className="t3">
               {FINDINGS.sample(proof.which, proof.set, proof.verdict === 'opens', WEAKNESS[proof.strength])}
             </span>
-            {proof.verdict !== 'opens' && <span className="s12 t2 block">{escapeInvisible(proof.detail)}</span>}
+            {proof.verdict !== 'opens' && <span className="s12 t2 block">{proof.detail}</span>}
           </span>
           <StatusWord state={PROOF_LABELS[proof.verdict]} />
         </li>
@@ -36,7 +35,7 @@ export function Proofs({ ceremony: { proofs, goal, quorum } }: { ceremony: Cerem
       {warnOfOldCopies(proofs, now).map((text) => (
         <li key={text} className="s13 st c-amber">
           <Glyph tone="amber" />
-          {escapeInvisible(text)}.
+          {text}.
         </li>
       ))}
     </ul>

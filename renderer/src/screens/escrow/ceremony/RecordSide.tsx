@@ -7,7 +7,6 @@ import { Glyph } from '../../../components/Glyph.tsx';
 import { textOr } from '../../../components/StatusLabels.tsx';
 import { useQuery } from '../../../engine-context.ts';
 import { useNow } from '../../../use-now.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { formatShortDay } from '../../../wording.ts';
 import { SEAL_WORD } from '../texts.ts';
 import { RECORD_SIDE } from './texts.ts';
@@ -19,7 +18,7 @@ function Here({ ceremony, share }: { ceremony: CeremonyView; share: CeremonyShar
     name !== null && (
       <li key={key}>
         <Glyph shape="confirmed" tone="green" />
-        <span>{escapeInvisible(name)}</span>
+        <span>{name}</span>
         <span className="end">{role}</span>
       </li>
     );
@@ -100,7 +99,7 @@ export function RecordSide({ ceremony, share }: { ceremony: CeremonyView; share:
         {ceremony.deviations.map((text) => (
           <li key={text}>
             <Glyph tone="amber" />
-            <span>{escapeInvisible(text)}</span>
+            <span>{text}</span>
           </li>
         ))}
       </SideList>

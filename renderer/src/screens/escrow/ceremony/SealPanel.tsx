@@ -6,7 +6,6 @@ import { CheckField, RadioField, TextField, memberOf } from '../../../components
 import { FileButton } from '../../../components/FileButton.tsx';
 import { firstMissing, emptyToNull } from '../../../components/FormDialog.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { CeremonyFrame, type StageProps } from './CeremonyFrame.tsx';
 import { SkipShare } from './SkipShare.tsx';
@@ -27,7 +26,7 @@ export function SealPanel({ ceremony, share, onView, onEnd }: StageProps) {
     [seal !== null, SEAL.needSeal],
     [!needsNumber || expected === null || bag.trim() !== '', SEAL.needNumber],
     [photo === null || photo.size <= PHOTO_BYTES, SEAL.photoTooLarge],
-    [unseen.length <= 0, SEAL.needWitness(escapeInvisible(unseen[0]?.name ?? ''))],
+    [unseen.length <= 0, SEAL.needWitness(unseen[0]?.name ?? '')],
   );
   const open = useAction(async () => {
     if (seal === null) return;
@@ -71,19 +70,19 @@ export function SealPanel({ ceremony, share, onView, onEnd }: StageProps) {
           onChange={setBag}
           autoFocus
           mono
-          problem={other ? SEAL.otherNumber(escapeInvisible(expected)) : null}
+          problem={other ? SEAL.otherNumber(expected) : null}
         />
         <RadioField legend={SEAL.sealIs} value={seal ?? ''} onChange={setSeal} options={SEALS} inline />
         {ceremony.witnesses_needed > 0 &&
           ceremony.witnesses.map(({ id, name }) => (
-            <CheckField key={id} label={SEAL.witnessSaw(escapeInvisible(name))} {...memberOf(seen, id, setSeen)} />
+            <CheckField key={id} label={SEAL.witnessSaw(name)} {...memberOf(seen, id, setSeen)} />
           ))}
         <div className="row wrap">
           <FileButton picker="photo" accept="image/*" onFiles={([file]) => setPhoto(file)}>
             {SEAL.addPhoto}
           </FileButton>
           <span className="s13 t2">
-            {photo === null ? SEAL.photoHint(isWholeKeyFormat(ceremony.scheme)) : escapeInvisible(photo.name)}
+            {photo === null ? SEAL.photoHint(isWholeKeyFormat(ceremony.scheme)) : photo.name}
           </span>
         </div>
       </div>

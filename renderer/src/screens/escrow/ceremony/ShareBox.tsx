@@ -10,7 +10,6 @@ import {
   useState,
 } from 'react';
 import { Button } from '../../../components/Buttons.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { GROUP_LENGTH, type ShareBuffer } from './share-buffer.ts';
 import { ENTRY } from './entry-texts.ts';
@@ -69,7 +68,7 @@ function PlateView({ plate: { name, characters, caret, awaited }, onChoose }: { 
   useLayoutEffect(() => {
     if (isHere) own.current?.scrollIntoView({ block: 'nearest' });
   }, [isHere]);
-  const text = (from: number, to?: number): string => escapeInvisible(characters.slice(from, to).join(''));
+  const text = (from: number, to?: number): string => characters.slice(from, to).join('');
   return (
     <div ref={own} onPointerDown={onChoose}>
       <span className={isHere ? 'here' : awaited > 0 ? 'open' : ''}>

@@ -1,7 +1,6 @@
 import { capitalize } from '../../../../../electron/contract/wording.ts';
 import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { useAction, useEngine } from '../../../engine-context.ts';
 import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { CeremonyFrame, type StageProps } from './CeremonyFrame.tsx';
@@ -22,8 +21,7 @@ export function ShareDonePanel({
     onGo({ kind: 'end' });
   });
   const next = nextShare(ceremony.shares, share.x);
-  const nextName =
-    next === null ? '' : `${next.slot}${next.custody === null ? '' : `, ${escapeInvisible(next.custody.custodian)}`}`;
+  const nextName = next === null ? '' : `${next.slot}${next.custody === null ? '' : `, ${next.custody.custodian}`}`;
   const enough = canProve(ceremony);
   const left = share.state === 'left-out';
   const { state, title: result } = describeShareResult(
@@ -34,11 +32,11 @@ export function ShareDonePanel({
   const toNext = (): void => {
     if (next !== null) onGo({ kind: 'share', x: next.x });
   };
-  const title = NEW_BAG.done(left, capitalize(share.slot), escapeInvisible(share.new_bag ?? ''));
+  const title = NEW_BAG.done(left, capitalize(share.slot), share.new_bag ?? '');
   return (
     <CeremonyFrame
       title={title}
-      lead={left ? escapeInvisible(share.detail ?? '') : NEW_BAG.mayLeave(share.custody)}
+      lead={left ? (share.detail ?? '') : NEW_BAG.mayLeave(share.custody)}
       error={prove.error}
       onEnd={onEnd}
       actions={
@@ -67,7 +65,7 @@ export function ShareDonePanel({
         <Glyph shape={state.shape} tone={state.tone} />
         {result}
       </p>
-      {ceremony.next !== null && <p>{escapeInvisible(ceremony.next)}</p>}
+      {ceremony.next !== null && <p>{ceremony.next}</p>}
     </CeremonyFrame>
   );
 }

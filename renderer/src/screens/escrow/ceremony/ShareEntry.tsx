@@ -8,7 +8,6 @@ import { FileButton } from '../../../components/FileButton.tsx';
 import { firstMissing } from '../../../components/FormDialog.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { useNow } from '../../../use-now.ts';
 import { formatShortDay } from '../../../wording.ts';
@@ -32,7 +31,7 @@ function LoadedPlate({ loaded, onDrop }: { loaded: LoadedShare; onDrop(): void }
     <div className="loaded">
       <Glyph shape="confirmed" tone="green" size={24} />
       <div className="grow">
-        <b className="med">{escapeInvisible(loaded.name)}</b>
+        <b className="med">{loaded.name}</b>
         <div className="s13 t2">{ENTRY.fileRead(formatBytes(loaded.bytes.length))}</div>
       </div>
       <Button look="quiet" onPress={onDrop}>
@@ -90,8 +89,7 @@ export function ShareEntry({
       {ENTRY.readFile(fileOnly)} <kbd>Ctrl O</kbd>
     </FileButton>
   );
-  const who =
-    share.custody === null ? capitalize(share.slot) : `${escapeInvisible(share.custody.custodian)}, ${share.slot}`;
+  const who = share.custody === null ? capitalize(share.slot) : `${share.custody.custodian}, ${share.slot}`;
   return (
     <CeremonyFrame
       escape={CEREMONY.pauseTyping}

@@ -5,7 +5,6 @@ import { PrimaryButton } from '../../../components/Buttons.tsx';
 import { PassphraseField, usePassphrase } from '../../../components/Fields.tsx';
 import { StatusWord } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { SIGN } from './texts.ts';
 
 interface Signer {
@@ -50,7 +49,7 @@ export function SignPanel({ ceremony, history, onView }: Pick<CeremonyPanelProps
       }),
     );
   });
-  const name = signer === null ? '' : escapeInvisible(signer.name);
+  const name = signer === null ? '' : signer.name;
   return (
     <CeremonyFrame
       focused
@@ -72,11 +71,11 @@ export function SignPanel({ ceremony, history, onView }: Pick<CeremonyPanelProps
           <li key={id}>
             {signed || id === signer?.id ? (
               <span className="grow">
-                {escapeInvisible(who)} <span className="t3">{role}</span>
+                {who} <span className="t3">{role}</span>
               </span>
             ) : (
               <button type="button" className="plain grow" onClick={() => setChosen(id)}>
-                {escapeInvisible(who)} <span className="t3">{role}</span>
+                {who} <span className="t3">{role}</span>
               </button>
             )}
             <StatusWord state={signed ? SIGN.signed : id === signer?.id ? SIGN.signing : SIGN.waiting} />

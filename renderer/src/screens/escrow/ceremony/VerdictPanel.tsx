@@ -1,7 +1,6 @@
 import { capitalize } from '../../../../../electron/contract/wording.ts';
 import type { CeremonyShare } from '../../../../../electron/contract/escrow-register.ts';
 import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { CeremonyFrame, BigVerdict, Facts, type StageProps } from './CeremonyFrame.tsx';
 import { SkipShare } from './SkipShare.tsx';
@@ -31,7 +30,7 @@ export function VerdictPanel({
       : ceremony.proofs.length > 0 && unopened === null
         ? VERDICT.opensBackups(withoutRepeats(ceremony.proofs).length)
         : VERDICT.enrolledKey;
-  const cause = good(share) ? '' : escapeInvisible(share.detail ?? '');
+  const cause = good(share) ? '' : (share.detail ?? '');
   return (
     <CeremonyFrame
       title={<BigVerdict state={unopened?.state ?? state}>{unopened?.title ?? title}</BigVerdict>}
@@ -58,7 +57,7 @@ export function VerdictPanel({
       }
     >
       <p className="said">
-        {share.custody !== null && <b className="med">{escapeInvisible(share.custody.custodian)}. </b>}
+        {share.custody !== null && <b className="med">{share.custody.custodian}. </b>}
         {detail ?? cause}
       </p>
       {detail !== null && cause !== '' && <p className="s13 t2">{cause}</p>}

@@ -9,7 +9,6 @@ import type {
 import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { pluralize, capitalize } from '../../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../../components/texts.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { withoutRepeats } from '../../../../../electron/contract/tried-copies.ts';
 
 /** The frame of the ceremony, and the list of its steps. */
@@ -192,7 +191,7 @@ export const NEW_BAG = {
   done: (isSkipped: boolean, slot: string, bag: string) =>
     isSkipped ? `${slot} was skipped` : `${slot} is sealed in the new bag ${bag}`,
   mayLeave: (custody: { custodian: string } | null) =>
-    `${custody === null ? 'The custodian' : escapeInvisible(custody.custodian)} may leave.`,
+    `${custody === null ? 'The custodian' : custody.custodian} may leave.`,
   next: (name: string) => `Next: ${name}`,
   rebuild: (busy: boolean, entered: number) => (busy ? 'Rebuilding the key' : `Rebuild the key from ${entered} shares`),
   continueToResult: 'Continue to the result',
@@ -213,7 +212,7 @@ export const END = {
       : `${entered} shares matched: enough to rebuild the key`,
   howRebuilt: 'The key is rebuilt in a separate process, tested, and cleared from memory. Nobody sees it.',
   goTo: (slot: string, custody: { custodian: string } | null) =>
-    `Go to ${slot}${custody === null ? '' : `, ${escapeInvisible(custody.custodian)}`}`,
+    `Go to ${slot}${custody === null ? '' : `, ${custody.custodian}`}`,
   rebuild: (busy: boolean) => (busy ? 'Rebuilding the key' : 'Rebuild the key'),
   writeRecord: 'Write the record',
   whySkipped: (slots: string, count: number) => `Why ${slots} ${count === 1 ? 'was' : 'were'} not checked`,
@@ -241,7 +240,7 @@ export const FINDINGS = {
       : 'What to do: verify each failed share again. If it fails again, re-split the key while enough good shares exist.',
   noSample: 'The key was not tried on a backup. Add a backup set on the screen Keys.',
   sample: (which: string, set: string | null, opens: boolean, strength: string | null) =>
-    `${which}${set === null ? '' : ` backup of the set “${escapeInvisible(set)}”`}${opens && strength !== null ? `; ${strength}` : ''}`,
+    `${which}${set === null ? '' : ` backup of the set “${set}”`}${opens && strength !== null ? `; ${strength}` : ''}`,
 } as const;
 
 const QUORUM_VERDICTS: Readonly<Record<NonNullable<CeremonyView['quorum']>['state'], StatusLabel & { title: string }>> =
@@ -392,5 +391,5 @@ export const CANCEL = {
 
 /** The custodian, or the share where it has none. */
 export function holderName({ custody, slot }: CeremonyShare): string {
-  return custody === null ? capitalize(slot) : escapeInvisible(custody.custodian);
+  return custody === null ? capitalize(slot) : custody.custodian;
 }

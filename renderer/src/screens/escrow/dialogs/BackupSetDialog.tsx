@@ -11,7 +11,6 @@ import { PathField } from '../../../components/PathField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { FORM } from '../../../components/texts.ts';
 import { useQuery } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { useNow } from '../../../use-now.ts';
 import { type KnownAnswer, KnownAnswerField } from './KnownAnswerField.tsx';
 import { RegisterActionDialog, type RegisterDialogProps } from './RegisterDialogs.tsx';
@@ -65,7 +64,7 @@ function FoundBackups({ place, hasAnswer }: { place: PlaceForm; hasAnswer: boole
       <b className="med">{BACKUP_SET.found(backups.length)}</b>
       {[...new Set(lines)].map((text) => (
         <div key={text} className="s13">
-          {escapeInvisible(text)}
+          {text}
         </div>
       ))}
     </Notice>
@@ -81,7 +80,7 @@ function SystemChoice({ chosen, onChoose }: { chosen: string; onChoose(backup: B
       value={backups.some(({ id }) => id === chosen) ? chosen : OWN_PLACE}
       options={[
         { value: OWN_PLACE, label: BACKUP_SET.ownPlace },
-        ...backups.map(({ id, title }) => ({ value: id, label: escapeInvisible(title) })),
+        ...backups.map(({ id, title }) => ({ value: id, label: title })),
       ]}
       onChange={(value) => onChoose(backups.find(({ id }) => id === value))}
     />
@@ -123,7 +122,7 @@ export function BackupSetDialog({ keyId, set, ...dialog }: SetDialogProps) {
   return (
     <RegisterActionDialog
       wide
-      title={set === null ? BACKUP_SET.addTitle : BACKUP_SET.changeTitle(escapeInvisible(set.title))}
+      title={set === null ? BACKUP_SET.addTitle : BACKUP_SET.changeTitle(set.title)}
       label={BACKUP_SET.saveBackupSet}
       method="escrow.set"
       params={{
@@ -171,7 +170,7 @@ export function RemoveBackupSetDialog({ keyId, set, ...dialog }: SetDialogProps 
   return (
     <RegisterActionDialog
       danger
-      title={REMOVE_SET.title(escapeInvisible(set.title))}
+      title={REMOVE_SET.title(set.title)}
       label={REMOVE_SET.removeBackupSet}
       method="escrow.set-remove"
       params={{ key: keyId, set: set.id, reason: reason.trim().slice(0, 400), by: by.trim() }}

@@ -14,7 +14,6 @@ import { FileButton } from '../../../components/FileButton.tsx';
 import { FormDialog, useForm } from '../../../components/FormDialog.tsx';
 import { NameField } from '../../../components/NameField.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { enrolKey, firstEnrolment, missingToEnrol, needsBackup, type EnrolmentKind } from './enrolment.ts';
 import { ENROL_KEY, ENROL_TITLES } from './texts.ts';
 import { PrimaryButton } from '../../../components/Buttons.tsx';
@@ -61,7 +60,7 @@ export function EnrolKeyDialog({
       >
         <div className="stack loose">
           {notes.map((note) => (
-            <p key={note}>{escapeInvisible(note)}</p>
+            <p key={note}>{note}</p>
           ))}
         </div>
       </DialogBox>
@@ -112,9 +111,7 @@ export function EnrolKeyDialog({
           <FileButton picker="public-key" onFiles={([publicKey]) => put({ publicKey })}>
             {ENROL_KEY.choosePublicKey}
           </FileButton>
-          <span className="s13 t2">
-            {form.publicKey === null ? ENROL_KEY.publicKeyHint : escapeInvisible(form.publicKey.name)}
-          </span>
+          <span className="s13 t2">{form.publicKey === null ? ENROL_KEY.publicKeyHint : form.publicKey.name}</span>
         </div>
       )}
       {needsBackup(form) && (

@@ -4,7 +4,6 @@ import { FILE_ONLY_FORMATS, isWholeKeyFormat } from '../../../../../electron/con
 import { Button } from '../../../components/Buttons.tsx';
 import { FileButton } from '../../../components/FileButton.tsx';
 import { NameField } from '../../../components/NameField.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { inputFormOf, ShareBuffer } from '../ceremony/share-buffer.ts';
 import { ENTRY } from '../ceremony/entry-texts.ts';
 import type { Enrolment, EnrolmentEntry } from './enrolment.ts';
@@ -50,7 +49,7 @@ export function EnrolmentEntries({ form: { scheme, entries, custodians }, put }:
           {entries.map(({ label, source }) => (
             <div key={label} className="enrol-entry">
               <NameField
-                label={ENROL_KEY.custodianOf(escapeInvisible(label))}
+                label={ENROL_KEY.custodianOf(label)}
                 value={custodians.get(label) ?? ''}
                 onChange={(custodian) => put({ custodians: new Map(custodians).set(label, custodian) })}
               />

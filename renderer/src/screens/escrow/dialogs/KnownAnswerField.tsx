@@ -4,7 +4,6 @@ import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { TextArea } from '../../../components/Fields.tsx';
 import { FileButton } from '../../../components/FileButton.tsx';
 import { useAction } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { describeShareLikeIn } from '../share-like.ts';
 import { BACKUP_SET } from './texts.ts';
 
@@ -45,7 +44,7 @@ export function KnownAnswerField({ value, onChange }: { value: KnownAnswer; onCh
         <FileButton picker="answer" accept=".yaml,.yml,.json,.md,.txt" onFiles={([file]) => read.run(file)}>
           {BACKUP_SET.loadFromFile}
         </FileButton>
-        {value.file !== null && <span className="s13 t2">{escapeInvisible(value.file)}</span>}
+        {value.file !== null && <span className="s13 t2">{value.file}</span>}
       </div>
       <ErrorMessage error={read.error} />
     </div>

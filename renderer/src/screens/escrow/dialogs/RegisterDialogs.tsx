@@ -16,7 +16,6 @@ import { NameField, usePeopleNames } from '../../../components/NameField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { FORM } from '../../../components/texts.ts';
 import { useCall } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { AWAY, CUSTODY, DATE_PLACEHOLDER, DESTROYED, RETIRE, REVOKE } from './texts.ts';
 
 type Verb = Extract<
@@ -117,7 +116,7 @@ export function CustodyDialog({ keyId, version, share, ...dialog }: VersionDialo
         <NameField value={by} onChange={setBy} />
       </div>
       {share.custody !== null && held.custodian.trim() !== share.custody.custodian && (
-        <Notice tone="amber">{CUSTODY.custodianChanges(escapeInvisible(share.custody.custodian))}</Notice>
+        <Notice tone="amber">{CUSTODY.custodianChanges(share.custody.custodian)}</Notice>
       )}
     </RegisterActionDialog>
   );
@@ -127,10 +126,9 @@ export function CustodianAwayDialog({ custodian, away, ...dialog }: CustodianDia
   const [until, setUntil] = useState('');
   const [by, setBy] = useState('');
   const wrong = until.trim() !== '' && !Day.safeParse(until.trim()).success;
-  const name = escapeInvisible(custodian);
   return (
     <RegisterActionDialog
-      title={AWAY.title(away, name)}
+      title={AWAY.title(away, custodian)}
       label={AWAY.submit(away)}
       method="escrow.away"
       params={{ custodian, away, until: away ? emptyToNull(until) : null, by }}
@@ -156,18 +154,17 @@ export function CustodianAwayDialog({ custodian, away, ...dialog }: CustodianDia
 export function RevokeCustodianDialog({ custodian, ...dialog }: CustodianDialogProps) {
   const [reason, setReason] = useState('');
   const [by, setBy] = useState('');
-  const name = escapeInvisible(custodian);
   return (
     <RegisterActionDialog
       danger
-      title={REVOKE.title(name)}
-      label={REVOKE.title(name)}
+      title={REVOKE.title(custodian)}
+      label={REVOKE.title(custodian)}
       method="escrow.revoke"
       params={{ custodian, reason, by }}
       missing={firstMissing([reason, FORM.needReason], [by, FORM.needName])}
       {...dialog}
     >
-      <p>{REVOKE.consequence(name)}</p>
+      <p>{REVOKE.consequence(custodian)}</p>
       <TextField label={REVOKE.reason} value={reason} onChange={setReason} autoFocus />
       <NameField value={by} onChange={setBy} />
     </RegisterActionDialog>

@@ -11,7 +11,6 @@ import { CheckField, RadioField, SelectField, TextField, memberOf } from '../../
 import { FormDialog, useForm } from '../../../components/FormDialog.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine, useQuery } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { PURPOSE_LABELS } from '../texts.ts';
 import { type CeremonyGoal, GOALS, START_CEREMONY, WHOLE_GOALS } from './texts.ts';
@@ -58,7 +57,7 @@ function Network({ look, onAgain }: { look: NetworkStatus | null; onAgain(): voi
       <b className="med">{START_CEREMONY.network(look.off)}</b> {!look.off && START_CEREMONY.unplug}
       <details className="s12 t2">
         <summary>{START_CEREMONY.details}</summary>
-        {START_CEREMONY.networkDetails(escapeInvisible(look.words), escapeInvisible(look.how))}
+        {START_CEREMONY.networkDetails(look.words, look.how)}
       </details>
       {!look.off && (
         <div className="gap-top">
@@ -91,7 +90,7 @@ function WitnessFields({
             key={id}
             label={
               <>
-                {escapeInvisible(name)} <span className="t3">{roles.map(escapeInvisible).join(', ')}</span>
+                {name} <span className="t3">{roles.join(', ')}</span>
               </>
             }
             {...memberOf(chosen, id, onChange)}
@@ -159,7 +158,7 @@ export function StartCeremonyDialog({
   return (
     <FormDialog
       wide
-      title={START_CEREMONY.title(escapeInvisible(view.title), version)}
+      title={START_CEREMONY.title(view.title, version)}
       onClose={onClose}
       id={`ceremony ${view.key} ${version}`}
       label={START_CEREMONY.submit}
@@ -179,7 +178,7 @@ export function StartCeremonyDialog({
         {...field('operator')}
         options={[
           { value: '', label: START_CEREMONY.choose(active.length) },
-          ...active.map(({ id, name }) => ({ value: id, label: escapeInvisible(name) })),
+          ...active.map(({ id, name }) => ({ value: id, label: name })),
         ]}
       />
       <WitnessFields

@@ -12,7 +12,6 @@ import { emptyToNull, firstMissing, useForm } from '../../../components/FormDial
 import { PathField } from '../../../components/PathField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { readChosenShareFile } from '../ceremony/read-file.ts';
 import { MakeFrame, type Way } from './MakeFrame.tsx';
 import { OldSheets, useOldSheets } from './OldSheets.tsx';
@@ -124,7 +123,7 @@ export function ChooseKeyStep({ way, as, before, onDone }: Props) {
             <FileButton picker="key" onFiles={([chosen]) => setFile(chosen)}>
               {CHOOSE_KEY.chooseFile}
             </FileButton>
-            <span className="s13 t2">{escapeInvisible(file?.name ?? '')}</span>
+            <span className="s13 t2">{file?.name ?? ''}</span>
           </div>
         )}
         {source === 'shares' && version !== undefined && <OldSheets version={version} old={old} />}

@@ -8,7 +8,6 @@ import { DialogBox } from '../../../components/DialogBox.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { useQuery } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { MAKE, PRINT, WAY } from './texts.ts';
 
 export type MakeStep = 'key' | 'count' | 'people' | 'print' | 'read' | 'prove';
@@ -97,7 +96,7 @@ function Steps({ way, step }: Pick<FrameProps, 'way' | 'step'>) {
                   </button>
                 )}
               </h2>
-              <p>{escapeInvisible(detail)}</p>
+              <p>{detail}</p>
             </li>
           );
         })}

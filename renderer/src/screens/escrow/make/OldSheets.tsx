@@ -8,7 +8,6 @@ import { PassphraseField, SelectField, usePassphrase } from '../../../components
 import { FileButton } from '../../../components/FileButton.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
 import { useAction } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { readChosenShareFile } from '../ceremony/read-file.ts';
 import { SheetLines, useTypedSheet } from './SheetLines.tsx';
 import { LINES, OLD_SHEETS } from './texts.ts';
@@ -59,7 +58,7 @@ export function OldSheets({ version, old }: { version: KeyVersionView; old: Held
             {OLD_SHEETS.clear}
           </Button>
         )}
-        <span className="s13 t2">{escapeInvisible(OLD_SHEETS.added(old.labels, version.threshold))}</span>
+        <span className="s13 t2">{OLD_SHEETS.added(old.labels, version.threshold)}</span>
       </div>
       <ErrorMessage error={read.error} />
       {isTyping &&
@@ -81,7 +80,7 @@ interface DialogProps {
 function TypeSheetDialog({ version, layout, old, onClose }: DialogProps & { layout: SheetLayout }) {
   const options = version.shares.map(({ x, custody }) => ({
     value: String(x),
-    label: escapeInvisible(`${x}: ${custody?.custodian ?? ''}`),
+    label: `${x}: ${custody?.custodian ?? ''}`,
   }));
   const [number, setNumber] = useState(
     options.find(({ value }) => !old.labels.includes(OLD_SHEETS.label(value)))?.value ?? '1',

@@ -8,7 +8,6 @@ import { emptyToNull, firstMissing } from '../../../components/FormDialog.tsx';
 import { NameField, useYourName } from '../../../components/NameField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useCall, useQuery } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { MakeFrame, type Way } from './MakeFrame.tsx';
 import { COUNT, MAKE, PEOPLE } from './texts.ts';
 
@@ -55,7 +54,7 @@ export function CountStep({
       <div className="make-form">
         {warnings.map((warning) => (
           <Notice key={warning} tone="amber">
-            {escapeInvisible(warning)}
+            {warning}
           </Notice>
         ))}
         <RadioField

@@ -7,7 +7,6 @@ import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
 import { CopyField, RadioField } from '../../../components/Fields.tsx';
 import { Notice, SavedNotice } from '../../../components/StatusLabels.tsx';
 import { type Action, useAction, useCall, useEngine, useQuery } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { MakeFrame, type Way } from './MakeFrame.tsx';
 import { MAKE, NEW_KEY, PRINT } from './texts.ts';
 
@@ -54,7 +53,7 @@ export function PrintChoice({ printing: { printers, target, isPdf, choose, done 
         value={target}
         onChange={choose}
         options={[
-          ...printers.map((value) => ({ value, label: PRINT.printer(escapeInvisible(value)) })),
+          ...printers.map((value) => ({ value, label: PRINT.printer(value) })),
           { value: PDF, label: PRINT.pdf, ...(printers.length === 0 ? { detail: PRINT.noPrinter } : {}) },
         ]}
       />

@@ -17,7 +17,6 @@ import { useYourName } from '../../../components/NameField.tsx';
 import { PathField } from '../../../components/PathField.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useCall } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { MakeFrame, type Way } from './MakeFrame.tsx';
 import { CHOOSE_KEY, MAKE, PROVE, READ } from './texts.ts';
 
@@ -70,12 +69,12 @@ export function ProveStep({ way, view, version, sheets, list, record, onRecord }
         {needsPlace && <PathField folder label={CHOOSE_KEY.backups.label} value={backups} onChange={setBackups} />}
         {record !== null && (
           <Notice tone={record.ok ? 'green' : 'red'}>
-            {escapeInvisible(capitalize(record.result))} {!record.ok && PROVE.unproven}
+            {capitalize(record.result)} {!record.ok && PROVE.unproven}
           </Notice>
         )}
         {record?.deviations.map((deviation) => (
           <Notice key={deviation} tone="amber">
-            {escapeInvisible(toSentence(deviation))}
+            {toSentence(deviation)}
           </Notice>
         ))}
         {hasOldSheets && <Notice tone="amber">{OLD_SHEETS_STILL_WORK}</Notice>}

@@ -16,7 +16,6 @@ import { FileButton } from '../../../components/FileButton.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
 import { Flag } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { useNow } from '../../../use-now.ts';
 import { formatDayTime } from '../../../wording.ts';
 import { MakeFrame, type Way } from './MakeFrame.tsx';
@@ -35,7 +34,7 @@ interface Props {
   onMaking(making: MakingView): void;
 }
 
-const nameOf = ({ custody }: ShareRow): string => escapeInvisible(custody?.custodian ?? READ.nobody);
+const nameOf = ({ custody }: ShareRow): string => custody?.custodian ?? READ.nobody;
 
 export function ReadBackSteps(props: Props) {
   const { way, view, version, sheets, making } = props;

@@ -3,7 +3,6 @@ import type { AudienceView, RunView } from '../../../../../electron/contract/run
 import { Glyph } from '../../../components/Glyph.tsx';
 import type { StatusLabel } from '../../../components/texts.ts';
 import { useNow } from '../../../use-now.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { secondsUntilDue, DUE_SOON_S } from './due-notifications.ts';
 import { AUDIENCES, describeCondition, describeLastNotification, formatDueIn } from './texts.ts';
 
@@ -17,18 +16,16 @@ function standing({ wanted, told }: AudienceView, in_s: number | null): StatusLa
 
 function Row({ audience, in_s, onTell }: { audience: AudienceView; in_s: number | null; onTell: (() => void) | null }) {
   const { shape, tone, word } = standing(audience, in_s);
-  const down = audience.channels.filter((channel) => channel.dead !== null).map(({ name }) => escapeInvisible(name));
-  const tried = audience.channels
-    .filter((channel) => channel.tried.length > 0)
-    .map(({ name }) => escapeInvisible(name));
+  const down = audience.channels.filter((channel) => channel.dead !== null).map(({ name }) => name);
+  const tried = audience.channels.filter((channel) => channel.tried.length > 0).map(({ name }) => name);
   return (
     <li className="audience">
       <Glyph shape={shape} tone={tone} />
       {onTell === null ? (
-        <span>{escapeInvisible(audience.title)}</span>
+        <span>{audience.title}</span>
       ) : (
         <button type="button" className="plain" onClick={onTell}>
-          {escapeInvisible(audience.title)}
+          {audience.title}
           <span className="sr">{AUDIENCES.notifyThem}</span>
         </button>
       )}

@@ -2,7 +2,6 @@
 import type { AudienceView, RunView } from '../../../../../electron/contract/run.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { useNow } from '../../../use-now.ts';
 import type { StepDialogProps } from '../use-run.ts';
 import { NotifyForm } from './NotifyForm.tsx';
@@ -45,7 +44,7 @@ export function NotifyDialog({ run, view, audience, onClose }: NotifyDialogProps
   };
   return (
     <FormDialog
-      title={NOTIFY.title(escapeInvisible(audience.title))}
+      title={NOTIFY.title(audience.title)}
       wide
       onClose={onClose}
       id={`tell ${audience.id} ${audience.told.length}`}
@@ -55,7 +54,7 @@ export function NotifyDialog({ run, view, audience, onClose }: NotifyDialogProps
       more={
         channel !== null && (
           <Button tall onPress={notification.recordNotReached}>
-            {NOTIFY.noAnswer(escapeInvisible(channel))}
+            {NOTIFY.noAnswer(channel)}
           </Button>
         )
       }

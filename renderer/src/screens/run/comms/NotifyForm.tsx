@@ -10,7 +10,6 @@ import { Glyph } from '../../../components/Glyph.tsx';
 import { QrCode } from '../../../components/QrCode.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useAction, useEngine } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { formatHourMinute } from '../../../wording.ts';
 import { channelKindOf, type NotificationDraft, reachableContacts } from './notification-draft.ts';
 import './comms.css';
@@ -40,7 +39,7 @@ function MessageFields({ notification, lead }: { notification: NotificationDraft
       )}
       {unknown.length > 0 && (
         <Notice tone="amber" shape="unknown">
-          {NOTIFY.unknownValues(unknown.map(escapeInvisible).join(', '))}
+          {NOTIFY.unknownValues(unknown.join(', '))}
         </Notice>
       )}
       {subject !== '' && <TextField label={NOTIFY.subject} value={subject} onChange={notification.setSubject} />}
@@ -93,7 +92,7 @@ function SaveMessage({ notification }: { notification: NotificationDraft }) {
       <ErrorMessage error={save.error} />
       {done !== null && (
         <p className="s13 t2 anywhere" role="status">
-          {escapeInvisible(done)}
+          {done}
         </p>
       )}
     </>
@@ -126,9 +125,7 @@ function Channels({ notification }: { notification: NotificationDraft }) {
       {down.map((one) => (
         <p className="s13 t2 row" key={one.name}>
           <Glyph shape="dead" tone="red" size={12} />
-          <span>
-            {CONTACT.channelDown(escapeInvisible(one.name), one.dead === one.kind, escapeInvisible(one.dead ?? ''))}
-          </span>
+          <span>{CONTACT.channelDown(one.name, one.dead === one.kind, one.dead ?? '')}</span>
         </p>
       ))}
       {up.length > 0 && (
@@ -137,7 +134,7 @@ function Channels({ notification }: { notification: NotificationDraft }) {
           legend={CONTACT.channels}
           value={channel ?? ''}
           onChange={notification.setChannel}
-          options={up.map((one) => ({ value: one.name, label: escapeInvisible(one.name), ...lastAttempt(one) }))}
+          options={up.map((one) => ({ value: one.name, label: one.name, ...lastAttempt(one) }))}
         />
       )}
       {up.length === 0 && (
@@ -166,15 +163,13 @@ function ContactDetails({ notification }: { notification: NotificationDraft }) {
       <ErrorMessage error={contacts.error} />
       {contacts.result?.problem != null && (
         <Notice tone="amber" shape="unknown">
-          {escapeInvisible(contacts.result.problem)}
+          {contacts.result.problem}
         </Notice>
       )}
       {address !== null && (
         <p>
-          {escapeInvisible(channel)}:{' '}
-          <b className="med anywhere">
-            {notification.view.mode === 'tabletop' ? CONTACT.notInExercise : escapeInvisible(address)}
-          </b>
+          {channel}:{' '}
+          <b className="med anywhere">{notification.view.mode === 'tabletop' ? CONTACT.notInExercise : address}</b>
         </p>
       )}
       {(channel === 'phone' || channel === 'sms') && people.length > 0 && (
@@ -184,15 +179,15 @@ function ContactDetails({ notification }: { notification: NotificationDraft }) {
         <ul className="ways-to">
           {people.map((card) => (
             <li key={card.name}>
-              <b className="med">{escapeInvisible(card.name)}</b>{' '}
-              <span className="anywhere">{escapeInvisible(card.email ?? '')}</span> <ContactVerifiedDate card={card} />
+              <b className="med">{card.name}</b> <span className="anywhere">{card.email ?? ''}</span>{' '}
+              <ContactVerifiedDate card={card} />
             </li>
           ))}
         </ul>
       )}
       {contacts.result !== null && contacts.result.people.length > 0 && people.length === 0 && (
         <Notice tone="amber" shape="unknown">
-          {CONTACT.noEntry(escapeInvisible(channel))}
+          {CONTACT.noEntry(channel)}
         </Notice>
       )}
     </div>
@@ -228,19 +223,19 @@ function PhoneNumber({
             onChange={setChosen}
             options={people.map(({ name, role }) => ({
               value: name,
-              label: `${escapeInvisible(name)}${role === null ? '' : `, ${escapeInvisible(role)}`}`,
+              label: `${name}${role === null ? '' : `, ${role}`}`,
             }))}
           />
         )}
         {people.length === 1 && (
           <b className="med">
-            {escapeInvisible(card.name)}
-            {card.role === null ? '' : `, ${escapeInvisible(card.role)}`}
+            {card.name}
+            {card.role === null ? '' : `, ${card.role}`}
           </b>
         )}
-        <span className="number">{escapeInvisible(number)}</span>
+        <span className="number">{number}</span>
         <ContactVerifiedDate card={card} />
-        {card.problem !== null && <span className="s13 tx c-red">{escapeInvisible(card.problem)}</span>}
+        {card.problem !== null && <span className="s13 tx c-red">{card.problem}</span>}
         {uri !== null && (
           <span className="s12 t3">
             {channel === 'phone'
@@ -251,7 +246,7 @@ function PhoneNumber({
           </span>
         )}
       </div>
-      {uri !== null && <QrCode text={uri} label={CONTACT.qrCode(channel === 'phone', escapeInvisible(card.name))} />}
+      {uri !== null && <QrCode text={uri} label={CONTACT.qrCode(channel === 'phone', card.name)} />}
     </div>
   );
 }
@@ -281,7 +276,7 @@ function ContactedPeople({ notification, takesFocus }: { notification: Notificat
     <fieldset className="reached" ref={place}>
       <legend className="label">{CONTACT.whoWasContacted}</legend>
       {people.map(({ name }) => (
-        <CheckField key={name} label={escapeInvisible(name)} {...memberOf(ticked, name, notification.setTicked)} />
+        <CheckField key={name} label={name} {...memberOf(ticked, name, notification.setTicked)} />
       ))}
       <TextField label={CONTACT.others(people.length)} value={notification.others} onChange={notification.setOthers} />
     </fieldset>

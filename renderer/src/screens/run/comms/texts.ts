@@ -3,7 +3,6 @@ import type { AudienceView, RunView, StepView } from '../../../../../electron/co
 import { describeLateness } from '../../../../../electron/contract/run/audiences.ts';
 import { formatExerciseTime } from '../../../../../electron/contract/tabletop/plan.ts';
 import type { ExerciseClockView } from '../../../../../electron/contract/tabletop/view.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { formatHourMinute, formatMinutes } from '../../../wording.ts';
 import { waitingLabel } from '../waiting-label.ts';
 
@@ -22,7 +21,7 @@ export const AUDIENCES = {
 /** `regulator duty is yes`, of `regulator_duty == "yes"`. */
 export function describeCondition(condition: string): string {
   const words = condition.replaceAll(/ ?== ?/gu, ' is ').replaceAll(/ ?!= ?/gu, ' is not ');
-  return escapeInvisible(words.replaceAll(/["']/gu, '').replaceAll('_', ' '));
+  return words.replaceAll(/["']/gu, '').replaceAll('_', ' ');
 }
 
 /** The message. */

@@ -1,6 +1,5 @@
 import { Button } from '../../../components/Buttons.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import type { StepDialogProps } from '../use-run.ts';
 import { ApprovalFields, useApproval } from './ApprovalFields.tsx';
 import { APPROVAL } from './texts.ts';
@@ -11,7 +10,7 @@ export function ApprovalDialog(props: StepDialogProps) {
   const { person, refusing } = approval;
   return (
     <FormDialog
-      title={APPROVAL.title(step.number, escapeInvisible(step.title))}
+      title={APPROVAL.title(step.number, step.title)}
       role="alertdialog"
       wide
       onClose={onClose}

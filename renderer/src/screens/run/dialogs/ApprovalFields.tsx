@@ -7,7 +7,6 @@ import { Glyph } from '../../../components/Glyph.tsx';
 import { personOption } from '../../../components/NameField.tsx';
 import { FORM } from '../../../components/texts.ts';
 import { useQuery } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { ApprovalsGiven } from '../questions/ApprovalsGiven.tsx';
 import { NumberedChoice } from '../questions/StepQuestion.tsx';
 import type { StepDialogProps } from '../use-run.ts';
@@ -25,7 +24,7 @@ export function useApproval({ run, view, step, onClose }: StepDialogProps) {
   const passphrase = usePassphrase();
   const person =
     eligible.find((candidate) => candidate.id === chosen) ?? (eligible.length === 1 ? (eligible[0] ?? null) : null);
-  const name = person === null ? '' : escapeInvisible(person.name);
+  const name = person === null ? '' : person.name;
   const late = person === null ? null : enrolledTooLate(person, enrolled, view);
   const send = async (): Promise<void> => {
     if (person === null) return;
@@ -90,7 +89,7 @@ export function ApprovalFields({ view, step, approval, children }: ApprovalField
             inline
             value={person?.id ?? ''}
             onChange={setChosen}
-            options={eligible.map((one) => ({ value: one.id, label: escapeInvisible(one.name) }))}
+            options={eligible.map((one) => ({ value: one.id, label: one.name }))}
           />
         )}
         {eligible.length > 1 && view.pace === undefined && (

@@ -3,7 +3,6 @@ import type { RunView, StepView } from '../../../../../electron/contract/run.ts'
 import { StepCommands } from '../StepCommands.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { approvalScope } from '../../../../../electron/contract/run/approval-scope.ts';
 import { cannotBeUndone } from '../../../../../electron/contract/run/lines.ts';
 import { APPROVAL } from './texts.ts';
@@ -14,7 +13,7 @@ function NextStep({ step }: { step: StepView }) {
     <li>
       <div className="row">
         <span className="t3 tn">{step.number}</span>
-        <b className="med">{escapeInvisible(step.title)}</b>
+        <b className="med">{step.title}</b>
         {cannotBeUndone(step) && (
           <span className="st c-amber">
             <Glyph shape="ponr" tone="amber" />
@@ -30,7 +29,7 @@ function NextStep({ step }: { step: StepView }) {
 /** What was chosen so far, what runs next, and what of it cannot be undone: an approver may see this run for the first time. */
 export function ApprovalScopeList({ view, step }: { view: RunView; step: StepView }) {
   const { chosen, next, more } = approvalScope(view, step);
-  const final = next.filter(cannotBeUndone).map(({ number, title }) => APPROVAL.step(number, escapeInvisible(title)));
+  const final = next.filter(cannotBeUndone).map(({ number, title }) => APPROVAL.step(number, title));
   return (
     <>
       {final.length > 0 && (
@@ -41,7 +40,7 @@ export function ApprovalScopeList({ view, step }: { view: RunView; step: StepVie
       {chosen.length > 0 && (
         <section className="approved">
           <h2 className="label">{APPROVAL.decidedBefore}</h2>
-          <Pairs rows={chosen.map(({ question, answer }) => [escapeInvisible(question), escapeInvisible(answer)])} />
+          <Pairs rows={chosen.map(({ question, answer }) => [question, answer])} />
         </section>
       )}
       {programsShown(step).length > 0 && (

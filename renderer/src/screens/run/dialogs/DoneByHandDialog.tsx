@@ -5,7 +5,6 @@ import { formatShellScript } from '../../../command-line.ts';
 import { CopyField, TextArea, TextField } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { useDraft } from '../../../drafts.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { describeMissingPrograms } from '../texts.ts';
 import { submission, type StepDialogProps } from '../use-run.ts';
 import { BY_HAND } from './texts.ts';
@@ -40,7 +39,7 @@ export function DoneByHandDialog({ run, step, onClose }: StepDialogProps) {
       submit={submission(run, { do: 'done', step: step.id, reason, ...pasted }, forgetReason, onClose)}
     >
       <p>
-        <b className="med">{escapeInvisible(step.title)}.</b>{' '}
+        <b className="med">{step.title}.</b>{' '}
         {BY_HAND.consequence(step.missing.length, describeMissingPrograms(step.missing))}
       </p>
       <CopyField {...BY_HAND.command} value={text} />

@@ -8,7 +8,6 @@ import { personOption } from '../../../components/NameField.tsx';
 import { FORM } from '../../../components/texts.ts';
 import { useDraft } from '../../../drafts.ts';
 import { useQuery } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { EnrolDialog } from '../../people/PeopleScreen.tsx';
 import { describeDoneSteps, describeRunningSteps } from '../comms/texts.ts';
 import type { RunSession } from '../use-run.ts';
@@ -56,8 +55,8 @@ export function HandoverDialog({ run, view, onClose }: { run: RunSession; view: 
     [worries, HANDOVER.needConcerns],
     [next !== null, HANDOVER.needPerson],
     [outgoing.isTyped || incoming.isTyped, HANDOVER.needBoth],
-    [outgoing.isTyped, HANDOVER.needSignature(escapeInvisible(operator?.name ?? ''))],
-    [incoming.isTyped, HANDOVER.needSignature(escapeInvisible(next?.name ?? ''))],
+    [outgoing.isTyped, HANDOVER.needSignature(operator?.name ?? '')],
+    [incoming.isTyped, HANDOVER.needSignature(next?.name ?? '')],
   );
   return (
     <FormDialog
@@ -65,7 +64,7 @@ export function HandoverDialog({ run, view, onClose }: { run: RunSession; view: 
       wide
       onClose={onClose}
       id={`handover ${to} ${view.handovers.length}`}
-      label={next === null ? HANDOVER.submit : HANDOVER.submitTo(escapeInvisible(next.name))}
+      label={next === null ? HANDOVER.submit : HANDOVER.submitTo(next.name)}
       missing={missing}
       submit={{ run: send, busy: run.busy, error: run.error }}
       error={people.error}
@@ -79,14 +78,14 @@ export function HandoverDialog({ run, view, onClose }: { run: RunSession; view: 
       <div className="two-sign">
         <div className="slot">
           <div className="who">
-            {escapeInvisible(operator?.name ?? HANDOVER.nobody)}
+            {operator?.name ?? HANDOVER.nobody}
             <span className="end">{HANDOVER.handsOver}</span>
           </div>
           <PassphraseField label={HANDOVER.oldPassphrase} {...outgoing.field} />
         </div>
         <div className="slot">
           <div className="who">
-            {next === null ? HANDOVER.whoTakesOver : escapeInvisible(next.name)}
+            {next === null ? HANDOVER.whoTakesOver : next.name}
             <span className="end">{HANDOVER.takesOver}</span>
           </div>
           <SelectField

@@ -7,7 +7,6 @@ import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { useDraft } from '../../../drafts.ts';
 import { useEngine } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { InterruptedStepNotice } from '../InterruptedStepNotice.tsx';
 import { FAILURE } from '../texts.ts';
 import type { StepDialogProps } from '../use-run.ts';
@@ -76,7 +75,7 @@ export function OutcomeDialog({ run, view, step, onClose }: StepDialogProps) {
       {surviving.length > 0 && (
         <Notice tone="amber">
           <b className="med">{OUTCOME.stillRunning}</b>{' '}
-          {OUTCOME.processes(surviving.map(({ what, pid }) => FAILURE.process(escapeInvisible(what), pid)).join(', '))}
+          {OUTCOME.processes(surviving.map(({ what, pid }) => FAILURE.process(what, pid)).join(', '))}
           <div className="row gap-top">
             {view.resumable === true && <Button onPress={run.resume}>{RESUME.submit(true)}</Button>}
             <Button

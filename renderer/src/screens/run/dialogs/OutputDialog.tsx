@@ -7,7 +7,6 @@ import { DialogBox } from '../../../components/DialogBox.tsx';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { TextField } from '../../../components/Fields.tsx';
 import { useEngine, useQuery } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { colouredPieces, MOST_MATCHES, PAGE_BYTES, searchOutput, wholeLines } from './output-text.ts';
 import { FULL_OUTPUT } from './texts.ts';
 
@@ -67,7 +66,7 @@ export function OutputDialog({ view, step, onClose }: { view: RunView; step: Ste
   }, [pieces, isBackwards, isSearching]);
   return (
     <DialogBox
-      title={FULL_OUTPUT.title(step.number, escapeInvisible(step.title))}
+      title={FULL_OUTPUT.title(step.number, step.title)}
       wide
       onClose={onClose}
       actions={

@@ -9,7 +9,6 @@ import type { RunSession } from '../use-run.ts';
 import { RESUME, whatHappened, RUNBOOK_VERSIONS, stepName } from './texts.ts';
 import { Pairs } from '../../../components/SideSection.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 
 /** What a person says before a run goes on: who operates a live one that nobody works on, and which text of an edited runbook counts. */
 export function ResumeDialog({
@@ -81,7 +80,7 @@ function EditedRunbookChoice({
   if (edited.problem !== null)
     return (
       <Notice tone="amber">
-        <b className="med">{RESUME.unusable}</b> {RESUME.keepsOldText(escapeInvisible(edited.problem))}
+        <b className="med">{RESUME.unusable}</b> {RESUME.keepsOldText(edited.problem)}
       </Notice>
     );
   const rows = (['changed', 'added', 'removed', 'done'] as const)

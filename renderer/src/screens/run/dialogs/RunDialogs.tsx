@@ -15,7 +15,6 @@ import { TextArea, TextField, SelectField } from '../../../components/Fields.tsx
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { useDraft } from '../../../drafts.ts';
 import { FORM } from '../../../components/texts.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { JumpedSteps } from '../JumpedSteps.tsx';
 import { ChangeDialog } from '../unplanned/ChangeDialog.tsx';
 import { CommandDialog } from '../unplanned/CommandDialog.tsx';
@@ -144,7 +143,7 @@ function ReasonDialog({ run, step, verb, onClose }: StepDialogProps & { verb: Re
       submit={submission(run, { do: verb, step: step.id, reason }, forget, onClose)}
     >
       <p>
-        <b className="med">{escapeInvisible(step.title)}.</b> {words.consequence}
+        <b className="med">{step.title}.</b> {words.consequence}
       </p>
       <TextArea label={words.question} hint={FORM.reasonHint} value={reason} onChange={setReason} autoFocus />
     </FormDialog>

@@ -5,7 +5,6 @@ import { CheckField, memberOf } from '../../../components/Fields.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { useQuery } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { submission, type RunSession } from '../use-run.ts';
 import { servicesOfRunbook } from './runbook-services.ts';
 import { SERVICES_DOWN, describeService } from './texts.ts';
@@ -36,7 +35,7 @@ export function ServicesDownDialog({ run, view, onClose }: { run: RunSession; vi
               label={
                 <span className="row wrap">
                   <Glyph shape={is ? 'dead' : 'alive'} tone={is ? 'red' : 'green'} />
-                  <b className="med">{escapeInvisible(row.name)}</b>
+                  <b className="med">{row.name}</b>
                   <span className="t2">{SERVICES_DOWN.status(is)}</span>
                   <span className="s12 t3">{describeService(row)}</span>
                 </span>

@@ -1,6 +1,6 @@
 /** Stored output as text to read: pages of whole lines, its colours, and the lines that hold a word. */
 import type { GlyphTone } from '../../../components/Glyph.tsx';
-import { toPlainLines } from '../../../escape-invisible.ts';
+import { toPlainLines } from '../../../plain-lines.ts';
 
 export const PAGE_BYTES = 128 * 1024;
 export const MOST_MATCHES = 1000;

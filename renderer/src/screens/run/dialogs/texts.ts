@@ -3,7 +3,6 @@ import type { Person } from '../../../../../electron/contract/record.ts';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { formatBytes, pluralize } from '../../../../../electron/contract/wording.ts';
 import { FORM } from '../../../components/texts.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import type { RunbookService } from './runbook-services.ts';
 import { firstOutageTime } from '../../../../../electron/contract/outage-correction.ts';
 
@@ -46,7 +45,7 @@ export function enrolledTooLate(
   if (mode !== 'live' || !isLate(person)) return null;
   if (people.every(isLate))
     return 'Everybody on this laptop was enrolled after the outage began. The approval counts, and the report mentions it.';
-  return `${escapeInvisible(person.name)} was enrolled after the outage began. Somebody who was enrolled earlier must confirm this person’s identity first, under This laptop, People.`;
+  return `${person.name} was enrolled after the outage began. Somebody who was enrolled earlier must confirm this person’s identity first, under This laptop, People.`;
 }
 
 /** A step that cannot be undone. */
@@ -54,7 +53,7 @@ export const NO_RETURN = {
   whatRuns: (commands: number) => (commands === 0 ? 'No program runs. A person does it.' : 'This command will run'),
   confirm: (id: string) => `Type “${id}” to confirm`,
   warning: 'This cannot be undone.',
-  destructive: (why: string) => `Read the command before you run it: ${escapeInvisible(why)}.`,
+  destructive: (why: string) => `Read the command before you run it: ${why}.`,
   simulated: 'Simulated: nothing runs.',
   needId: (id: string) => `Type “${id}”.`,
 };
@@ -87,7 +86,7 @@ export const OUTCOME = {
   dialog: { escape: 'decide later', label: 'Save the outcome' },
   title: (number: number) => `What happened in step ${number}?`,
   introduction: (reason: string | undefined) =>
-    `${reason === undefined ? 'Blackstart stopped during this step' : escapeInvisible(reason)}. Before you answer, look at the system to see what the step has changed.`,
+    `${reason === undefined ? 'Blackstart stopped during this step' : reason}. Before you answer, look at the system to see what the step has changed.`,
   interruptedCommand: 'The command that was interrupted',
   stillRunning: 'Still running:',
   processes: (names: string) =>
@@ -223,7 +222,7 @@ export function describeService({ needed, otherwise, tells }: RunbookService): s
   const parts = [
     needed.length === 0 ? null : `needed by ${steps(needed)}`,
     otherwise.length === 0 ? null : `alternative in ${steps(otherwise)}`,
-    tells.length === 0 ? null : `used to notify ${tells.map(escapeInvisible).join(', ')}`,
+    tells.length === 0 ? null : `used to notify ${tells.join(', ')}`,
   ].filter((part) => part !== null);
   return parts.length === 0 ? 'no step needs it' : parts.join('; ');
 }
@@ -293,9 +292,7 @@ export function whatHappened({ state }: RunView): string {
 export const ABORT = {
   dialog: { title: 'Abort the run', escape: 'continue the run', label: 'Abort the run' },
   stops: (steps: readonly StepView[]) =>
-    steps
-      .map(({ number, title }) => `Step ${number} ${escapeInvisible(title)} stops, with everything it started.`)
-      .join(' '),
+    steps.map(({ number, title }) => `Step ${number} ${title} stops, with everything it started.`).join(' '),
   consequence: (isRehearsal: boolean) =>
     `What was done stays done${isRehearsal ? '; its temporary servers and folders are removed' : ''}. You cannot resume an aborted run. Its record is kept.`,
   confirm: 'Type “abort” to confirm',
@@ -305,5 +302,5 @@ export const ABORT = {
 
 export function stepName(view: RunView, id: string): string {
   const step = view.steps.find((candidate) => candidate.id === id);
-  return step === undefined ? id : `${step.number} ${escapeInvisible(step.title)}`;
+  return step === undefined ? id : `${step.number} ${step.title}`;
 }

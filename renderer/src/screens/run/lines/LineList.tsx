@@ -6,7 +6,6 @@ import { formatDuration } from '../../../../../electron/contract/wording.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { StatusIcon } from '../../../components/StatusLabels.tsx';
 import { stepStatusLabel } from '../../../components/texts.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { neighbour, useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { useNow } from '../../../use-now.ts';
 import { formatHourMinute, formatStepClock } from '../../../wording.ts';
@@ -67,13 +66,9 @@ function StepRow({ view, step, isShown, onSelect }: StepsProps & { step: StepVie
     <button ref={row} type="button" className="line-step" aria-pressed={isShown} onClick={() => onSelect(step.id)}>
       <StatusIcon state={stepStatusLabel(step)} />
       <span className="no">{step.number}</span>
-      <span>{escapeInvisible(step.title)}</span>
+      <span>{step.title}</span>
       <span className="result">
-        {isWorking(step) ? (
-          <StepProgress key={step.attempts} run={view.id} step={step} />
-        ) : (
-          escapeInvisible(summariseStep(step))
-        )}
+        {isWorking(step) ? <StepProgress key={step.attempts} run={view.id} step={step} /> : summariseStep(step)}
       </span>
       <span className="tm">{spent === null ? formatStepTime(step) : formatStepClock(spent)}</span>
     </button>
@@ -116,7 +111,7 @@ function LineHead({ line, isOpen, onOpen }: { line: RunLine; isOpen: boolean; on
     <button type="button" className="line-head" aria-expanded={isOpen} onClick={onOpen}>
       <Glyph shape={shape} tone={tone} size={24} />
       <span className="no">{line.number}</span>
-      <span className="line-title">{escapeInvisible(line.title)}</span>
+      <span className="line-title">{line.title}</span>
       <span className={`line-status ${tone === 'grey' ? 't3' : 'tx'}`}>
         {status === 'pending' && forecast_start !== null ? LINES.from(formatHourMinute(forecast_start)) : word}
         {status === 'partial' && leftOut > 0 && <span className="block s12 t3">{LINES.stepsLeftOut(leftOut)}</span>}

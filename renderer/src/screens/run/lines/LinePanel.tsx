@@ -13,7 +13,6 @@ import { StepCommands } from '../StepCommands.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { Prose } from '../../../components/Prose.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import { useNow } from '../../../use-now.ts';
 import { formatHourMinute } from '../../../wording.ts';
@@ -33,7 +32,7 @@ function PlannedSteps({ steps }: { steps: readonly StepView[] }) {
           <li key={step.id}>
             <div className="row">
               <span className="t3 tn">{step.number}</span>
-              <b className="med grow">{escapeInvisible(step.title)}</b>
+              <b className="med grow">{step.title}</b>
               <span className="s13 tx c-amber nw">{step.simulated ? LINE_PANEL.onlyRead : outlookOf(step)}</span>
             </div>
             <Prose text={step.prose} />
@@ -70,8 +69,8 @@ function Found({ lines }: { lines: readonly RunLine[] }) {
       {facts.slice(-SHOWN_FACTS).map(({ id, number, title, actual }) => (
         <p key={id} className="row">
           <Glyph tone="green" />
-          <span className="cut grow" title={escapeInvisible(actual)}>
-            <span className="t3">{escapeInvisible(title)}:</span> {escapeInvisible(actual)}
+          <span className="cut grow" title={actual}>
+            <span className="t3">{title}:</span> {actual}
           </span>
           <span className="s13 t3 nw">{LINE_PANEL.inLine(number)}</span>
         </p>
@@ -85,12 +84,12 @@ function ComingStops({ lines, now }: { lines: readonly RunLine[]; now: number })
   if (next === undefined) return <p className="coming t2">{LINE_PANEL.nothingAhead}</p>;
   return (
     <section className="line-facts coming">
-      <p className="next-stop">{LINE_PANEL.needsYou((next.at - now) / 1000, escapeInvisible(next.title))}</p>
+      <p className="next-stop">{LINE_PANEL.needsYou((next.at - now) / 1000, next.title)}</p>
       {later.length > 0 && <p className="label">{LINE_PANEL.afterThat}</p>}
       {later.slice(0, SHOWN_STOPS).map(({ step, title, at }) => (
         <p key={step.id} className="row">
           <span className="t2 tn">{formatHourMinute(at)}</span>
-          {escapeInvisible(title)}
+          {title}
           {cannotBeUndone(step) && <span className="s13 tx c-amber nw">{LINES.noUndo}</span>}
         </p>
       ))}
@@ -105,7 +104,7 @@ function Elsewhere({ step, onSelect }: { step: StepView; onSelect(id: string): v
   return (
     <Notice tone={hasFailed ? 'red' : 'amber'}>
       <div className="row" role="status">
-        <span className="grow">{LINE_PANEL.elsewhere(hasFailed, step.number, escapeInvisible(step.title))}</span>
+        <span className="grow">{LINE_PANEL.elsewhere(hasFailed, step.number, step.title)}</span>
         <Button letter="G" onPress={() => onSelect(step.id)}>
           {LINE_PANEL.goThere}
         </Button>
@@ -145,7 +144,7 @@ export function LinePanel({ view, step, children, onSelect }: LinePanelProps) {
     return (
       <>
         <Head
-          title={LINE_PANEL.title(line.number, escapeInvisible(line.title))}
+          title={LINE_PANEL.title(line.number, line.title)}
           detail={LINE_PANEL.introduction(ahead.filter(needsPerson).length)}
         />
         <PlannedSteps steps={ahead} />

@@ -6,7 +6,6 @@ import { DialogBox } from '../../../components/DialogBox.tsx';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { StatusIcon } from '../../../components/StatusLabels.tsx';
 import { stepStatusLabel } from '../../../components/texts.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
 import type { RunDialog } from '../dialogs/RunDialogs.tsx';
 import { SidePanel } from '../SidePanel.tsx';
@@ -45,7 +44,7 @@ export function OutsideLines({ run, view, step, onSelect, onDialog }: LineListPr
         <button type="button" className="outside is-due" onClick={() => onSelect(message.id)}>
           <Glyph shape="needs" tone="amber" />
           <b className="med">{LINES.notify(messages.length)}</b>
-          <span className="cut grow">{messages.map(({ title }) => escapeInvisible(title)).join(' · ')}</span>
+          <span className="cut grow">{messages.map(({ title }) => title).join(' · ')}</span>
           <kbd>M</kbd>
         </button>
       )}
@@ -53,14 +52,14 @@ export function OutsideLines({ run, view, step, onSelect, onDialog }: LineListPr
         <button type="button" className="outside" onClick={() => onSelect(cleanup.id)}>
           <StatusIcon state={stepStatusLabel(cleanup)} />
           <b className="med">{LINES.cleanup}</b>
-          <span className="cut grow">{escapeInvisible(cleanup.title)}</span>
+          <span className="cut grow">{cleanup.title}</span>
         </button>
       )}
       {warning !== undefined && (
         <button type="button" className="outside" onClick={showDetails}>
           <Glyph shape="overridden" tone="amber" />
           <b className="med">{LINES.warnings(view.lookout.length)}</b>
-          <span className="cut grow">{escapeInvisible(warning)}</span>
+          <span className="cut grow">{warning}</span>
         </button>
       )}
       <div className="line-keys">

@@ -1,6 +1,5 @@
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { formatOneLine } from '../../../command-line.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import type { RunDialog } from '../dialogs/RunDialogs.tsx';
 import { LiveOutput } from '../LiveOutput.tsx';
 import { LINE_PANEL } from './texts.ts';
@@ -16,7 +15,7 @@ export function WatchedStep({
   step: StepView;
   onDialog(dialog: RunDialog): void;
 }) {
-  const title = LINE_PANEL.watched(step.state === 'running', step.number, escapeInvisible(step.title));
+  const title = LINE_PANEL.watched(step.state === 'running', step.number, step.title);
   const command = `$ ${currentCommands(step).map(formatOneLine).join(' | ')}`;
   return (
     <section className="watched" aria-label={title}>

@@ -1,6 +1,5 @@
 import type { StepView } from '../../../../../electron/contract/run.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { APPROVALS } from './texts.ts';
 
 /** Who has approved or refused so far, and who may. */
@@ -10,9 +9,7 @@ export function ApprovalsGiven({ step }: { step: StepView }) {
   return (
     <section className="ask">
       {needed !== null && (
-        <p className="s13 t2">
-          {APPROVALS.needed(needed.quorum, needed.by.map(escapeInvisible).join(', '), needed.not_self)}
-        </p>
+        <p className="s13 t2">{APPROVALS.needed(needed.quorum, needed.by.join(', '), needed.not_self)}</p>
       )}
       <ul className="plainlist">
         {step.approvals.map((approval) => (
@@ -21,7 +18,7 @@ export function ApprovalsGiven({ step }: { step: StepView }) {
               shape={approval.verdict === 'approved' ? 'confirmed' : 'failed'}
               tone={approval.verdict === 'approved' ? 'green' : 'red'}
             />
-            <b className="med">{escapeInvisible(approval.name)}</b>
+            <b className="med">{approval.name}</b>
             <span className="t2">{APPROVALS.given(approval)}</span>
           </li>
         ))}

@@ -3,7 +3,6 @@ import { Button } from '../../../components/Buttons.tsx';
 import { CheckField, TextField } from '../../../components/Fields.tsx';
 import { firstMissing } from '../../../components/FormDialog.tsx';
 import { useEngine } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { useStepForm } from '../step-form.ts';
 import type { QuestionProps } from './question-of.ts';
 import { QUESTION } from './texts.ts';
@@ -53,13 +52,13 @@ export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
   };
   return (
     <section className="ask" ref={place}>
-      <h2 className="s16">{QUESTION.confirmThat(escapeInvisible(asks.confirm))}</h2>
+      <h2 className="s16">{QUESTION.confirmThat(asks.confirm)}</h2>
       {asks.checklist.length > 0 && (
         <div className="ticks">
           {asks.checklist.map((item, index) => (
             <CheckField
               key={index}
-              label={escapeInvisible(item)}
+              label={item}
               value={ticked[index] ?? false}
               onChange={(isOn) => tick(index, isOn)}
             />
@@ -77,7 +76,7 @@ export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
           <Button onPress={add}>{QUESTION.addEvidence(asks.evidence === 'photo')}</Button>
           {files.map((file) => (
             <span className="mono s12" key={file}>
-              {escapeInvisible(file)}
+              {file}
             </span>
           ))}
         </div>

@@ -4,7 +4,6 @@ import { takeBytes } from '../../../components/Fields.tsx';
 import { SecretField } from '../../../components/SecretField.tsx';
 import { CeremonyDialog } from '../../escrow/ceremony/CeremonyDialog.tsx';
 import { useQuery } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { useStepForm } from '../step-form.ts';
 import type { QuestionProps } from './question-of.ts';
@@ -47,22 +46,15 @@ export function SecretQuestion({ run, step, asks }: QuestionProps<'secret'>) {
   const others = asks.sources.filter((source) => source !== 'prompt' && source !== `escrow ${key ?? ''}`);
   return (
     <section className="ask">
-      <h2 className="s16">{escapeInvisible(asks.prompt)}</h2>
+      <h2 className="s16">{asks.prompt}</h2>
       {key !== null && (
         <div className="row wrap">
-          <span className="s13 t2">{SECRET.inEscrow(<span className="mono">{escapeInvisible(key)}</span>)}</span>
+          <span className="s13 t2">{SECRET.inEscrow(<span className="mono">{key}</span>)}</span>
           <Button onPress={() => setMeeting(true)}>{SECRET.startCeremony}</Button>
         </div>
       )}
-      {others.length > 0 && asks.sources.length > 1 && (
-        <p className="s13 t2">{SECRET.notFound(others.map(escapeInvisible).join(', '))}</p>
-      )}
-      <SecretField
-        label={SECRET.label(key === null, escapeInvisible(asks.secret))}
-        field={field}
-        bytes={bytes}
-        onBytes={setBytes}
-      />
+      {others.length > 0 && asks.sources.length > 1 && <p className="s13 t2">{SECRET.notFound(others.join(', '))}</p>}
+      <SecretField label={SECRET.label(key === null, asks.secret)} field={field} bytes={bytes} onBytes={setBytes} />
       {meeting && key !== null && (
         <CeremonyDialog
           keyId={key}

@@ -1,7 +1,6 @@
 /** What the step asks of a person, by what it waits for. */
 import { useState } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import type { RunSession } from '../use-run.ts';
 import { ManualQuestion } from './ManualQuestion.tsx';
 import { SecretQuestion } from './SecretQuestion.tsx';
@@ -42,7 +41,7 @@ export function StepQuestion({ run, view, step }: { run: RunSession; view: RunVi
     case 'third-party':
     case null:
       return asks?.kind === 'decide' && step.state === 'pending' ? (
-        <p className="prose t2">{QUESTION.preview(escapeInvisible(asks.question))}</p>
+        <p className="prose t2">{QUESTION.preview(asks.question)}</p>
       ) : null;
   }
 }
@@ -54,7 +53,7 @@ function AttestQuestion({ run, step, asks }: QuestionProps<'attest'>) {
   });
   return (
     <section className="ask">
-      <h2 className="s16">{escapeInvisible(asks.statement)}</h2>
+      <h2 className="s16">{asks.statement}</h2>
       <TextField label={QUESTION.reason} required value={note} onChange={setNote} />
     </section>
   );
@@ -64,7 +63,7 @@ function DecideQuestion({ run, step, asks }: QuestionProps<'decide'>) {
   const [option, setOption] = useState('');
   const chosen = asks.options.find((candidate) => candidate.id === option);
   useStepForm(
-    chosen === undefined ? null : QUESTION.decide(escapeInvisible(chosen.label)),
+    chosen === undefined ? null : QUESTION.decide(chosen.label),
     chosen === undefined ? QUESTION.chooseOption : null,
     () => {
       if (chosen !== undefined) void run.send({ do: 'decide', step, option: chosen.id });
@@ -74,13 +73,13 @@ function DecideQuestion({ run, step, asks }: QuestionProps<'decide'>) {
   const Choice = run.view?.pace === undefined ? RadioField<string> : NumberedChoice;
   return (
     <section className="ask">
-      <h2 className="s16">{escapeInvisible(asks.question)}</h2>
+      <h2 className="s16">{asks.question}</h2>
       <Choice
-        legend={escapeInvisible(asks.question)}
+        legend={asks.question}
         hideLegend
         value={option}
         onChange={setOption}
-        options={asks.options.map((candidate) => ({ value: candidate.id, label: escapeInvisible(candidate.label) }))}
+        options={asks.options.map((candidate) => ({ value: candidate.id, label: candidate.label }))}
       />
     </section>
   );
@@ -96,13 +95,11 @@ function NotifyQuestion({ run, view, step, asks }: QuestionProps<'notify'> & { v
   });
   return (
     <section className="ask">
-      <h2 className="s16">{QUESTION.notify(escapeInvisible(title))}</h2>
+      <h2 className="s16">{QUESTION.notify(title)}</h2>
       <NotifyForm notification={notification} lead={false} />
       {notification.channel !== null && (
         <div>
-          <Button onPress={notification.recordNotReached}>
-            {QUESTION.noAnswer(escapeInvisible(notification.channel))}
-          </Button>
+          <Button onPress={notification.recordNotReached}>{QUESTION.noAnswer(notification.channel)}</Button>
         </div>
       )}
     </section>

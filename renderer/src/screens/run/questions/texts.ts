@@ -2,7 +2,6 @@
 import type { ReactNode } from 'react';
 import type { StepView } from '../../../../../electron/contract/run.ts';
 import { formatUtcTime } from '../../../../../electron/contract/wording.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { rich } from '../../../rich.ts';
 
 /** A step that needs approvals. */
@@ -10,7 +9,7 @@ export const APPROVALS = {
   needed: (quorum: number, roles: string, notSelf: boolean) =>
     `Needs ${quorum === 1 ? 'one approval' : `${quorum} approvals by different people`}. Role: ${roles}.${notSelf ? ' The operator cannot approve it.' : ''}`,
   given: ({ role, verdict, at, unattended, reason }: StepView['approvals'][number]) =>
-    `${escapeInvisible(role)}, ${verdict} at ${formatUtcTime(at)} UTC${unattended ? ', unattended' : ''}${reason === undefined ? '' : `: ${escapeInvisible(reason)}`}`,
+    `${role}, ${verdict} at ${formatUtcTime(at)} UTC${unattended ? ', unattended' : ''}${reason === undefined ? '' : `: ${reason}`}`,
 };
 
 /** Steps to sign off, decide, do by hand or notify. */

@@ -8,7 +8,6 @@ import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 import { FORM } from '../../../components/texts.ts';
 import { useQuery } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { parseMillis } from '../../../wording.ts';
 import { CopyChoice } from '../../start/CopyChoice.tsx';
 import { PlaceTests } from '../../start/PlaceTests.tsx';
@@ -68,7 +67,7 @@ export function ChangeDialog({ run, view, step, name, onClose }: ChangeDialogPro
       {value.refusal === null ? (
         <NewValue key={chosen} view={view} value={value} now={typed ?? value.value} onChange={setTyped} />
       ) : (
-        <Notice tone="amber">{escapeInvisible(value.refusal)}</Notice>
+        <Notice tone="amber">{value.refusal}</Notice>
       )}
       {done.map((one) => (
         <CheckField key={one.id} label={CHANGE.repeat(one)} {...memberOf(repeat, one.id, setTicked)} />
@@ -108,7 +107,7 @@ function NewValue({
         label={CHANGE.now}
         value={now}
         onChange={onChange}
-        options={value.choices.map((one) => ({ value: one, label: escapeInvisible(one) }))}
+        options={value.choices.map((one) => ({ value: one, label: one }))}
       />
     );
   const test = (): void => setTested(isOwn && !value.is_copy && now !== value.value ? now.trim() : null);

@@ -6,7 +6,7 @@ import { Button } from '../../../components/Buttons.tsx';
 import { PassphraseField, SelectField, TextArea, usePassphrase } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { Flag } from '../../../components/StatusLabels.tsx';
-import { escapeInvisible, toPlainLines } from '../../../escape-invisible.ts';
+import { toPlainLines } from '../../../plain-lines.ts';
 import type { RunSession } from '../use-run.ts';
 import { TERMINAL_SIZE, TerminalDialog } from './TerminalDialog.tsx';
 import { COMMAND, TERMINAL } from './texts.ts';
@@ -102,7 +102,7 @@ function Transcript({ run, commands }: { run: RunSession; commands: readonly Com
               <Flag tone={isTerminal && state === 'succeeded' ? 'grey' : TONES[state]}>{COMMAND.state(command)}</Flag>
             </div>
             <pre translate="no">
-              <b className="semi">{escapeInvisible(describeCommand(command))}</b>
+              <b className="semi">{describeCommand(command)}</b>
               {output !== '' && `\n${toPlainLines(output)}`}
             </pre>
             {kept !== null && <span className="s12 t2">{COMMAND.kept}</span>}

@@ -5,7 +5,6 @@ import { DialogBox } from '../../../components/DialogBox.tsx';
 import { Prose } from '../../../components/Prose.tsx';
 import { StatusWord } from '../../../components/StatusLabels.tsx';
 import { stepStatusLabel } from '../../../components/texts.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { APPROVAL } from '../dialogs/texts.ts';
 import { StepCommands } from '../StepCommands.tsx';
 import { READING } from './texts.ts';
@@ -17,7 +16,7 @@ export function RunbookDialog({ view, step, onClose }: { view: RunView; step: St
     list.current?.querySelector('[aria-current]')?.scrollIntoView({ block: 'start' });
   }, []);
   return (
-    <DialogBox title={READING.title(view.title)} wide actions={null} onClose={onClose}>
+    <DialogBox title={view.title} wide actions={null} onClose={onClose}>
       <ol ref={list} className="whole-runbook" tabIndex={0} aria-label={READING.region}>
         {view.steps
           .filter(({ off_path }) => off_path !== true)
@@ -25,7 +24,7 @@ export function RunbookDialog({ view, step, onClose }: { view: RunView; step: St
             <li key={one.id} aria-current={one.id === step?.id ? 'step' : undefined}>
               <div className="row">
                 <h2 className="grow">
-                  {one.number}&ensp;{escapeInvisible(one.title)}
+                  {one.number}&ensp;{one.title}
                 </h2>
                 <StatusWord state={stepStatusLabel(one)} />
               </div>

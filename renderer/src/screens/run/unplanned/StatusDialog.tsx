@@ -4,7 +4,6 @@ import type { RunView } from '../../../../../electron/contract/run.ts';
 import { describeDueAudiences, draftStatus } from '../../../../../electron/contract/run/status-text.ts';
 import { TextArea, TextField } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing, useForm } from '../../../components/FormDialog.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { useNow } from '../../../use-now.ts';
 import { type RunSession, submission } from '../use-run.ts';
 import { STATUS } from './texts.ts';
@@ -41,7 +40,7 @@ export function StatusDialog({ run, view, onClose }: { run: RunSession; view: Ru
       </div>
       <TextArea {...STATUS.text} rows={5} value={text} onChange={setEdited} />
       <TextField {...STATUS.whom} {...field('whom')} />
-      {due !== null && <p className="s13 t2">{escapeInvisible(due)}</p>}
+      {due !== null && <p className="s13 t2">{due}</p>}
     </FormDialog>
   );
 }

@@ -1,7 +1,6 @@
 /** The values that a failed step has used, each with the way to change it. */
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { Button } from '../../../components/Buttons.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { takesNoCommands } from '../allowed-actions.ts';
 import type { RunDialog } from '../dialogs/RunDialogs.tsx';
 import { sortValues } from '../../../../../electron/contract/run/sort-values.ts';
@@ -15,10 +14,8 @@ export function WaysOn({ view, step, onDialog }: { view: RunView; step: StepView
       <h2 className="suspects">{WAYS.title}</h2>
       {used.map((value) => (
         <div key={value.name} className="row">
-          <span className="t2">{escapeInvisible(value.label)}</span>
-          <span className="mono s12 grow anywhere">
-            {value.value === '' ? WAYS.notSet : escapeInvisible(value.value)}
-          </span>
+          <span className="t2">{value.label}</span>
+          <span className="mono s12 grow anywhere">{value.value === '' ? WAYS.notSet : value.value}</span>
           <Button
             {...(value.is_copy ? {} : { label: WAYS.changeNamed(value) })}
             onPress={() => onDialog({ kind: 'change', name: value.name })}

@@ -7,7 +7,6 @@ import {
   type ValueView,
 } from '../../../../../electron/contract/run/unplanned.ts';
 import { toSentence } from '../../../../../electron/contract/wording.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { formatHourMinute } from '../../../wording.ts';
 
 export const TOOLS = {
@@ -23,7 +22,7 @@ export const TOOLS = {
 export const WAYS = {
   title: 'Is one of the values of this step wrong?',
   change: 'Change…',
-  changeNamed: ({ label }: ValueView) => `Change: ${escapeInvisible(label)}`,
+  changeNamed: ({ label }: ValueView) => `Change: ${label}`,
   otherCopy: 'Take another copy…',
   notSet: 'not set',
 };
@@ -31,11 +30,10 @@ export const WAYS = {
 export const CHANGE = {
   title: 'Change a value',
   which: 'Value',
-  option: ({ label, value }: ValueView) => escapeInvisible(`${label}: ${value === '' ? 'not set' : value}`),
+  option: ({ label, value }: ValueView) => `${label}: ${value === '' ? 'not set' : value}`,
   now: 'New value',
   reason: { label: 'Why?', hint: 'The record keeps both values, with your name.' },
-  repeat: ({ number, title }: StepView) =>
-    `Step ${number}, ${escapeInvisible(title)}, has used the old value. Do it again.`,
+  repeat: ({ number, title }: StepView) => `Step ${number}, ${title}, has used the old value. Do it again.`,
   submit: (step: StepView | null) => (step === null ? 'Change the value' : `Change it and repeat step ${step.number}`),
   staysOnServer: 'Unless the restore is repeated, the server keeps the backup that was restored first.',
   needValue: 'Enter another value.',
@@ -46,21 +44,21 @@ export const COMMAND = {
   title: 'Run a command',
   escape: 'back to the run',
   where: 'Where',
-  target: ({ title, language }: CommandTarget) => `${escapeInvisible(title)} (${language === 'sql' ? 'SQL' : 'shell'})`,
+  target: ({ title, language }: CommandTarget) => `${title} (${language === 'sql' ? 'SQL' : 'shell'})`,
   text: (target: CommandTarget | undefined) => ({
-    label: `${target?.language === 'sql' ? 'SQL' : 'Command'} on ${escapeInvisible(target?.title ?? '')}`,
+    label: `${target?.language === 'sql' ? 'SQL' : 'Command'} on ${target?.title ?? ''}`,
     hint: 'This acts for real, and its text stays in the record. For a password, write $PASSWORD: you then type it hidden.',
   }),
   password: 'Password',
   submit: 'Run it',
   stop: 'Stop it',
   earlier: 'Commands of this run',
-  head: ({ at, by, target }: CommandView) => escapeInvisible(`${formatHourMinute(at)} ${by}, on ${target.title}`),
+  head: ({ at, by, target }: CommandView) => `${formatHourMinute(at)} ${by}, on ${target.title}`,
   state: ({ state, end, terminal }: CommandView) =>
     ({
       running: 'Running',
       succeeded: terminal === true ? 'Closed' : 'Ended without error',
-      failed: escapeInvisible(toSentence(end?.problem ?? 'Failed')),
+      failed: toSentence(end?.problem ?? 'Failed'),
       unknown: 'Blackstart stopped while it ran',
     })[state],
   keep: 'Keep this output in the record',
@@ -72,7 +70,7 @@ export const COMMAND = {
 
 export const TERMINAL = {
   open: 'Open a terminal there',
-  title: (command: CommandView) => escapeInvisible(describeCommand(command)),
+  title: (command: CommandView) => describeCommand(command),
   label: 'Terminal',
   hint: 'This acts for real. The record says that you opened it, and not what you type.',
   typing: 'It takes all keys. F6 leaves it.',
@@ -93,6 +91,5 @@ export const STATUS = {
 };
 
 export const READING = {
-  title: (title: string) => escapeInvisible(title),
   region: 'All steps, with the values of this run',
 };

@@ -5,7 +5,6 @@ import { toWrittenInject } from '../../../../../electron/contract/tabletop/writt
 import { SelectField } from '../../../components/Fields.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
 import { useQuery } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { missingInInject } from '../inject-draft.ts';
 import { InjectForm } from '../InjectForm.tsx';
 import { submission, type TabletopDialogProps, type TabletopSession } from '../use-exercise.ts';
@@ -16,7 +15,7 @@ function stepOptions({ view }: TabletopSession): { value: string; label: string 
   return view.steps
     .map(({ id, number, title }) => ({
       value: id.split('/').at(-1) ?? id,
-      label: `${number} ${escapeInvisible(title)}`,
+      label: `${number} ${title}`,
     }))
     .filter(({ value }, index, all) => all.findIndex((other) => other.value === value) === index);
 }
@@ -50,7 +49,7 @@ export function AddInjectDialog({ table, onClose }: TabletopDialogProps) {
         label={ADD_INJECT.startFrom}
         value={inject.stock ?? ''}
         onChange={choose}
-        options={[ADD_INJECT.own, ...offered.map(({ id, title }) => ({ value: id, label: escapeInvisible(title) }))]}
+        options={[ADD_INJECT.own, ...offered.map(({ id, title }) => ({ value: id, label: title }))]}
       />
       <InjectForm key={inject.id} inject={inject} onChange={setInject} steps={stepOptions(table)} />
     </FormDialog>

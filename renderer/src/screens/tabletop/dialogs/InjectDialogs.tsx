@@ -3,7 +3,6 @@ import { parseTypedExerciseTime, formatExerciseTime } from '../../../../../elect
 import { RadioField, TextField } from '../../../components/Fields.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
 import { FORM } from '../../../components/texts.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { submission, type TabletopDialogProps } from '../use-exercise.ts';
 import { MOVE_INJECT, WITHDRAW, PLACEHOLDERS } from './texts.ts';
 
@@ -17,7 +16,7 @@ export function MoveInjectDialog({ table, inject: id, onClose }: TabletopDialogP
   const missing = way === 'at' && to_ms === null ? MOVE_INJECT.timeFormat : undefined;
   return (
     <FormDialog
-      title={MOVE_INJECT.title(escapeInvisible(inject?.title ?? id))}
+      title={MOVE_INJECT.title(inject?.title ?? id)}
       onClose={onClose}
       id={`move ${id}`}
       label={MOVE_INJECT.submit}
@@ -43,7 +42,7 @@ export function WithdrawInjectDialog({ table, inject: id, onClose }: TabletopDia
   const [reason, setReason] = useState('');
   return (
     <FormDialog
-      title={WITHDRAW.title(escapeInvisible(inject?.title ?? id))}
+      title={WITHDRAW.title(inject?.title ?? id)}
       onClose={onClose}
       id={`withdraw ${id}`}
       label={WITHDRAW.submit}

@@ -6,7 +6,6 @@ import { useNow } from '../../../use-now.ts';
 import { SelectField, TextField } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { useDraft } from '../../../drafts.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { submission, type TabletopDialogProps } from '../use-exercise.ts';
 import { NOTE, NOTE_TITLES, PLACEHOLDERS } from './texts.ts';
 
@@ -64,7 +63,7 @@ export function ExerciseNoteDialog({
               .filter(({ presence }) => presence !== 'missing')
               .map(({ name, role }) => ({
                 value: name,
-                label: `${escapeInvisible(name)}, ${escapeInvisible(role)}`,
+                label: `${name}, ${role}`,
               })),
           ]}
         />

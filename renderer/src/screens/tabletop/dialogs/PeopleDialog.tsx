@@ -5,7 +5,6 @@ import { Button } from '../../../components/Buttons.tsx';
 import { SelectField, TextField } from '../../../components/Fields.tsx';
 import { FormDialog, firstMissing } from '../../../components/FormDialog.tsx';
 import { CONTROLS } from '../../../components/texts.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { submission, type TabletopDialogProps } from '../use-exercise.ts';
 import { PEOPLE, PRESENCE } from './texts.ts';
 
@@ -64,7 +63,7 @@ export function PeopleDialog({ table, onClose }: TabletopDialogProps) {
           value={role}
           onChange={setRole}
           suggestions={roles}
-          hint={roles.length === 0 ? undefined : PEOPLE.rolesHint(roles.map(escapeInvisible).join(', '))}
+          hint={roles.length === 0 ? undefined : PEOPLE.rolesHint(roles.join(', '))}
         />
       </div>
       <div className="pair2">
@@ -75,11 +74,11 @@ export function PeopleDialog({ table, onClose }: TabletopDialogProps) {
         <tbody>
           {table.exercise.people.map((person) => (
             <tr key={person.id}>
-              <td className="med">{escapeInvisible(person.name)}</td>
-              <td>{escapeInvisible(person.role)}</td>
+              <td className="med">{person.name}</td>
+              <td>{person.role}</td>
               <td>
                 {PRESENCE.find(({ value }) => value === person.presence)?.label}
-                {person.reason === null ? '' : `: ${escapeInvisible(person.reason)}`}
+                {person.reason === null ? '' : `: ${person.reason}`}
               </td>
               <td>
                 {(person.presence === 'here' || person.presence === 'missing') && (

@@ -10,7 +10,6 @@ import { formatDuration } from '../../../../../electron/contract/wording.ts';
 import { SelectField, TextArea, TextField } from '../../../components/Fields.tsx';
 import { FormDialog, filledLines } from '../../../components/FormDialog.tsx';
 import { useQuery } from '../../../engine-context.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { submission, type TabletopDialogProps } from '../use-exercise.ts';
 import { PLAN, PLACEHOLDERS } from './texts.ts';
 
@@ -69,10 +68,7 @@ export function ExercisePlanDialog({ table, onClose }: TabletopDialogProps) {
           label={PLAN.copyPlan}
           value={reuse}
           onChange={setReuse}
-          options={[
-            PLAN.noCopy,
-            ...earlier.map((run) => ({ value: run.id, label: `${run.id} ${escapeInvisible(run.title)}` })),
-          ]}
+          options={[PLAN.noCopy, ...earlier.map((run) => ({ value: run.id, label: `${run.id} ${run.title}` }))]}
         />
       )}
       {reuse === '' && (

@@ -13,7 +13,6 @@ import type { NoteKind } from '../../../../../electron/contract/tabletop/plan.ts
 import { type TabletopDialogProps, submission } from '../use-exercise.ts';
 import { RadioField, TextField } from '../../../components/Fields.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 import { APPROVE, END } from './texts.ts';
 import { Notice } from '../../../components/StatusLabels.tsx';
 
@@ -75,7 +74,7 @@ function ApproveDialog({ table, step: id, onClose }: TabletopDialogProps & { ste
       missing={person === '' ? APPROVE.needApprover(able.length > 0) : undefined}
       submit={submission(table, onClose, { act: 'approve', step: id, person })}
     >
-      <p>{APPROVE.needed(roles.map(escapeInvisible).join(', '))}</p>
+      <p>{APPROVE.needed(roles.join(', '))}</p>
       {able.length === 0 ? (
         <p>{APPROVE.noApprover}</p>
       ) : (
@@ -86,8 +85,8 @@ function ApproveDialog({ table, step: id, onClose }: TabletopDialogProps & { ste
           autoFocus
           options={able.map(({ id: who, name, role }) => ({
             value: who,
-            label: escapeInvisible(name),
-            detail: escapeInvisible(role),
+            label: name,
+            detail: role,
           }))}
         />
       )}

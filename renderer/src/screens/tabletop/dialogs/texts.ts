@@ -1,11 +1,10 @@
 /** The texts of the dialogs of a tabletop. */
 import { type NoteKind, formatExerciseTime } from '../../../../../electron/contract/tabletop/plan.ts';
 import { pluralize } from '../../../../../electron/contract/wording.ts';
-import { escapeInvisible } from '../../../escape-invisible.ts';
 
 export const PLACEHOLDERS = { time: 'e.g. 40 min', end: 'e.g. 60 min', date: 'YYYY-MM-DD' };
 
-const quoteAll = (texts: readonly string[]): string => texts.map((text) => `“${escapeInvisible(text)}”`).join(', ');
+const quoteAll = (texts: readonly string[]): string => texts.map((text) => `“${text}”`).join(', ');
 
 /** The plan. */
 export const PLAN = {
@@ -107,7 +106,7 @@ export const NOTE = {
   who: 'Who',
   everybody: 'Everybody',
   me: 'Me',
-  about: (title: string) => `About “${escapeInvisible(title)}”`,
+  about: (title: string) => `About “${title}”`,
   ownerOptional: { label: 'Owner (optional)', hint: 'With an owner, the lesson becomes an action item.' },
   dueOptional: 'Due (optional)',
   enterNote: 'Enter a note.',
@@ -130,7 +129,7 @@ export const APPROVE = {
   noApprover: 'Nobody at the table can approve. Press Esc, then add a person with this role, or do the step later.',
   whoApproves: 'Who approves',
   absentPerson: ({ name, reason }: { name: string; reason: string | null }) =>
-    escapeInvisible(reason === null ? name : `${name} (${reason})`),
+    reason === null ? name : `${name} (${reason})`,
   absent: (names: string) => `Not available: ${names}`,
   needApprover: (canChoose: boolean) => (canChoose ? 'Choose who approves.' : 'Add a person with this role first.'),
 };

@@ -1,7 +1,5 @@
-/** Text from outside, made plain: characters that hide, reorder or imitate others are written out. */
+/** The output of a program as plain text. */
 import { escapeInvisible } from '../../electron/contract/escape-invisible.ts';
-
-export { escapeInvisible };
 
 // CSI, OSC, DCS/SOS/PM/APC strings, two-character escapes; eight-bit forms too
 // eslint cannot know that control characters are the subject here, so they are built from code points
