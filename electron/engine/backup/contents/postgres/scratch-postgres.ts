@@ -26,6 +26,11 @@ import { QueryFailed } from '../../core/restored.ts';
 
 const USER = 'postgres';
 const START_MS = 60_000;
+const BULK_LOAD_SETTINGS = {
+  wal_skip_threshold: '0', // without fsync, even a small index is cheaper outside the WAL
+  wal_init_zero: 'off',
+  min_parallel_table_scan_size: '64MB', // indexes are already built in several sessions, and a worker costs a fork
+};
 const TIMESCALE_SETTINGS = {
   shared_preload_libraries: 'timescaledb',
   'timescaledb.max_background_workers': '0', // a retention policy would delete the rows of an old dump
@@ -95,6 +100,7 @@ export async function startScratchPostgres(host: ScratchHost, options: ScratchOp
       max_wal_size: '4GB',
       maintenance_work_mem: '256MB',
       log_min_error_statement: 'panic', // a logged statement can hold a gigabyte of rows
+      ...(programs.major >= 13 ? BULK_LOAD_SETTINGS : {}),
       ...(image?.extensions.includes('timescaledb') === true ? TIMESCALE_SETTINGS : {}),
     };
     const server = await startPostgresServer(host, cluster, { withinMs: START_MS, alone, sandbox, settings });
@@ -198,6 +204,7 @@ async function initCluster(
   user: string,
 ): Promise<void> {
   const options = ['-A', 'trust', '-E', 'UTF8', '--locale=C', '--no-sync'];
+  if (programs.major >= 18) options.push('--no-data-checksums');
   const argv = [join(programs.folder, 'initdb'), '-D', folder.dataDir, '-U', user, ...options];
   const outcome = await runProgram(host, {
     ...runtime.command(account, argv, { env: clientEnv(folder) }),
@@ -214,7 +221,8 @@ async function initCluster(
 async function openDatabase(scratch: ScratchPostgres): Promise<ScratchPostgres> {
   if (scratch.database === 'postgres') return scratch;
   try {
-    await scratch.query(`CREATE DATABASE ${sqlName(scratch.database)} TEMPLATE template0`, 'postgres');
+    const strategy = scratch.programs.major >= 15 ? 'STRATEGY FILE_COPY' : '';
+    await scratch.query(`CREATE DATABASE ${sqlName(scratch.database)} TEMPLATE template0 ${strategy}`, 'postgres');
     return scratch;
   } catch (thrown) {
     await scratch.stop();

@@ -11,6 +11,9 @@ import type { ScratchFolder } from './scratch-folder.ts';
 /** Only a part of the socket's name. */
 export const SOCKET_PORT = 5432;
 
+/** Huge pages for sort memory save most of the page faults of an index build. */
+const MALLOC_TUNABLES = 'glibc.malloc.hugetlb=1';
+
 /** Where a server's data lies, and what runs on it. */
 export interface PostgresCluster {
   programs: PostgresPrograms;
@@ -36,7 +39,7 @@ export function startPostgresServer(
 ): Promise<ScratchServer> {
   const { account, folder, runtime = ON_LAPTOP } = cluster;
   const command = runtime.command(account, serverArgv(cluster, start), {
-    env: { PATH: env['PATH'] ?? '', TZ: 'UTC', ...clientEnv(folder) },
+    env: { PATH: env['PATH'] ?? '', TZ: 'UTC', GLIBC_TUNABLES: MALLOC_TUNABLES, ...clientEnv(folder) },
     dieWithParent: true,
     isolation: isolationOf(cluster, start),
   });

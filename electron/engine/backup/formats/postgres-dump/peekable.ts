@@ -11,9 +11,13 @@ export async function peekable(
     if (Buffer.isBuffer(next.value)) first.push(next.value);
   }
   const all = async function* (): AsyncGenerator<Buffer> {
-    yield* first;
-    for (let next = await rest.next(); next.done !== true; next = await rest.next())
-      if (Buffer.isBuffer(next.value)) yield next.value;
+    try {
+      yield* first;
+      for (let next = await rest.next(); next.done !== true; next = await rest.next())
+        if (Buffer.isBuffer(next.value)) yield next.value;
+    } finally {
+      await rest.return?.();
+    }
   };
   return { head: Buffer.concat(first).subarray(0, count), all: all() };
 }

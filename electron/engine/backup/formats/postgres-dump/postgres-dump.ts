@@ -13,6 +13,7 @@ import { type DumpOpener, HEAD_BYTES, jobsFor, type OpenedDump, openOrFail } fro
 import { withDump } from './pg-restore-fallback.ts';
 import { peekable } from './peekable.ts';
 import { openArchive, type Archive } from './read-archive.ts';
+import { readAhead } from './read-ahead.ts';
 import { reportTables } from './report-tables.ts';
 import { restoreDump, type RestoredDump } from './restore-dump.ts';
 import type { SqlDumpNotes } from './sql-dump-notes.ts';
@@ -264,7 +265,8 @@ async function restoreOpened(
     async () => (await openOrFail(open)).items,
     of === 'database',
   );
-  const scratch = await startScratchPostgres(context, {
+  const opened = await openOrFail(open);
+  const starting = startScratchPostgres(context, {
     user: SUPERUSER,
     database: own,
     dataParent: context.scratchDir,
@@ -272,11 +274,12 @@ async function restoreOpened(
     major,
     image,
   });
+  const items = await readAhead(opened.items, starting);
+  const scratch = await starting;
   try {
     context.progress('restoring into a scratch server');
-    const opened = await openOrFail(open);
     const restored = await restoreDump(
-      reportTables(opened.items, context.tracker),
+      reportTables(items, context.tracker),
       scratch,
       context.signal,
       jobs,
