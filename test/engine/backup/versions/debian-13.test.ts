@@ -24,12 +24,12 @@ const MAKE_BACKUPS = String.raw`
   psql shop -c 'INSERT INTO orders SELECT n, md5(n::text) FROM generate_series(2001, 3000) n'; $backrest --type=incr backup
   pg_dump -Fc -Zlz4 shop > redirected.dump; pg_dump -Fc -Zzstd shop >> appended.dump; pg_basebackup -c fast -Ft -Z zstd -D base
 
-  mariadb-install-db --no-defaults --datadir=$PWD/my --skip-test-db > /dev/null
+  mariadb-install-db --no-defaults --datadir=$PWD/my --skip-test-db --auth-root-authentication-method=normal > /dev/null
   mariadbd --no-defaults --datadir=$PWD/my --socket=$PWD/my.sock --skip-networking 2> my.log &
   until grep -q 'ready for connections' my.log; do kill -0 $!; sleep 0.1; done
-  mariadb -S my.sock -e 'CREATE DATABASE shop; USE shop; CREATE TABLE orders (id uuid PRIMARY KEY DEFAULT uuid_v7(), token text, v vector(2) NOT NULL, VECTOR INDEX (v));
+  mariadb -S my.sock -u root -e 'CREATE DATABASE shop; USE shop; CREATE TABLE orders (id uuid PRIMARY KEY DEFAULT uuid_v7(), token text, v vector(2) NOT NULL, VECTOR INDEX (v));
     INSERT INTO orders (token, v) SELECT md5(seq), vec_fromtext(concat("[1,", seq, "]")) FROM seq_1_to_3000; CREATE VIEW tokens AS SELECT token FROM orders'
-  mariadb-dump -S my.sock --single-transaction --routines shop > maria.sql; mariadb-dump -S my.sock --all-databases | gzip > maria-all.sql.gz
+  mariadb-dump -S my.sock -u root --single-transaction --routines shop > maria.sql; mariadb-dump -S my.sock -u root --all-databases | gzip > maria-all.sql.gz
 
   mkdir files; for n in $(seq 3); do seq $((n * 9000)) > files/$n.txt; done
   borg init -e none borg; borg create -C zstd borg::monday files`;
