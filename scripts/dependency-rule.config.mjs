@@ -8,7 +8,7 @@ const ROOMS = {
   escrow: '',
   backup: [
     'servers names core stock layers file-types contents sources streamed formats copies recognise applications parts',
-    'together comparison tree read judge open verify restore key-trial',
+    'together comparison tree read judge open verify plan restore key-trial',
   ].join(' '),
   proof: 'readiness prove application',
   recovery: 'incident comms copies tabletop run/rules run/steps run/unplanned run/manager',

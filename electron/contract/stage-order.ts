@@ -17,7 +17,9 @@ export const StageOrder = z.strictObject({
   replace: z.boolean().optional(),
   /** A query for the time of the newest row. */
   newest: z.string(),
-  into: z.enum(['postgres', 'mysql', 'sqlite', 'folder']),
+  into: z.enum(['postgres', 'mysql', 'mongodb', 'sqlite', 'folder']),
+  /** The dump creates its own databases. */
+  all_databases: z.literal(true).optional(),
   /** The name or the path of the live place, also in a rehearsal. It chooses among the databases or folders of a copy. */
   known_as: z.string(),
   /** The same of the place that is written. */
@@ -41,12 +43,13 @@ export const STAGE_FACTS = [
   'newest_at',
   'newest_of', // `row` or `copy`
   'staged', // the folder with `data`, and for a server `counts.sql` and `roles.sql`
-  'form', // `archive` or `sql`; of files `folder` or `files`
+  'form', // `archive`, `sql` or `folder`; of files `folder` or `files`
   'new', // the name under which it is loaded: the same for all attempts
   'kept', // the name for what is there: another for each attempt
   'owners', // whose they become: as the `backup` says, as the `place` says, or as what is `present`
   'main_owner', // who owns most in the backup
   'encoding',
+  'databases', // the names of those that the dump creates
   'files',
   'mode', // of the folder, where the backup has it
   'staged_sha256', // of an SQLite file

@@ -121,7 +121,9 @@ export const StepAction = z.strictObject({
   /** It is left out unless a capture of an earlier action has this value. */
   only_if: z.strictObject({ name: Name, is: z.string() }).optional(),
   /** The client of this server may print rows, so only its complaint is recorded. */
-  hides_rows: z.enum(['postgres', 'mysql']).optional(),
+  hides_rows: z.enum(['postgres', 'mysql', 'mongodb']).optional(),
+  /** If the action fails or is stopped, `run` cleans up. Without it, or if it fails too, `left` tells the operator what remains. */
+  on_failure: z.strictObject({ run: Argv.optional(), left: z.string() }).optional(),
 });
 export type StepAction = z.infer<typeof StepAction>;
 

@@ -9,8 +9,8 @@ export const SystemPart = z.object({
   /** `PROOF/NUMBER` */
   id: z.string(),
   title: z.string(),
-  /** Of its place. `commands`: the `restore` step cannot do it, and a run asks where it goes. */
-  kind: z.enum(['postgres', 'mysql', 'sqlite', 'folder', 'commands']),
+  /** The kind of its place. */
+  kind: z.enum(['postgres', 'mysql', 'mongodb', 'sqlite', 'folder']),
   /** Its path inside an archive or a repository. */
   only: z.string().optional(),
   /** Of a backup with several. */
@@ -173,7 +173,10 @@ export const isOnServer = ({ kind }: SystemPart): boolean => kind === 'postgres'
 
 export function targetProblem(part: SystemPart, typed: string): string | null {
   const to = typed.trim();
-  if (part.kind === 'commands') return null;
+  if (part.kind === 'mongodb')
+    return /^mongodb(?:\+srv)?:\/\/[^\s/@]+(?:\/(?:\?\S*)?)?$/u.test(to)
+      ? null
+      : 'Write mongodb://HOST:PORT, without a login or a database.';
   if (isOnServer(part))
     return parseDatabase(to) === null ? 'Write its name, or :PORT/NAME, or USER@HOST:PORT/NAME.' : null;
   if (!/^(?:\/|[A-Za-z]:)/u.test(to) || to.split('/').includes('..')) return 'Write the full path, from / on.';
@@ -188,7 +191,9 @@ export function ownerProblem(part: SystemPart, typed: string): string | null {
   return pattern.test(typed.trim()) ? null : 'Write the name of an account, such as www-data.';
 }
 
-export function labelsOfPart(part: SystemPart): { to: string; owner: string } {
+/** `owner` is null where the place has none. */
+export function labelsOfPart(part: SystemPart): { to: string; owner: string | null } {
+  if (part.kind === 'mongodb') return { to: 'Server address', owner: null };
   const to = isOnServer(part) ? 'Name of the database' : part.kind === 'sqlite' ? 'Path of the file' : 'Folder';
   return { to, owner: 'Owner, if not as in the backup' };
 }
@@ -196,7 +201,7 @@ export function labelsOfPart(part: SystemPart): { to: string; owner: string } {
 /** @param system its id @param into the folder of the runbook */
 export function proposeTarget(part: SystemPart, system: string, host: string, into: string): string {
   const { usual_place: usual } = part;
-  if (isOnServer(part) || part.kind === 'commands' || usual.startsWith('/')) return usual;
+  if (isOnServer(part) || part.kind === 'mongodb' || usual.startsWith('/')) return usual;
   const top = host.trim() === '' ? `${into}/${system}-restored` : `/srv/${system}`;
   return usual === '' ? top : `${top}/${usual}`;
 }

@@ -56,6 +56,14 @@ export const PLACE_KINDS = {
     client: z.enum(['mariadb', 'mysql']).optional(),
     ...on,
   }),
+  mongodb: z.strictObject({
+    /** The address of the server, without a password or a database. */
+    mongodb: Text,
+    user: Text.optional(),
+    /** A configuration file of the database tools, with the password. */
+    options: Text.optional(),
+    ...on,
+  }),
   sqlite: z.strictObject({ sqlite: Text, owner: Text.optional(), ...on }),
   folder: z.strictObject({
     folder: Text,

@@ -90,6 +90,8 @@ export const WrittenStep = z.discriminatedUnion('kind', [
     only: z.string().optional(),
     /** False: the step fails if something is there, so it needs no confirmation. */
     replace: z.boolean().optional(),
+    /** Loads a dump of a whole server, with its roles or accounts, into an empty server. */
+    all_databases: z.boolean().optional(),
   }),
   CommonStep.extend({ kind: z.literal('stop'), ...workloads }),
   CommonStep.extend({

@@ -226,6 +226,6 @@ it.runIf(isLongRun)('restores all databases of a server at once, beside a dump o
   cli.write('nas {{x}}/wiki.sql', dump('database', table));
   const kept = keptOf(await cli.save('--name', 'shop'));
   expect(kept.untried).toBeNull();
-  expect(kept.steps.map(({ id }) => id)).toEqual(expect.arrayContaining(['empty', 'restore', 'count']));
+  expect(kept.steps.map(({ title }) => title)).toEqual(['Restore all databases', 'Restore wiki']);
   expect((await cli.run('runbook', 'lint', cli.path)).stdout).toContain('0 errors, 0 warnings');
 });

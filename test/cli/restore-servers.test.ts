@@ -11,6 +11,7 @@ import { restoreIn, shellIn } from '../support/restore.ts';
 import { filesWith } from '../support/secret-traces.ts';
 
 const [ROW, PASSWORD] = ['keeper.private@example.org', 'a password of kim'];
+const PRIVILEGES = `SELECT tableowner, has_table_privilege(tableowner, 'orders', 'SELECT') FROM pg_tables WHERE tablename = 'users'`;
 const place = commandFolder({ MYSQL_PWD: PASSWORD });
 const restore = (...words: string[]) => restoreIn(place, ...words);
 const refusal = async (...words: string[]) => errorOf(await place.run('restore', ...words, '--json'));
@@ -34,10 +35,12 @@ describe('PostgreSQL', () => {
       bench,
       `CREATE ROLE shop; CREATE TYPE mood AS ENUM ('new', 'it''s paid'); CREATE TABLE users(id serial PRIMARY KEY, mail text);
       CREATE TABLE orders(id serial PRIMARY KEY, owner int REFERENCES users, state mood); ALTER TABLE users OWNER TO shop;
+      GRANT SELECT ON orders TO shop;
       INSERT INTO users(mail) VALUES ('${ROW}'); INSERT INTO orders(owner, state) SELECT 1, 'new' FROM generate_series(1, 30)`,
     );
     save('shop.dump', source.dump(['-Fc']));
     save('clean.sql', source.dump(['--clean']));
+    save('lost.sql', Buffer.from(source.dump([]).toString().replaceAll('TO shop', 'TO "Lost one"')));
     save('named.sql', source.dump(['--create']));
   });
   afterAll(async () => {
@@ -66,10 +69,32 @@ describe('PostgreSQL', () => {
     await ask('ampora', 'DROP OWNED BY shop CASCADE; DROP ROLE shop').catch(() => {});
     const { status, commands } = await restore(file, '--to', address(name));
     expect([status, await ask(name, 'SELECT count(*) FROM orders JOIN users ON users.id = owner')]).toEqual([0, '30']);
+    expect(await ask(name, PRIVILEGES)).toBe('shop\tt');
     if (file === 'named.sql') return;
     await ask('postgres', `DROP DATABASE ${name}`);
     shellIn(place, commands.join('\n'));
-    expect(await ask(name, 'SELECT count(*) FROM orders')).toBe('30');
+    expect([await ask(name, 'SELECT count(*) FROM orders'), await ask(name, PRIVILEGES)]).toEqual(['30', 'shop\tt']);
+  });
+
+  it('creates a missing owner, and prints that', async () => {
+    const { status, notes, commands } = await restore('lost.sql', '--to', address('lost'));
+    expect([status, await ask('lost', PRIVILEGES)]).toEqual([0, 'Lost one\tt']);
+    expect(notes).toEqual([expect.stringContaining('created the role Lost one')]);
+    await ask('postgres', 'DROP DATABASE lost');
+    await ask('postgres', 'DROP ROLE "Lost one"');
+    shellIn(place, commands.join('\n'));
+    expect(await ask('lost', PRIVILEGES)).toBe('Lost one\tt');
+  });
+
+  it.runIf(isLongRun).each([
+    ['guest', 'cannot act as the owners', ''],
+    ['member', 'is refused when it gives tables away', 'IN ROLE shop, postgres'],
+  ])('gives everything to %s, who %s, and says so', async (user, _, roles) => {
+    await ask('postgres', `CREATE ROLE ${user} LOGIN ${roles}`);
+    await ask('postgres', `CREATE DATABASE ${user} OWNER ${user}`);
+    const { status, notes } = await restore('shop.dump', '--to', address(user).replace('postgres@', `${user}@`));
+    expect([status, await ask(user, PRIVILEGES)]).toEqual([0, `${user}\tt`]);
+    expect(notes).toContainEqual(expect.stringContaining('Owners and privileges were not restored'));
   });
 
   it.runIf(isLongRun)('is left as it was when it refuses a part', async () => {

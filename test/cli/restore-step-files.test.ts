@@ -1,8 +1,8 @@
 /** The step `restore` onto a folder and an SQLite file, and the checks that follow from `backups`. */
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { isLongRun } from '../support/property-seed.ts';
 import { RestoreBench } from '../support/restore-step.ts';
-import { shellIn } from '../support/restore.ts';
+import { restoreIn, shellIn } from '../support/restore.ts';
 import { mayMount, mountSmallDisk } from '../support/small-disk.ts';
 
 const isRoot = process.getuid?.() === 0;
@@ -34,6 +34,24 @@ async function restore(mode: 'live' | 'rehearsal' = 'live'): Promise<string> {
   expect(run.status, run.why).toBe(0);
   return String(run.events('backup.restored')[0]?.['kept']);
 }
+
+describe.runIf(mayMount)('a full disk', () => {
+  it.each([
+    ['a folder', 'tar -C old -czf backups/up-1.tar.gz uploads', 'folder', 'site'],
+    ['an SQLite file', 'sqlite3 backups/a.db "CREATE TABLE t AS SELECT zeroblob(3000000)"', 'sqlite', 'site/old'],
+  ])('loses what the step wrote for %s, and is named by the command', async (_, make, kind, path) => {
+    const disk = mountSmallDisk('1m');
+    onTestFinished(() => disk.unmount());
+    sh(`seq 400000 > old/uploads/large; ${make}; mkdir ${disk.path}/site; echo old > ${disk.path}/site/old`);
+    write({}, { [kind]: `${disk.path}/${path}` });
+    expect((await bench.run('live')).steps).toMatchObject([
+      { state: 'failed', reason: expect.stringContaining('The incomplete data was removed.') },
+    ]);
+    const to = `${disk.path}/${kind === 'folder' ? 'new' : 'new.db'}`;
+    expect((await restoreIn(bench.cli, 'backups', '--to', to)).summary).toContain(`disk of ${disk.path}`);
+    expect(sh(`cd ${disk.path}; find . -mindepth 1; cat site/old`)).toBe('./site\n./site/old\nold');
+  });
+});
 
 describe('a folder', () => {
   it('gets the whole state of a chain of tar', async () => {

@@ -173,9 +173,9 @@ describe('PostgreSQL', () => {
     save('shop-1.sql', dump('plain').toString().replace(ROW, `${ROW} 🕯`));
     write('again', {});
     expect((await bench.run('live')).steps).toMatchObject([
-      { state: 'failed', reason: expect.stringMatching(/^Load/u) },
+      { state: 'failed', reason: expect.stringMatching(/^Load.*The incomplete data was removed/su) },
     ]);
-    expect(await namesLike('again')).toEqual(['again', expect.stringMatching(/^again_new_/u)]);
+    expect(await namesLike('again')).toEqual(['again']);
     await ask('postgres', 'DROP DATABASE again');
     await ask('postgres', "CREATE DATABASE again TEMPLATE template0 ENCODING 'UTF8' LOCALE 'C'");
     const run = await bench.retry();

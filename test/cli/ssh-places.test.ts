@@ -1,13 +1,14 @@
 /** Live runs and checks at a place by SSH, against real OpenSSH servers. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { stringify } from 'yaml';
 import { z } from 'zod';
 import { ReadinessReport } from '../../electron/contract/readiness.ts';
 import { RunDocument } from '../../electron/contract/run.ts';
 import { sitAt } from '../support/at-terminal.ts';
 import { type CommandFolder, commandFolder } from '../support/command-folder.ts';
+import { startMariaDbSource } from '../support/mariadb.ts';
 import { isLongRun } from '../support/property-seed.ts';
 import { CAN_RUN_SSHD, type SshHost, SshLab } from '../support/ssh-host.ts';
 import { runbookText, writeSystem } from '../support/system-folder.ts';
@@ -77,6 +78,24 @@ describe.runIf(CAN_RUN_SSHD)('a place by SSH', { timeout: 180_000 }, () => {
       const { status, stderr } = await cli.run('record', ...words);
       expect(status, stderr).toBe(0);
     }
+  });
+
+  it.runIf(isLongRun)('restores into a MariaDB where root logs in by its socket', async () => {
+    const [host, source] = [await lab.onLoopback(), await startMariaDbSource()];
+    onTestFinished(() => source.stop());
+    source.sql('CREATE DATABASE shop; CREATE TABLE shop.orders AS SELECT seq FROM seq_1_to_30');
+    writeFileSync(join(cli.folder, 'shop.sql'), source.dump(['shop']));
+    source.sql(`DELETE FROM shop.orders;
+      ALTER USER root@localhost IDENTIFIED VIA unix_socket OR mysql_native_password USING PASSWORD('of the test')`);
+    const options = cli.write('my.cnf', `[client]\nsocket=${source.socket}\n`);
+    const places = { server: direct(host), db: { mysql: 'shop', options, on: 'server' } };
+    const step = { id: 'restore', kind: 'restore', backup: 'db', on: 'db' };
+    write({}, [step], { places, backups: { db: { at: join(cli.folder, 'shop.sql') } } });
+    await enrolKim();
+    const { run, stdout, stderr } = await start({ ...keysOf(host), point_of_no_return: { restore: 'restore' } });
+    expect(run.state, run.steps[0]?.reason ?? stderr).toBe('succeeded');
+    expect(source.sql('SELECT count(*) FROM shop.orders', 'of the test')).toBe('30\n');
+    expect(stdout + stderr).not.toMatch(/--port=|port ,/u);
   });
 
   it('calls the check of the place unknown until its key is accepted, and again when it has changed', async () => {

@@ -48,7 +48,7 @@ function makeKey(path: string): void {
   run('ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', path);
 }
 
-async function freePort(): Promise<number> {
+export async function freePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = z.object({ port: z.number() }).parse(server.address());

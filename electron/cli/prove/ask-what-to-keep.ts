@@ -147,10 +147,6 @@ async function askAnswers(dialog: Dialog, choice: KeepChoice, parts: readonly Sy
 
 async function askTarget(dialog: Dialog, part: SystemPart, choice: KeepChoice, host: string): Promise<PartAnswer> {
   const { id } = part;
-  if (part.kind === 'commands') {
-    dialog.say(`\n${part.title} is restored by its own programs on this laptop. A run asks where it goes.`);
-    return { id, to: '', owner: '' };
-  }
   const before = choice.answers.parts.find((one) => one.id === id);
   const usual = before?.to ?? proposeTarget(part, systemIdOf(choice.name), host, choice.into);
   const labels = labelsOfPart(part);
@@ -160,6 +156,7 @@ async function askTarget(dialog: Dialog, part: SystemPart, choice: KeepChoice, h
     dialog.say(`  The port is ${port}, and the user is ${user}. For others, write :PORT/NAME or USER@HOST:PORT/NAME.`);
   }
   const to = await dialog.askValue(`  ${labels.to}`, usual, (text) => targetProblem(part, text));
+  if (labels.owner === null) return { id, to, owner: '' };
   const owner = await dialog.askValue(`  ${labels.owner}`, before?.owner ?? '', (text) => ownerProblem(part, text));
   return { id, to, owner };
 }

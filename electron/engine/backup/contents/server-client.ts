@@ -1,5 +1,4 @@
 /** How the stock client of a kind of server is used on a database that stays. */
-import type { StockProgram } from '../stock/stock-command.ts';
 
 /** It never holds a password. */
 export interface ServerAddress {
@@ -12,6 +11,7 @@ export interface ServerAddress {
 }
 
 export interface ServerClient {
+  kind: 'postgres' | 'mysql';
   title: string;
   /** What may follow the question mark of an address. */
   settings: readonly string[];
@@ -32,15 +32,10 @@ export interface ServerClient {
   countDatabases(name: string): string;
   /** Tables, and whatever else a restore could replace. */
   names: string;
-  create(options: string[], database: string): string[];
-  drop(options: string[], database: string): string[];
+  /** The line of a script that switches to another database. */
+  useDatabase(name: string): string;
   /** Prints a database, or one of its tables, as SQL. */
-  dump(database: string, table: string | null): string[];
-  load(options: string[], database: string, file: string): StockProgram;
-  /** A load that fails leaves nothing. */
-  isAtomic: boolean;
-  /** Where a dump fails unless the accounts that it names exist. */
-  roles?: { list: string; create(roles: readonly string[]): string[] };
+  dump(database: string, table: string | null, options?: { keepsOwners: boolean }): string[];
   /** The server's complaint in what the client printed, without the values of a row. */
   complaint(printed: string): string;
 }

@@ -7,7 +7,8 @@ import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts'
 import type { Content } from '../contents/content.ts';
 import type { Place } from '../sources/place.ts';
 import type { FilePass } from '../core/file-pass.ts';
-import type { StockCommand, StockInput, StockPlaces, StockProgram } from '../stock/stock-command.ts';
+import type { StockDump } from '../stock/load-commands.ts';
+import type { StockCommand, StockPlaces } from '../stock/stock-command.ts';
 import type { ServerVersion, RestoredBackup } from '../core/restored.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
@@ -66,7 +67,7 @@ export interface BackupReader {
 
 /** Names of roles have one character a byte, since their encoding is the dump's. */
 export interface OwnedDump {
-  form: 'archive' | 'sql';
+  form: 'archive' | 'sql' | 'folder';
   /** Where the dump names it. */
   database: string | null;
   encoding: string | null;
@@ -74,6 +75,11 @@ export interface OwnedDump {
   roles: ReadonlyMap<string, string>;
   /** Of most tables; null for a dump that was made without owners. */
   mainOwner: string | null;
+  /** The roles that own anything. */
+  owners: readonly string[];
+  /** For a whole server: the databases that it creates, and in MongoDB each DATABASE.COLLECTION. */
+  databases?: readonly string[];
+  collections?: readonly string[];
 }
 
 export interface Marks {
@@ -121,11 +127,12 @@ interface About {
   writeOut?(path: string, into: { folder: string; name: string }, context: BackupContext): Promise<string | null>;
   /** What a person should know of such a folder, as whole sentences. */
   noteOnFolder?: string;
-  /** Of a dump that can go into an empty database as it is. Any other is written again by the scratch server. */
-  loadOriginal?: {
-    keepsOwners: boolean;
-    program(input: StockInput, database: string, evidence: BackupFacts): StockProgram;
-  };
+  /** For a dump that a server's client loads. `loadedByClient` provides it together with `stockCommands`. */
+  stockDump?: (places: StockPlaces) => StockDump;
+  /** Writes the whole dump so that it loads into an empty server. @returns null if it creates no database */
+  writeAllDatabases?(path: string, file: string, context: BackupContext): Promise<OwnedDump | null>;
+  /** Every such dump is one of a whole server, even if that had only one database. */
+  isWholeServer?: boolean;
   /** Of a dump with owners and rights: writes one database of it so that it loads under any name. @returns null if it has several, and none that is wanted */
   writeWithOwners?(
     path: string,

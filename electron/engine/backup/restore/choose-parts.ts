@@ -12,8 +12,9 @@ import { FORMATS } from '../formats/formats.ts';
 import { matchesPath, tableAskedOf } from '../names/selection.ts';
 import { type IdentifiedPart, identifyParts } from '../open/open-parts.ts';
 import { closedNode, type PartNode } from '../tree/node.ts';
-import type { Level, RestoreOrder } from './staged.ts';
 import { isEssential } from '../parts/find-parts.ts';
+import type { Level } from '../plan/opened-path.ts';
+import { type RestoreOrder, takes } from './staged.ts';
 
 /** With `node` if it cannot be opened. */
 export type InnerBackup = IdentifiedPart | PartNode;
@@ -52,12 +53,12 @@ export const isWholePart = ({ only }: RestoreOrder, part: string): boolean =>
  * @returns the databases, then the archives, which are opened only if the databases gave nothing
  */
 export function chooseParts(all: readonly InnerBackup[], above: string, order: RestoreOrder): InnerBackup[][] {
-  const { target, only, database } = order;
+  const { only, database } = order;
   const named = all.filter(({ found }) => isWholePart(order, `${above}${found.name}`));
   const parts = named.length > 0 ? named : all;
   let databases = parts.filter((part) => {
-    const dialect = contentOf(part)?.dialect;
-    if (dialect === undefined || (target.kind !== 'folder' && target.dialect !== dialect)) return false;
+    const content = contentOf(part);
+    if (content === null || !takes(order, content)) return false;
     return only === null || named.length > 0 || tableAskedOf(only, `${above}${part.found.name}`) !== null;
   });
   const prefer = (isBetter: (part: InnerBackup) => boolean): void => {

@@ -4,11 +4,16 @@ import type { BackupRestore } from '../../../contract/restore.ts';
 import { countOf, formatBytes } from '../../../contract/wording.ts';
 import { summarizeTables } from '../contents/content.ts';
 import { FORMATS } from '../formats/formats.ts';
-import type { Delivery } from './deliver.ts';
-import { judgeStaging, type LevelFinding, type Staging } from './stage-backup.ts';
-import { partOf, type RestoreOrder, type Staged } from './staged.ts';
+import { partOf, type RestoreTarget } from '../plan/opened-path.ts';
+import type { LevelFinding } from './stage-backup.ts';
+import { programOfTarget, type RestoreOrder, type Staged } from './staged.ts';
 
 export type RestoreResult = Omit<BackupRestore, 'id' | 'name' | 'copy' | 'to' | 'only' | 'commands'>;
+
+export interface Delivery extends Pick<BackupRestore, 'written' | 'notes'> {
+  /** Why not everything was written, as sentences. */
+  fault: string | null;
+}
 
 export const describeFinding = ({ part, summary }: LevelFinding): string =>
   part === '' ? summary : `In ${part}: ${summary}`;
@@ -27,19 +32,19 @@ export function explainNothingStaged(findings: readonly LevelFinding[], { only, 
   const what =
     target.kind === 'folder'
       ? `no file, folder or table ${only ?? ''}`
-      : `no database of ${target.dialect.client?.title ?? 'SQLite'}${only === null ? '' : ` with the table or the path ${only}`}`;
+      : `no database of ${programOfTarget(target)}${only === null ? '' : ` with the table or the path ${only}`}`;
   throw new EngineError('not-found', `The backup has ${what}.`, {
     hint: 'To see what it has, run: blackstart prove BACKUP',
   });
 }
 
 export function concludeRestore(
-  staging: Staging,
+  staged: readonly Staged[],
+  findings: readonly LevelFinding[],
   delivery: Delivery,
-  { target }: RestoreOrder,
+  target: RestoreTarget,
   files: BackupRestore['files'],
 ): RestoreResult {
-  const [{ staged }, findings] = [staging, judgeStaging(staging)];
   if (delivery.written === 'nothing') return nothingWritten('unknown', delivery.fault ?? '', delivery.notes);
   const tables = staged.flatMap((one) => (one.kind === 'database' ? one.tables : []));
   const counted = summarizeTables(tables, { group: 'table', item: 'row' });
@@ -73,13 +78,12 @@ function notesOn(staged: Staged): string[] {
   const format = FORMATS[level.engine];
   if (staged.kind !== 'database') return format.noteOnFolder === undefined ? [] : [format.noteOnFolder];
   const { note } = level.evidence;
-  const isCopied = !staged.isOriginal && format.content.dialect?.client !== undefined;
-  const losesOwners = isCopied || format.loadOriginal?.keepsOwners === false;
+  const isCopied = staged.owned === undefined && format.content.dialect?.client !== undefined;
   return [
     ...(isCopied && typeof note === 'string' ? [note] : []),
     ...(staged.table === null
       ? []
       : ['The table comes without its triggers, and without the tables that it refers to.']),
-    ...(losesOwners ? ['Owners and rights are not taken over. Give your application its rights.'] : []),
+    ...(isCopied ? ['Owners and privileges were not restored. Grant your application its privileges.'] : []),
   ];
 }

@@ -1,15 +1,20 @@
-/** SQL that holds a loaded database against its backup. It prints a line for each table that has fewer rows, and one at its end. */
+/** SQL that compares a loaded database with its backup. It prints a line for each table that has fewer rows, and one at the end. */
 import type { CountedTable } from '../../../contract/prove.ts';
-import { ALL_COUNTED } from '../../runbooks/format/system/restore/restore-spelling.ts';
+import { ALL_COUNTED } from '../../runbooks/format/system/restore/load-target.ts';
 import type { ServerClient } from '../contents/server-client.ts';
 
+/** @param tables one with a `part` is counted in the database of that name */
 export function countScript(
   client: ServerClient,
-  tables: readonly Pick<CountedTable, 'name' | 'rows' | 'query'>[],
+  tables: readonly Pick<CountedTable, 'name' | 'rows' | 'query' | 'part'>[],
 ): string {
-  const lines = tables.map(
-    ({ name, rows, query }) =>
-      `SELECT '${name.replace(/['\\\p{Cc}]/gu, '_')}' FROM (SELECT 1) one WHERE (${query}) < ${rows};`,
-  );
-  return [client.beforeCounting, ...lines, `SELECT '${ALL_COUNTED}';`, ''].join('\n');
+  const lines = [...Map.groupBy(tables, ({ part }) => part)].flatMap(([database, own]) => [
+    ...(database === undefined ? [] : [client.useDatabase(database)]),
+    client.beforeCounting,
+    ...own.map(({ name, rows, query }) => {
+      const label = `${database === undefined ? '' : `${database}.`}${name}`.replace(/['\\\p{Cc}]/gu, '_');
+      return `SELECT '${label}' FROM (SELECT 1) one WHERE (${query}) < ${rows};`;
+    }),
+  ]);
+  return [...lines, `SELECT '${ALL_COUNTED}';`, ''].join('\n');
 }

@@ -4,13 +4,8 @@ import { basename, dirname, join, sep } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { isFolder } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
-import type { ServerAddress } from '../contents/server-client.ts';
-import { MYSQL, POSTGRES, SQLITE, type SqlDialect } from '../contents/sql-dialects.ts';
-
-export type RestoreTarget =
-  | { kind: 'folder'; at: string }
-  | { kind: 'file'; at: string; dialect: SqlDialect }
-  | { kind: 'server'; at: string; dialect: SqlDialect; address: ServerAddress };
+import { MYSQL, POSTGRES, SQLITE } from '../contents/sql-dialects.ts';
+import type { RestoreTarget } from '../plan/opened-path.ts';
 
 /** Inside a folder that is being restored. If a restore is killed, this name says so. */
 export const UNFINISHED = '.blackstart-unfinished';

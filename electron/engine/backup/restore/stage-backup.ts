@@ -12,8 +12,8 @@ import { FORMATS } from '../formats/formats.ts';
 import { chooseParts, contentOf, type InnerBackup, isWholePart, listParts } from './choose-parts.ts';
 import { matchesPath, tableAskedOf } from '../names/selection.ts';
 import { stageDatabase } from './stage-database.ts';
-import { stageOwnedDump } from './stage-owned-dump.ts';
-import { type Level, partOf, plainName, type RestoreOrder, type Staged, type StagedContent } from './staged.ts';
+import { type Level, partOf, plainName } from '../plan/opened-path.ts';
+import type { RestoreOrder, Staged, StagedContent } from './staged.ts';
 import { writePlainCopy } from './write-plain.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import type { Verdict } from '../core/outcome.ts';
@@ -121,24 +121,9 @@ async function stagePlain({ work, folder, keep }: LevelInWork, level: Level, cop
 
 async function stageDump({ work, way, folder, keep }: LevelInWork, level: Level, copy: OpenCopy): Promise<void> {
   const { order, context } = work;
-  const { path, restored } = copy;
-  const { content, loadOriginal, writeWithOwners } = FORMATS[level.engine];
   const table = order.only === null || isWholePart(order, partOf(way)) ? null : tableAskedOf(order.only, partOf(way));
-  const keepsOwners = order.step !== undefined && order.target.kind === 'server' && table === null;
-  if (keepsOwners && writeWithOwners !== undefined && path !== null)
-    return keep({
-      kind: 'database',
-      ...(await stageOwnedDump(writeWithOwners, { path, restored }, { order, context, folder })),
-    });
-  const { dialect } = content;
-  if (dialect === undefined || restored?.exported === undefined) return;
-  const { exported, query, databases = [] } = restored;
-  context.progress('taking the data out of the scratch copy');
-  const writeOriginal =
-    loadOriginal === undefined || path === null ? null : (file: string) => writePlainCopy(path, file, context);
-  const all = databases.length > 0 ? databases : [{ name: exported.database, query }];
-  const staged = await stageDatabase({ dialect, exported, writeOriginal, databases: all }, table, order, folder);
-  if (staged !== null) keep({ kind: 'database', ...staged });
+  const staged = await stageDatabase({ format: FORMATS[level.engine], copy, order, folder, context }, table);
+  if (staged !== null) keep(staged);
 }
 
 /** Files that fit are taken at the outermost level that has any. Only where none does are the parts searched. */

@@ -1,93 +1,148 @@
-/** Takes a database, or one of its tables, out of its scratch copy. */
+/** Stages one table, one database or all databases of a backup as a file that the target's client loads. */
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
-import { countTables, forPeople } from '../contents/count-tables.ts';
+import type { Content } from '../contents/content.ts';
+import { forPeople } from '../contents/count-tables.ts';
 import { listSome } from '../contents/list-some.ts';
-import type { SqlDialect } from '../contents/sql-dialects.ts';
-import { askNewestRow } from './newest-row.ts';
+import type { BackupContext } from '../core/context.ts';
+import type { OpenCopy } from '../core/reading.ts';
+import { type RestoredContent, type RestoredDatabase, RestoreFailed } from '../core/restored.ts';
+import type { Format, OwnedDump } from '../formats/format.ts';
 import { isTable } from '../names/selection.ts';
+import { askNewestRow } from './newest-row.ts';
 import type { RestoreOrder, StagedDatabase } from './staged.ts';
-import { type DatabaseExport, RestoreFailed, type RestoredDatabase } from '../core/restored.ts';
 
-export interface ScratchCopy {
-  dialect: SqlDialect;
-  exported: DatabaseExport;
-  databases: readonly Pick<RestoredDatabase, 'name' | 'query'>[];
-  /** Writes the backup as it was made, where stock programs can load that. */
-  writeOriginal: ((file: string) => Promise<void>) | null;
+export interface DatabaseStaging {
+  format: Format;
+  copy: OpenCopy;
+  order: RestoreOrder;
+  folder: string;
+  context: BackupContext;
 }
 
-type Counted = ScratchCopy['databases'][number] & { tables: CountedTable[] };
+type Database = Pick<RestoredDatabase, 'name' | 'query'>;
+type Counted = Database & { tables: CountedTable[] };
 
-/** @param asked a table @returns null if it has no such table */
-export async function stageDatabase(
-  copy: ScratchCopy,
-  asked: string | null,
-  order: RestoreOrder,
-  folder: string,
-): Promise<StagedDatabase | null> {
-  const { dialect, exported, writeOriginal } = copy;
-  const chosen = chooseDatabase(await countDatabases(copy, asked, order), order);
+const DUMP = 'database.dump';
+const UNCOUNTED = { kind: 'database', file: DUMP, database: null, table: null } as const;
+
+/** @param asked a table @returns null if the backup has no such table, or this laptop cannot take the data out */
+export async function stageDatabase(staging: DatabaseStaging, asked: string | null): Promise<StagedDatabase | null> {
+  const { format, copy, order, folder, context } = staging;
+  if (order.target.kind === 'all-databases') return stageAllDatabases(staging);
+  const { restored } = copy;
+  const { dialect } = format.content;
+  if (restored === null) return asked === null && order.step !== undefined ? stageUncounted(staging) : null;
+  const { exported } = restored;
+  if (dialect === undefined || exported === undefined) return null;
+  const chosen = chooseDatabase(await countWanted(format.content, restored, asked, order));
   if (chosen === undefined) {
     if (asked !== null) return null;
     throw new RestoreFailed('it has no table', 'empty');
   }
   const { name, tables, query } = chosen;
   const table = asked === null ? null : (tables[0]?.name ?? null);
-  const isOriginal = writeOriginal !== null && table === null && !exported.isNamed && order.isTargetEmpty;
-  const missing = table === null && !isOriginal ? await exported.findMissing?.(name) : null;
-  if (missing != null)
-    throw new EngineError('refused', `This laptop cannot carry all of the database over: it would lack ${missing}.`, {
-      hint: 'Restore the backup into a folder, and load it with the commands that are printed then.',
-    });
+  const owned = table === null ? await writeWithOwners(staging, name) : undefined;
   const file = `${(table ?? 'database').replace(/^\.|[/\\]/gu, '_')}${dialect.client === undefined ? '.sqlite' : '.sql'}`;
-  await (isOriginal ? writeOriginal(join(folder, file)) : exported.write(join(folder, file), name, table));
-  const lines = async (sql: string | undefined): Promise<string[]> =>
-    sql === undefined ? [] : (await query(sql)).split('\n').filter((line) => line !== '');
-  const names = await lines(dialect.client?.names);
+  if (owned === undefined) {
+    const missing = table === null ? await exported.findMissing?.(name) : null;
+    if (missing != null)
+      throw new EngineError('refused', `This laptop cannot carry all of the database over: it would lack ${missing}.`, {
+        hint: 'Restore the backup into a folder, and load it with the commands that are printed then.',
+      });
+    context.progress('taking the data out of the scratch copy');
+    await exported.write(join(folder, file), name, table);
+  }
+  const names = dialect.client === undefined ? [] : (await query(dialect.client.names)).split('\n');
   return {
-    file,
-    isOriginal,
+    ...{ kind: 'database', table, tables, owned },
+    file: owned === undefined ? file : DUMP,
     database: exported.isNamed ? name : null,
-    table,
-    tables,
-    names: names.filter((one) => table === null || isTable(one, table, name)),
-    roles: isOriginal ? await lines(dialect.client?.roles?.list) : [],
+    names: names.filter((one) => one !== '' && (table === null || isTable(one, table, name))),
     newest: await askNewestRow(query, order.step?.newest),
   };
 }
 
-/** @returns those that have what is asked for */
-async function countDatabases(
-  { dialect, exported, databases }: ScratchCopy,
+async function writeWithOwners(
+  { format, copy: { path }, order, folder, context }: DatabaseStaging,
+  database: string,
+): Promise<OwnedDump | undefined> {
+  if (order.target.kind !== 'server' || path === null) return undefined;
+  const owned = await format.writeWithOwners?.(path, [database], join(folder, DUMP), context);
+  if (owned != null && order.takesOwners(owned)) return owned;
+  rmSync(join(folder, DUMP), { force: true });
+  return undefined;
+}
+
+/** A step can load a dump that this laptop has read but has no server for. */
+async function stageUncounted(staging: DatabaseStaging): Promise<StagedDatabase | null> {
+  const { format, order } = staging;
+  if (order.target.kind !== 'server' || format.writeWithOwners === undefined) return null;
+  const database = order.database ?? order.target.address.database;
+  const owned = await writeWithOwners(staging, database);
+  if (owned === undefined || (order.database !== undefined && (owned.database ?? database) !== database))
+    throw new EngineError('usage', `The dump has no database ${database} with tables.`);
+  return { ...UNCOUNTED, tables: [], names: [], owned };
+}
+
+async function stageAllDatabases({ format, copy, order, folder, context }: DatabaseStaging): Promise<StagedDatabase> {
+  const { path, restored } = copy;
+  const owned = path === null ? null : await format.writeAllDatabases?.(path, join(folder, DUMP), context);
+  if (owned == null)
+    throw new EngineError(
+      'refused',
+      'This backup is not a dump that creates its own databases. Remove all_databases from the step.',
+    );
+  if (restored === null) return { ...UNCOUNTED, tables: [], names: [], owned };
+  const databases = databasesOf(restored);
+  const tables: CountedTable[] = [];
+  for (const { name, query } of databases)
+    tables.push(...(await count(format.content, query)).map((one) => (name === '' ? one : { ...one, part: name })));
+  const { query } = databases.find(({ name }) => name === order.database) ?? restored;
+  return { ...UNCOUNTED, tables, names: [], owned, newest: await askNewestRow(query, order.step?.newest) };
+}
+
+const databasesOf = ({ databases = [], exported, query }: RestoredContent): readonly Database[] =>
+  databases.length > 0 ? databases : [{ name: exported?.database ?? '', query }];
+
+/** The largest first. */
+async function count(content: Content, query: Database['query']): Promise<CountedTable[]> {
+  const tables: CountedTable[] = [];
+  await content.count({ query, files: undefined, madeMs: 0, now: 0 }, (table) => tables.push(table));
+  return tables.toSorted((a, b) => b.rows - a.rows);
+}
+
+/** @returns the databases that have what is asked for */
+async function countWanted(
+  content: Content,
+  restored: RestoredContent,
   asked: string | null,
-  { database }: RestoreOrder,
+  { database, target }: RestoreOrder,
 ): Promise<Counted[]> {
-  const wanted = databases.filter(({ name }) => database === undefined || !exported.isNamed || name === database);
+  const databases = databasesOf(restored);
+  const isNamed = restored.exported?.isNamed === true;
+  const wanted = databases.filter(({ name }) => database === undefined || !isNamed || name === database);
   if (wanted.length === 0)
     throw new EngineError('not-found', `The backup has no database ${database ?? ''}.`, {
       hint: `Name one of these: ${listSome(databases.map(({ name }) => forPeople(name)))}.`,
     });
   const counted: Counted[] = [];
   for (const one of wanted) {
-    const all: CountedTable[] = [];
-    await countTables(dialect, one.query, 0, (table) => all.push(table));
+    const all = await count(content, one.query);
     const tables = all.filter(({ name }) => asked === null || isTable(asked, name, one.name));
-    if (tables.length > 0) counted.push({ ...one, tables: tables.toSorted((a, b) => b.rows - a.rows) });
+    if (tables.length === 0) continue;
+    if (target.kind === 'server' && one.name === target.address.database) return [{ ...one, tables }];
+    counted.push({ ...one, tables });
   }
   return counted;
 }
 
-function chooseDatabase(all: readonly Counted[], { target }: RestoreOrder): Counted | undefined {
+function chooseDatabase(all: readonly Counted[]): Counted | undefined {
   if (all.length <= 1) return all[0];
-  const same = all.find(({ name }) => target.kind === 'server' && name === target.address.database);
-  if (same !== undefined) return same;
-  throw new EngineError(
-    'usage',
-    `Several databases of the backup fit: ${listSome(all.map(({ name }) => forPeople(name)))}.`,
-    {
-      hint: 'Choose one with --database NAME.',
-    },
-  );
+  const names = listSome(all.map(({ name }) => forPeople(name)));
+  throw new EngineError('usage', `Several databases of the backup fit: ${names}.`, {
+    hint: 'Choose one with --database NAME.',
+  });
 }

@@ -1,84 +1,54 @@
-/** What a restore has read out of a backup before it touches the target. */
+/** What a restore is asked for, and what it has read out of a backup before it touches the target. */
 import type { BackupEngine } from '../../../contract/check.ts';
-import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import type { CountedTable, DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
+import { type Content, MONGO_COLLECTIONS } from '../contents/content.ts';
 import type { FileOwners } from '../core/restored-files.ts';
 import type { OwnedDump } from '../formats/format.ts';
 import { repositoryOf } from '../formats/formats.ts';
 import type { WantedPaths } from '../judge/judge-demands.ts';
+import type { Level, RestoreTarget, Taken, TakenDatabase } from '../plan/opened-path.ts';
 import type { NewestRow } from './newest-row.ts';
-import type { RestoreTarget } from './restore-target.ts';
-import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 export interface RestoreOrder {
-  target: RestoreTarget;
+  /** Only a `restore` step has the target `all-databases`. */
+  target: RestoreTarget | { kind: 'all-databases'; content: Content };
   only: string | null;
-  /** Which of several databases in the backup. */
+  /** Selects one of several databases in the backup. */
   database: string | undefined;
-  /** A database that has nothing that a dump could replace. */
-  isTargetEmpty: boolean;
-  /** Of a `restore` step. It keeps owners and rights, and replaces a whole database. */
+  /** Whether the target can take this dump with its owners and privileges. */
+  takesOwners(dump: OwnedDump): boolean;
   step?: { newest: string; wanted: WantedPaths };
 }
 
-/** The copy itself, or a backup inside it. */
-export interface Level {
-  engine: BackupEngine;
-  /** Of the copy; of a part, its path inside the level before. */
-  name: string;
-  isFolder: boolean;
-  layers: readonly string[];
-  cipher: KnownAnswer | undefined;
-  /** Filled when the level has been read. */
-  evidence: BackupFacts;
+/** Whether a database with this content can go into the target. Only SQL databases are taken apart for a folder. */
+export function takes({ target }: Pick<RestoreOrder, 'target'>, content: Content): boolean {
+  if (target.kind === 'all-databases') return content === target.content;
+  return content.dialect !== undefined && (target.kind === 'folder' || content.dialect === target.dialect);
+}
+
+export function programOfTarget(target: Exclude<RestoreOrder['target'], { kind: 'folder' }>): string {
+  if (target.kind === 'all-databases' && target.content === MONGO_COLLECTIONS) return 'MongoDB';
+  return (target.kind === 'all-databases' ? target.content : target).dialect?.client?.title ?? 'SQLite';
 }
 
 export function levelOfCopy({ layers, cipher }: RecognisedBackup, { name }: DatedCopy, engine: BackupEngine): Level {
   return { engine, name, isFolder: repositoryOf(engine) !== null, layers, cipher, evidence: {} };
 }
 
-export interface StagedDatabase {
-  /** In the staged folder. */
-  file: string;
-  /** The dump as it was made, and not as a scratch server wrote it again. */
-  isOriginal: boolean;
-  /** Its name, where the backup creates it by itself. */
-  database: string | null;
-  table: string | null;
+export interface StagedDatabase extends TakenDatabase {
+  /** Empty if this laptop has no server for the dump. Those of a whole server have their database as `part`. */
   tables: CountedTable[];
   /** What the target must not have. */
   names: string[];
-  /** That the file names. */
-  roles: string[];
-  /** Of a dump that was staged with its owners. `tables` is empty then if this laptop has no server for it. */
-  owned?: OwnedDump;
-  /** What the query `newest` has answered. */
+  /** The answer to the query `newest`. */
   newest?: NewestRow | undefined;
 }
 
-export type StagedContent =
-  /** `paths` is null for all files. */
-  | { kind: 'files'; paths: string[] | null; owners?: FileOwners | undefined }
-  /** The backup itself, decrypted and unpacked. `file` is null where the folder is a server's data folder. */
-  | { kind: 'plain'; file: string | null }
-  | ({ kind: 'database' } & StagedDatabase);
+export type StagedContent = (Exclude<Taken, TakenDatabase> & { owners?: FileOwners | undefined }) | StagedDatabase;
 
 export type Staged = StagedContent & {
-  /** A scratch folder that holds it. */
+  /** The temporary folder that contains it. */
   folder: string;
   /** From the outside in. */
   way: readonly Level[];
 };
-
-/** Empty for the copy itself. */
-export const partOf = (way: readonly Level[]): string =>
-  way
-    .slice(1)
-    .map(({ name }) => name)
-    .join('/');
-
-/** "shop.sql" of "db/shop.sql.gz.age". */
-export function plainName(name: string): string {
-  const base = name.replace(/\/+$/u, '').replace(/^.*\//su, '');
-  return base.replace(/(?<=.)(?:\.(?:gz|zstd?|xz|bz2|lz4|lz|lzma|zip|age|gpg|pgp|asc|enc|0\d\d|aa|part-?0+))+$/iu, '');
-}

@@ -8,7 +8,8 @@ import { ENGINES, repositoryOf } from '../formats/formats.ts';
 import { fetchCommands } from '../stock/fetch-commands.ts';
 import { throughLayer } from '../stock/layer-commands.ts';
 import { formatStockCommand, type StockInput } from '../stock/stock-command.ts';
-import { describeWay } from './describe-way.ts';
+import type { Level } from '../plan/opened-path.ts';
+import { printOpening } from '../plan/plan.ts';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
 import { resticRestore } from '../formats/restic-commands.ts';
 
@@ -72,29 +73,10 @@ function lockedRepositoryAt(at: string): BackupEngine | undefined {
 
 type Way = Pick<StockRestore, 'advice' | 'commands'>;
 
-function wayTo(
-  at: string,
-  source: BackupSource,
-  level: Parameters<typeof describeWay>[0]['way'][number],
-  isPrivateKey = false,
-): string[] {
-  const { endpoint, region, stanza } = source;
-  return describeWay({
-    at,
-    source: {
-      at,
-      endpoint,
-      region,
-      stanza,
-      ...(isPrivateKey ? { key_file: KEY_FILE } : { passphrase_file: KEY_FILE }),
-    },
-    hasPassphrase: true,
-    target: { kind: 'folder', at: TARGET },
-    isTargetPresent: false,
-    way: [level],
-    content: null,
-    isOnlyOpened: true,
-  });
+function wayTo(at: string, { endpoint, region, stanza }: BackupSource, level: Level, isPrivateKey = false): string[] {
+  const key = isPrivateKey ? { key_file: KEY_FILE } : { passphrase_file: KEY_FILE };
+  const source = { at, endpoint, region, stanza, ...key };
+  return printOpening({ at, source, hasPassphrase: true, way: [level] }, TARGET);
 }
 
 function ofRepository(source: BackupSource, engine: BackupEngine): Way {

@@ -3,9 +3,26 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { BackupContext } from '../core/context.ts';
 import { runProgram } from '../core/run-program.ts';
 import type { ServerAddress, ServerClient } from '../contents/server-client.ts';
-import type { StockProgram } from '../stock/stock-command.ts';
+import type { ToolInput } from '../../base/tool/tool.ts';
+import type { OwnedDump } from '../formats/format.ts';
 
 const QUESTION_MS = 60_000;
+/** The first row says whether the user is a superuser, and may create roles. Each further row has a role in hex, and whether the user can act as it. */
+const ASK_ROLES = `SELECT rolsuper, rolsuper OR rolcreaterole FROM pg_roles WHERE rolname = current_user;
+  SELECT encode(convert_to(rolname::text, 'UTF8'), 'hex'), pg_has_role(oid, 'MEMBER') FROM pg_roles`;
+
+/** Role names have one character a byte, as in a dump. */
+export interface ServerRoles {
+  isSuperuser: boolean;
+  mayCreate: boolean;
+  isMemberOf: ReadonlyMap<string, boolean>;
+}
+
+/** Whether the user can create the missing roles of a dump, and give objects to its owners. */
+export const canKeepOwners = ({ mayCreate, isMemberOf }: ServerRoles, { roles, owners }: OwnedDump): boolean =>
+  [...roles.keys()].every((role) =>
+    isMemberOf.has(role) ? isMemberOf.get(role) === true || !owners.includes(role) : mayCreate,
+  );
 
 export interface ServerLogin {
   /** The operator's own. */
@@ -27,7 +44,7 @@ export class ServerRefused extends Error {
 export class TargetServer {
   readonly client: ServerClient;
   readonly database: string;
-  readonly options: string[];
+  readonly #options: string[];
   readonly #env: Record<string, string>;
   readonly #context: BackupContext;
 
@@ -39,7 +56,7 @@ export class TargetServer {
     const typed = password === undefined ? {} : { [client.passwordVariable]: Buffer.from(password).toString('utf8') };
     this.client = client;
     this.database = address.database;
-    this.options = options;
+    this.#options = options;
     this.#env = { ...Object.fromEntries(own), ...variables, ...typed, LC_ALL: 'C' };
     this.#context = context;
   }
@@ -53,6 +70,18 @@ export class TargetServer {
       if (!thrown.isPassword && (await this.#isAbsent())) return null;
       throw this.#notReached(thrown);
     }
+  }
+
+  /** For PostgreSQL. @param isPresent the database exists @returns null if the server does not tell */
+  async listRoles(isPresent: boolean): Promise<ServerRoles | null> {
+    const asking = this.ask(ASK_ROLES, { database: isPresent ? this.database : null, timeoutMs: QUESTION_MS });
+    const [first, ...rows] = await asking.catch(() => []);
+    if (first === undefined) return null;
+    const roles = rows.map(
+      (row) =>
+        [Buffer.from(row.slice(0, row.indexOf('|')), 'hex').toString('latin1'), row.trim().endsWith('t')] as const,
+    );
+    return { isSuperuser: first.startsWith('t'), mayCreate: first.trim().endsWith('t'), isMemberOf: new Map(roles) };
   }
 
   async #isAbsent(): Promise<boolean> {
@@ -78,24 +107,21 @@ export class TargetServer {
     sql: string,
     { database = this.database, ...limits }: { database?: string | null; timeoutMs?: number } = {},
   ): Promise<string[]> {
-    const run = this.client.ask(this.options, database);
-    const text = await this.run({ run }, { ...limits, stdin: { bytes: Buffer.from(sql, 'utf8') } });
+    const run = this.client.ask(this.#options, database);
+    const text = await this.run(run, { ...limits, stdin: { bytes: Buffer.from(sql, 'utf8') } });
     return text.split('\n').filter((row) => row !== '');
   }
 
   /** @param isCleanup it also runs after the restore was stopped @throws ServerRefused */
   async run(
-    { run = [], pipe = [run], stdin }: StockProgram,
-    { isCleanup = false, ...more }: { isCleanup?: boolean; timeoutMs?: number; stdin?: { bytes: Buffer } } = {},
+    [program = '', ...args]: readonly string[],
+    { isCleanup = false, ...more }: { isCleanup?: boolean; timeoutMs?: number; stdin?: ToolInput } = {},
   ): Promise<string> {
-    const stages = pipe.map(([program = '', ...words]) => [this.#find(program), ...words]);
     const host = isCleanup ? { ...this.#context, signal: AbortSignal.timeout(QUESTION_MS) } : this.#context;
     const outcome = await runProgram(host, {
-      before: stages.slice(0, -1),
-      argv: stages.at(-1) ?? [],
+      argv: [this.#find(program), ...args],
       cwd: this.#context.dataDir,
       env: this.#env,
-      ...(stdin === undefined ? {} : { stdin }),
       ...more,
     });
     if (outcome.ok) return outcome.stdout.text;

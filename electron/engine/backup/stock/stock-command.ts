@@ -1,4 +1,4 @@
-/** Commands of stock programs. `restore` prints them with real names, and a saved runbook holds them with its parameters. */
+/** Commands of stock programs, as a plan prints them. */
 import type { BackupSource } from '../../../contract/prove.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
@@ -26,8 +26,6 @@ export interface StockPlaces {
   folder: string;
   /** A new database: its name on a server, or its file. */
   database: string;
-  /** Options with which the client of MariaDB reaches its server. That of PostgreSQL takes variables. */
-  connection: string[];
   /** The snapshot, archive or set of a repository. */
   copy: string;
   source: Pick<BackupSource, 'endpoint' | 'region' | 'stanza'>;

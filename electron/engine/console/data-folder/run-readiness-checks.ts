@@ -14,6 +14,7 @@ import {
   fillAroundSecretFiles,
   fillTemplate,
   variablesIn,
+  withoutEmptyAddress,
   withoutEmptyOptions,
 } from '../../runbooks/format/template.ts';
 import { obtainSecret } from '../../record/credentials/obtain-secret.ts';
@@ -123,7 +124,10 @@ export function fillCheck(block: CheckBlock, { known, questions }: Values): Chec
       );
     return fillTemplate(written, known, { in: 'text' });
   };
-  const trimmed = block.kind === 'command' ? { ...block, run: withoutEmptyOptions(block.run, known) } : block;
+  const trimmed =
+    block.kind === 'command'
+      ? { ...block, title: withoutEmptyAddress(block.title, known), run: withoutEmptyOptions(block.run, known) }
+      : block;
   return CheckBlock.parse(fillNestedTemplates(trimmed, (written) => fillAroundSecretFiles(written, text)));
 }
 

@@ -22,7 +22,7 @@ const withSlash = (path: string): string => path.replace(/\/*$/u, '/');
 
 /** Replacing a folder takes away what an earlier step has put into it. */
 function replaces(later: ChosenPart, earlier: ChosenPart): boolean {
-  if (later.kind === 'commands' || later.keeps_others === true) return false;
+  if (later.kind === 'mongodb' || later.keeps_others === true) return false;
   if (isOnServer(later)) return earlier.kind === later.kind && earlier.to === later.to;
   return !isOnServer(earlier) && withSlash(earlier.to).startsWith(withSlash(later.to));
 }

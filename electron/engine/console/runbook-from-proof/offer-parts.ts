@@ -5,7 +5,7 @@ import type { ProofNode } from '../../../contract/proof-tree.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { isSharedFolder, type SystemPart } from '../../../contract/system-answers.ts';
 import { isProven } from '../../../contract/nightly.ts';
-import { FILES } from '../../backup/contents/content.ts';
+import { FILES, MONGO_COLLECTIONS } from '../../backup/contents/content.ts';
 import { hasServersOwnName, holdsOnlyServersOwn } from '../../backup/contents/servers-own.ts';
 import { MYSQL, POSTGRES, SQLITE } from '../../backup/contents/sql-dialects.ts';
 import { backupName, withoutDates } from '../../backup/names/series.ts';
@@ -15,7 +15,8 @@ import { toWritablePattern } from './writable-text.ts';
 type Offer = Omit<SystemPart, 'id'>;
 
 /** What a scratch server calls a database that its dump does not name. */
-const UNNAMED = /^(?:restored|blackstart_scratch|postgres)$/u;
+export const UNNAMED = /^(?:restored|blackstart_scratch|postgres)$/u;
+const LOCAL_MONGODB = 'mongodb://localhost:27017';
 
 export const listIn = ({ evidence }: BackupProof, field: string): string[] =>
   [evidence[field]].flat().filter((one) => typeof one === 'string');
@@ -40,12 +41,27 @@ export function offerParts(proof: BackupProof): SystemPart[] {
 }
 
 function offerDatabases(proof: BackupProof, engine: BackupEngine): Offer[] {
-  const { name, source } = proof.backup;
+  const { name } = proof.backup;
   const whole = { title: `${name} (${proof.tree?.title ?? engine})`, ticked: !isServersOwn(proof) };
   const kind = databaseKindOf(engine);
-  if (engine === 'mongodump' || engine === 'pgbackrest') return [{ ...whole, kind: 'commands', usual_place: '' }];
+  if (FORMATS[engine].content === MONGO_COLLECTIONS) return [{ ...whole, kind: 'mongodb', usual_place: LOCAL_MONGODB }];
   if (kind === null) return [{ ...whole, kind: 'folder', usual_place: toDatabaseName(name) }];
   if (kind === 'sqlite') return [{ ...whole, kind, usual_place: `${toDatabaseName(name)}.db` }];
+  const databases = offerOnServer(proof, { ...whole, kind });
+  if (!isDataFolder(engine)) return databases;
+  return [
+    { ...whole, title: `The data folder of ${whole.title}`, kind: 'folder', usual_place: toDatabaseName(name) },
+    ...databases.map((offer) => ({ ...offer, ticked: false })),
+  ];
+}
+
+/** A physical backup, from which a restore makes the data folder of a server. */
+export const isDataFolder = (engine: BackupEngine | null): boolean =>
+  engine !== null && FORMATS[engine].isRestoredFirst === true && FORMATS[engine].content.dialect?.client !== undefined;
+
+function offerOnServer(proof: BackupProof, whole: Omit<Offer, 'usual_place'>): Offer[] {
+  const { name, source } = proof.backup;
+  const { kind } = whole;
   const several = listIn(proof, 'databases').filter((one, index) => index === 0 || !hasServersOwnName(one));
   if (several.length > 0)
     return several.map((database) => ({
@@ -56,7 +72,7 @@ function offerDatabases(proof: BackupProof, engine: BackupEngine): Offer[] {
       ticked: true,
     }));
   const named = source.database === undefined || UNNAMED.test(source.database) ? null : source.database;
-  return [{ ...whole, kind, usual_place: named ?? toDatabaseName(name) }];
+  return [{ ...whole, usual_place: named ?? toDatabaseName(name) }];
 }
 
 /** An archive that begins with etc/ or var/ says where its files were. */

@@ -2,6 +2,7 @@
 import { homedir } from 'node:os';
 import { join, posix } from 'node:path';
 import type { Param } from '../../../contract/front-matter.ts';
+import type { BackupProof } from '../../../contract/prove.ts';
 import { isOnServer, type PartAnswer, parseDatabase, type SystemPart } from '../../../contract/system-answers.ts';
 import { Place } from '../../../contract/system.ts';
 import { isFolder } from '../../base/files/file-access.ts';
@@ -10,17 +11,44 @@ import { backupName } from '../../backup/names/series.ts';
 import { FORMATS, repositoryOf } from '../../backup/formats/formats.ts';
 import { escapeMarkdown, escapeTemplate, shorten, toId } from '../../runbooks/authoring/runbook-text.ts';
 import { fillNestedTemplates } from '../../runbooks/format/nested-templates.ts';
-import { offerParts } from './offer-parts.ts';
+import { isDataFolder, listIn, offerParts } from './offer-parts.ts';
 import type { PlannedBackup } from './plan-backup.ts';
-import { addCommands, needsCommands } from './plan-commands.ts';
-import { MYSQL_LOGIN, newFolderParam, POSTGRES_SERVER } from './plan-servers.ts';
-import { budgetOf } from './restore-plan.ts';
 import type { Setting } from './system-plan.ts';
 
 export type ChosenPart = SystemPart & PartAnswer;
 
 export const asProse = (text: string): string =>
   escapeTemplate(escapeMarkdown(shorten(text.replace(/\p{C}/gu, ' '), 400)));
+
+/** The parameters of a saved runbook. Command lines rely on their names. */
+const POSTGRES_SERVER = {
+  host: { type: 'host', default: 'localhost', confirm: true, prompt: 'Server to restore onto' },
+  port: { type: 'int', default: 5432, prompt: 'Its port' },
+  user: {
+    type: 'string',
+    default: 'postgres',
+    pattern: '^[\\w.@-]+$',
+    prompt: 'Its superuser (password from ~/.pgpass)',
+  },
+} as const;
+const MYSQL_LOGIN = {
+  type: 'string',
+  confirm: true,
+  prompt: 'Option file with host, user and password under [client]',
+} as const;
+const MONGODB_SERVER = { type: 'url', confirm: true, prompt: 'Server to restore onto' } as const;
+const NEW_FOLDER = {
+  type: 'string',
+  pattern: '^(/|[A-Za-z]:)',
+  confirm: true,
+  prompt: 'Full path of a new folder to restore into',
+} as const;
+
+/** A backup that is too large for this laptop was not timed, so a slow disk is assumed: 10 MB a second. */
+function budgetOf({ evidence }: BackupProof): string {
+  const expectedMs = Number(evidence['projected_ms'] ?? Number(evidence['size'] ?? 0) / 10_000);
+  return `${Math.max(5, Math.ceil((2 * expectedMs) / 60_000))}m`;
+}
 
 function nameOfPart({ only = '.', database, kind }: SystemPart, backup: string): string {
   if (database !== undefined) return toId(database, backup);
@@ -38,22 +66,35 @@ function backupOfPart({ plan }: Setting, { name, entry }: PlannedBackup, { datab
   return plan.add('backups', toId(database, name), other);
 }
 
-/** Redis, etcd, Vault and git: the folder gets the unpacked backup, and only their own programs take it from there. */
-function addLoadingByHand({ plan }: Setting, { proof }: PlannedBackup, place: string): void {
-  const content = proof.backup.engine === null ? FILES : FORMATS[proof.backup.engine].content;
-  if (content === FILES || content.dialect !== undefined) return;
-  const step = {
-    title: 'Load it into its program',
-    prose: 'The output of the step before names the stock commands. Replace this step with yours.',
-    confirm: `I loaded the backup from the place ${place}, and checked what came back.`,
-  };
-  plan.addStep({ ...step, id: 'load', kind: 'manual', budget: '15m', modes: { rehearsal: 'simulate' } }, place);
+const START_SERVER = {
+  id: 'start',
+  title: 'Start PostgreSQL',
+  prose:
+    'The WAL has been replayed. Give the folder to the account of PostgreSQL. Check postgresql.conf and pg_hba.conf, above all archive_command.',
+};
+const LOAD_BY_HAND = {
+  id: 'load',
+  title: 'Load it into its program',
+  prose: 'The output of the step before names the stock commands. Replace this step with yours.',
+};
+
+/** A person starts the server on a data folder. Redis, etcd, Vault and git get the unpacked backup, which only their own programs load. */
+function addFollowUp({ plan }: Setting, { proof }: PlannedBackup, { kind }: SystemPart, place: string): void {
+  const { engine } = proof.backup;
+  if (kind === 'mongodb')
+    plan.cannotRehearse ??= 'A rehearsal has no temporary MongoDB. Name a test server under rehearsal.places.';
+  if (kind !== 'folder' || engine === null || FORMATS[engine].content === FILES) return;
+  const step = isDataFolder(engine)
+    ? { ...START_SERVER, confirm: `I started PostgreSQL on the place ${place}, and it accepts connections.` }
+    : { ...LOAD_BY_HAND, confirm: `I loaded the backup from the place ${place}, and checked what came back.` };
+  plan.addStep({ ...step, kind: 'manual', budget: '15m', modes: { rehearsal: 'simulate' } }, place);
 }
 
 function placeOf({ kind, to, owner: typed }: ChosenPart, on: string | undefined): Place {
   const owner = typed === '' ? undefined : typed;
   const path = to.replace(/(?<=.)\/+$/u, '');
   if (kind === 'folder') return { folder: path, owner, on };
+  if (kind === 'mongodb') return { mongodb: to, on };
   if (kind === 'sqlite') return { sqlite: path, owner, on };
   const { name, ...login } = parseDatabase(to) ?? { name: '' };
   if (kind === 'mysql') return { mysql: name, ...login, owner, on };
@@ -62,26 +103,34 @@ function placeOf({ kind, to, owner: typed }: ChosenPart, on: string | undefined)
   return { postgres: name, ...login, ...(isOwnAccount ? { user: undefined } : {}), owner, on };
 }
 
+function neverReplaces({ kind }: SystemPart, isWholeServer = false): string {
+  const obstacles = {
+    ...{ postgres: 'the database exists', mysql: 'the database exists', mongodb: 'its collections have documents' },
+    ...{ sqlite: 'the file exists', folder: 'the folder holds anything' },
+  };
+  return `This fails if ${isWholeServer ? 'the server has data' : obstacles[kind]}, so nothing is overwritten.`;
+}
+
 /** It replaces what is at the place that a person named. @param on the place of the host */
 export function addChosenPart(setting: Setting, backup: PlannedBackup, part: ChosenPart, on: string | undefined): void {
-  if (part.kind === 'commands') return addCommands(setting, backup);
   const { plan } = setting;
   const typed = placeOf(part, on);
   const wanted = nameOfPart(part, backup.name);
   const place = plan.share('places', wanted, Place.parse(fillNestedTemplates(typed, escapeTemplate)));
   const kept = part.keeps_others === true ? 'A file of the same name' : 'What is there';
+  const replaces = part.kind !== 'mongodb';
   plan.addStep({
     title: `Restore ${wanted}`,
-    prose: `${asProse(part.title)}. ${kept} is replaced, and kept under another name.`,
+    prose: `${asProse(part.title)}. ${replaces ? `${kept} is replaced, and kept under another name.` : neverReplaces(part)}`,
     id: `restore-${wanted}`,
     kind: 'restore',
     backup: backupOfPart(setting, backup, part),
     only: part.only && escapeTemplate(part.only),
     on: place,
-    point_of_no_return: true,
+    point_of_no_return: replaces ? true : undefined,
     budget: budgetOf(backup.proof),
   });
-  addLoadingByHand(setting, backup, place);
+  addFollowUp(setting, backup, part, place);
 }
 
 /** The value that takes another copy than the newest. */
@@ -94,23 +143,31 @@ function addCopyValue({ plan }: Setting, { name, proof: { backup, copy } }: Plan
   return value('backup', { type, default: '', prompt: `Copy of ${name} to restore, if not the newest` });
 }
 
+/** A dump of several databases is restored in one step, with the server's roles or accounts. */
+function isWholeServer(proof: BackupProof): boolean {
+  const format = proof.backup.engine === null ? null : FORMATS[proof.backup.engine];
+  if (format?.writeAllDatabases === undefined || format.content.dialect === undefined) return false;
+  return format.isWholeServer === true || listIn(proof, 'databases').length > 0;
+}
+
 function newPlace({ plan, system, into }: Setting, backup: PlannedBackup, part: SystemPart, name: string): Place {
   const isFirst = plan.steps.length === 0;
   const shared = (wanted: string, param: Param): string => `{{${plan.share('values', wanted, param, name)}}}`;
   const own = (wanted: string, param: Param): string => `{{${plan.add('values', wanted, param, name)}}}`;
+  if (part.kind === 'mongodb') return { mongodb: shared('server', { ...MONGODB_SERVER, default: part.usual_place }) };
   if (!isOnServer(part)) {
-    const folder = own('folder', newFolderParam(join(into, `${system}${isFirst ? '' : `-${name}`}-restored`)));
-    return part.kind === 'sqlite' ? { sqlite: `${folder}/${system}.db` } : { folder };
+    const path = escapeTemplate(join(into, `${system}${isFirst ? '' : `-${name}`}-restored`));
+    const folder = own('folder', { ...NEW_FOLDER, default: path });
+    if (part.kind === 'sqlite') return { sqlite: `${folder}/${system}.db` };
+    return { folder: isDataFolder(backup.proof.backup.engine) ? `${folder}/data` : folder };
   }
   const usual = `${system}${'database' in plan.entries.values ? `-${name}` : ''}`.replaceAll('-', '_');
-  const database = own('database', {
-    type: 'string',
-    default: escapeTemplate(part.database ?? backup.layout.database ?? usual),
-    confirm: true,
-    prompt: 'Name of the new database',
-  });
+  const known = escapeTemplate(part.database ?? backup.database ?? usual);
+  const database = isWholeServer(backup.proof)
+    ? known
+    : own('database', { type: 'string', default: known, confirm: true, prompt: 'Name of the new database' });
   if (part.kind === 'mysql') {
-    const login = { ...MYSQL_LOGIN, type: 'string', default: escapeTemplate(join(homedir(), '.my.cnf')) } as const;
+    const login = { ...MYSQL_LOGIN, default: escapeTemplate(join(homedir(), '.my.cnf')) };
     return { mysql: database, options: shared('login', login) };
   }
   const { host, port, user } = POSTGRES_SERVER;
@@ -119,21 +176,23 @@ function newPlace({ plan, system, into }: Setting, backup: PlannedBackup, part: 
 
 /** Nobody was asked, so the whole backup goes to a place that is new, and each run may name another. */
 export function addWholeBackup(setting: Setting, backup: PlannedBackup): void {
-  if (needsCommands(backup.proof)) return addCommands(setting, backup);
   const { plan } = setting;
-  const offered = offerParts(backup.proof);
+  const { proof } = backup;
+  const isAll = isWholeServer(proof);
+  const offered = offerParts(proof).filter(({ only = '.' }) => only === '.');
   const copy = addCopyValue(setting, backup);
-  for (const part of offered.filter(({ only = '.' }) => only === '.')) {
-    const wanted = nameOfPart(part, backup.name);
+  for (const part of isAll || isDataFolder(proof.backup.engine) ? offered.slice(0, 1) : offered) {
+    const wanted = isAll ? backup.name : nameOfPart(part, backup.name);
     const place = plan.add('places', wanted, newPlace(setting, backup, part, wanted));
     const step = {
-      title: `Restore ${wanted}`,
-      prose: `This fails if the ${isOnServer(part) ? 'database exists' : 'folder holds anything'}, so nothing is overwritten.`,
+      title: `Restore ${isAll ? 'all databases' : wanted}`,
+      prose: neverReplaces(part, isAll),
       id: 'restore',
       kind: 'restore',
       backup: backupOfPart(setting, backup, part),
+      ...(isAll ? { all_databases: true } : { replace: false }),
     } as const;
-    plan.addStep({ ...step, only: part.only, copy, on: place, replace: false, budget: budgetOf(backup.proof) }, wanted);
-    addLoadingByHand(setting, backup, place);
+    plan.addStep({ ...step, only: part.only, copy, on: place, budget: budgetOf(proof) }, wanted);
+    addFollowUp(setting, backup, part, place);
   }
 }

@@ -28,9 +28,7 @@ export const notRehearsed = (untried: string): Rehearsed => ({ rehearsal: null, 
 
 /** Whether a rehearsal of these backups would run a database server outside a sandbox. */
 export function isRehearsalUnisolated({ options }: DataFolder, proofs: readonly BackupProof[]): boolean {
-  const needsServer = (proof: BackupProof): boolean =>
-    /^(?:postgres-(?:plain|custom|dumpall)|mysqldump)$/u.test(proof.backup.engine ?? '') ||
-    offerParts(proof).some(isOnServer);
+  const needsServer = (proof: BackupProof): boolean => offerParts(proof).some(isOnServer);
   return proofs.some(needsServer) && !canIsolateRehearsal(options.env, options.dataDir);
 }
 

@@ -12,7 +12,7 @@ export interface Setting {
   into: string;
 }
 
-export const SECTIONS = ['values', 'secrets', 'scratch', 'backups', 'places'] as const;
+export const SECTIONS = ['values', 'secrets', 'backups', 'places'] as const;
 type Section = (typeof SECTIONS)[number];
 type Entries = { [S in Section]: NonNullable<SystemFile[S]> };
 
@@ -29,12 +29,9 @@ function freeName(wanted: string, more: string, joint: string, isFree: (name: st
 const asWritten = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
 export class SystemPlan {
-  readonly entries: Entries = { values: {}, secrets: {}, scratch: {}, backups: {}, places: {} };
-  readonly variables = new Set<string>();
+  readonly entries: Entries = { values: {}, secrets: {}, backups: {}, places: {} };
   /** Those that bring data back. */
   readonly steps: PlannedStep[] = [];
-  /** The checks of backups that no `restore` step names. */
-  readonly components: { id: string; title: string; covered_by: string }[] = [];
   /** Why no rehearsal can run by itself. */
   cannotRehearse: string | undefined;
   readonly existing: SystemFile | null;

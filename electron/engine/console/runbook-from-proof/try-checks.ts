@@ -8,13 +8,15 @@ import type { ProofRequest } from '../../proof/prove/proofs.ts';
 import { createSecretStore } from '../../base/secrets/secret-store.ts';
 import { findInstallation } from '../../base/tool/installation.ts';
 import { type AppKeySource, readAppKeys } from './app-key.ts';
-import { type DumpLayout, readDumpLayout } from './dump-layout.ts';
+import { FORMATS } from '../../backup/formats/formats.ts';
+import type { RestoredQuery } from '../../backup/contents/count-tables.ts';
 import { APP_SECRET, detectCipher, plantedRowAssertion, storedSecretQuery } from './known-secret.ts';
+import { UNNAMED } from './offer-parts.ts';
 import { formatHours, toAssertions } from './propose-checks.ts';
 import { QueryFailed } from '../../backup/core/restored.ts';
 import type { BackupSpec } from '../../backup/core/spec.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
-import { toWritablePattern } from './writable-text.ts';
+import { isWritable, toWritablePattern } from './writable-text.ts';
 
 export interface BackupToKeep extends Pick<ProofRequest, 'passphrase'> {
   proof: BackupProof;
@@ -29,7 +31,8 @@ export type Progress = Pick<ProofRequest, 'signal' | 'onProgress'>;
 export interface TriedBackup extends BackupToKeep {
   /** The proof that the person saw. */
   asked: BackupProof;
-  layout: DumpLayout;
+  /** The name of the database that was counted, if the dump creates it. */
+  database: string | null;
   appKey: AppKeySource | undefined;
   questions: Pick<BackupSpec, 'assert' | 'key' | 'max_age' | 'holds'>;
 }
@@ -65,7 +68,7 @@ export async function tryChecks(
   };
   try {
     const { key, appKey } = await findKey(proofs, common, first, knownSecret);
-    const layouts: DumpLayout[] = [];
+    const names: (string | null)[] = [];
     const proof = await proofs.prove({
       ...common,
       runbook: system.runbook,
@@ -73,10 +76,10 @@ export async function tryChecks(
       key,
       check: { max_age, rpo: system.rpo ?? undefined, holds },
       isTimed: true, // for the time limits of the runbook's steps
-      whileRestored: async (query) => void layouts.push(await readDumpLayout(backup, query)),
+      whileRestored: async (query) => void names.push(await askDatabaseName(backup, query)),
     });
-    const [layout] = layouts;
-    if (layout === undefined || proof.outcome === 'unknown') throw notRestored(proof);
+    const [named] = names;
+    if (named === undefined || proof.outcome === 'unknown') throw notRestored(proof);
     if (proof.checks.some(({ title, ok }) => !ok && title === planted[0]?.title))
       throw new EngineError('bad', `Nothing was saved: the planted value is not in ${knownSecret?.place ?? ''}.`, {
         hint: 'Check the place and the value. A row that you plant today is only in the next backup.',
@@ -84,12 +87,20 @@ export async function tryChecks(
     // the runbook finds its copies by the pattern that was asked here
     return {
       proof: { ...proof, backup: { ...proof.backup, pattern } },
-      ...{ asked: first, checks: ticked, appKey, passphrase, layout },
+      ...{ asked: first, checks: ticked, appKey, passphrase, database: named },
       questions: { max_age, holds, assert: assert.length === 0 ? undefined : assert, key },
     };
   } finally {
     secrets.forgetAll();
   }
+}
+
+async function askDatabaseName({ engine }: BackupProof['backup'], query: RestoredQuery): Promise<string | null> {
+  const client = engine === null ? undefined : FORMATS[engine].content.dialect?.client;
+  // An archive of pg_dump is restored under any name.
+  if (client === undefined || engine === 'postgres-custom') return null;
+  const name = await query(client.kind === 'mysql' ? 'SELECT database()' : 'SELECT current_database()');
+  return UNNAMED.test(name) || !isWritable(name) ? null : name;
 }
 
 /** A backup without an age of its own may be as old as the system's RPO, and never older. */

@@ -5,7 +5,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { SystemAnswers } from '../../../contract/system-answers.ts';
 import { stageOrderOf } from '../../../contract/step.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
-import { withEntries, withFrontEntries, withStepsAt } from '../../runbooks/authoring/extend-text.ts';
+import { withEntries, withStepsAt } from '../../runbooks/authoring/extend-text.ts';
 import { type Author, formatBlock, formatFrontMatter, formatYaml } from '../../runbooks/authoring/runbook-text.ts';
 import { readBesideOnDisk } from '../../runbooks/format/includes.ts';
 import { type ParsedRunbook, parseRunbook } from '../../runbooks/format/parse.ts';
@@ -36,9 +36,8 @@ export interface SystemTexts {
 }
 
 /** Of runbooks that earlier versions saved. The `restore` step does their work. */
-const FORMER_STEPS = 'find download decrypt import-key create empty roles accounts wal journal check-file count'.split(
-  ' ',
-);
+const FORMER_STEPS =
+  'find download decrypt import-key create folders empty roles accounts wal journal check-file count'.split(' ');
 const FORMER_VALUES = ['work', 'keyring'];
 
 /** Stands in the line that marks a draft, so that it goes with it. */
@@ -59,14 +58,13 @@ function formatSteps(steps: readonly PlannedStep[], untried: Untried | null): st
 function newRunbook(content: SystemContent, untried: Untried | null): string {
   const { id, name, system, plan, asked, systemPath } = content;
   const scenario = `The data of ${name} is lost. Its backups are still there.`;
-  const components = plan.components.length === 0 ? undefined : plan.components;
   const draft = asked === null ? true : undefined;
   const steps =
     asked === null
       ? plan.steps.map((step) => (step === plan.steps.at(-1) ? { ...step, restores_service: true } : step))
       : [...asked.service.before, ...plan.steps, ...asked.service.after];
   const parts = [
-    formatFrontMatter({ id, title: `Restore ${name}`, system, scenario, draft, components }, content).replace(
+    formatFrontMatter({ id, title: `Restore ${name}`, system, scenario, draft }, content).replace(
       /^draft: true$/mu,
       `$& # ${TO_FINISH}`,
     ),
@@ -79,10 +77,8 @@ function newRunbook(content: SystemContent, untried: Untried | null): string {
   return `${parts.join('\n\n')}\n`;
 }
 
-function withPlan(text: string, { entries, variables, existing }: SystemPlan): string {
-  const added = [...variables].filter((name) => existing?.env_pass?.includes(name) !== true);
-  return SECTIONS.reduce((all, field) => withEntries(all, field, entries[field]), withEntries(text, 'env_pass', added));
-}
+const withPlan = (text: string, { entries }: SystemPlan): string =>
+  SECTIONS.reduce((all, field) => withEntries(all, field, entries[field]), text);
 
 function newSystemFile({ system, name, plan, asked }: SystemContent): string {
   const [rto, rpo] = [asked?.answers.rto, asked?.answers.rpo].map((text) => text && parseTypedDuration(text));
@@ -108,7 +104,7 @@ function parseWith({ path }: SystemFiles, beside: SystemTexts['beside'], text: s
 /** The new steps go beside the last restore, where a step waits for them and the recovery clock still runs. */
 function extendRunbook(content: SystemContent, beside: SystemTexts['beside']): SystemTexts['runbook'] {
   const { path, plan, existing } = content;
-  const old = withFrontEntries(readFileSync(path, 'utf8'), 'components', plan.components);
+  const old = readFileSync(path, 'utf8');
   const steps = existing?.runbook.steps ?? [];
   const last = steps.findLast(({ id, block }) => stageOrderOf(block) !== undefined || id.startsWith('restore'));
   const ways = [
@@ -137,8 +133,7 @@ export function writeSystem(content: SystemContent): SystemTexts {
     requireWritable(`the value of ${section}`, entries);
   const systemText = existing === null ? newSystemFile(content) : withPlan(readFileSync(systemPath, 'utf8'), plan);
   const beside = new Map([[systemPath, systemText]]);
-  if (existing === null && asked === null && plan.steps[0]?.kind === 'restore')
-    beside.set(formerPath, formerFile(content));
+  if (existing === null && asked === null) beside.set(formerPath, formerFile(content));
   const runbook: SystemTexts['runbook'] =
     existing === null ? (untried) => newRunbook(content, untried) : extendRunbook(content, beside);
   const fault = parseWith(content, beside, runbook(null)).findings.find(({ severity }) => severity === 'error');

@@ -5,26 +5,38 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { DatedCopy } from '../../../contract/prove.ts';
 import type { BackupRestore } from '../../../contract/restore.ts';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
-import { listFiles } from '../../base/files/file-access.ts';
+import { freeBytes, listFiles } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
-import { FILES } from '../../backup/contents/content.ts';
+import { FILES, MYSQL_TABLES, POSTGRES_TABLES } from '../../backup/contents/content.ts';
 import { FORMATS } from '../../backup/formats/formats.ts';
 import { backupTitle } from '../../backup/copies/detect-content.ts';
 import { severalDatabases } from '../../backup/restore/choose-parts.ts';
 import {
   concludeRestore,
+  type Delivery,
   explainNothingStaged,
   nothingWritten,
   type RestoreResult,
 } from '../../backup/restore/conclude-restore.ts';
-import { type Delivery, deliverToFile, deliverToFolder, deliverToServer } from '../../backup/restore/deliver.ts';
-import { describeWay } from '../../backup/restore/describe-way.ts';
-import { requireFreePath, type RestoreTarget, UNFINISHED } from '../../backup/restore/restore-target.ts';
+import { listSome } from '../../backup/contents/list-some.ts';
+import { RESERVE } from '../../backup/core/with-free-space.ts';
 import { tableAskedOf } from '../../backup/names/selection.ts';
-import { judgeStaging, stageBackup } from '../../backup/restore/stage-backup.ts';
-import { type Level, levelOfCopy, partOf, type RestoreOrder, type Staged } from '../../backup/restore/staged.ts';
-import { type ServerLogin, TargetServer } from '../../backup/restore/target-server.ts';
+import { type Level, partOf, type RestoreTarget } from '../../backup/plan/opened-path.ts';
+import { type Plan, plan, printPlan } from '../../backup/plan/plan.ts';
+import { loginsOf, prepareDatabase } from '../../backup/restore/prepare-database.ts';
+import { putInFile, putInFolder } from '../../backup/restore/put-in-place.ts';
+import { requireFreePath, UNFINISHED } from '../../backup/restore/restore-target.ts';
+import { runPlan } from '../../backup/restore/run-plan.ts';
+import { judgeStaging, type LevelFinding, stageBackup } from '../../backup/restore/stage-backup.ts';
+import {
+  levelOfCopy,
+  programOfTarget,
+  type RestoreOrder,
+  type Staged,
+  type StagedDatabase,
+} from '../../backup/restore/staged.ts';
+import { canKeepOwners, type ServerLogin, type ServerRoles, TargetServer } from '../../backup/restore/target-server.ts';
 import { withStoredCredentials } from '../../backup/sources/s3/stored-credentials.ts';
 import { trackProgress } from '../../backup/core/track-progress.ts';
 import { findingOf } from '../../backup/core/finding-of.ts';
@@ -48,6 +60,7 @@ export interface FreeTarget {
   order: RestoreOrder;
   server: TargetServer | null;
   isPresent: boolean;
+  roles: ServerRoles | null;
 }
 
 /** Changes nothing. @throws EngineError when the place is taken, cannot be reached, or cannot take this backup */
@@ -58,14 +71,19 @@ export async function checkTarget(
 ): Promise<FreeTarget> {
   const { backup, target, only = null, password } = request;
   refuseMismatch(request);
-  const order = { target, only, database: backup.source.database, isTargetEmpty: true };
+  const order = { target, only, database: backup.source.database, takesOwners: () => false };
   if (target.kind !== 'server' || target.dialect.client === undefined) {
     withDiskErrors(`looking at ${target.at}`, () => requireFreePath(target, backup.source.at));
-    return { order, server: null, isPresent: false };
+    return { order, server: null, isPresent: false, roles: null };
   }
   const server = new TargetServer(target.dialect.client, target.address, { env, password }, context);
   const names = await server.listNames();
-  return { order: { ...order, isTargetEmpty: (names ?? []).length === 0 }, server, isPresent: names !== null };
+  const isPresent = names !== null;
+  // Beside existing tables, the privileges in a dump could change those of their schema.
+  const mayHaveOwners = server.client.kind === 'postgres' && (names ?? []).length === 0;
+  const roles = mayHaveOwners ? await server.listRoles(isPresent) : null;
+  const takesOwners: RestoreOrder['takesOwners'] = (dump) => roles !== null && canKeepOwners(roles, dump);
+  return { order: { ...order, takesOwners }, server, isPresent, roles };
 }
 
 function refuseMismatch({ backup: { engine, version }, target, only }: RestoreRequest): void {
@@ -73,7 +91,7 @@ function refuseMismatch({ backup: { engine, version }, target, only }: RestoreRe
   const { dialect } = FORMATS[engine].content;
   const what = `This backup (${backupTitle(engine, version ?? '')})`;
   if (target.kind !== 'folder' && target.dialect !== dialect)
-    throw new EngineError('usage', `${what} cannot go into ${target.dialect.client?.title ?? 'SQLite'}.`, {
+    throw new EngineError('usage', `${what} cannot go into ${programOfTarget(target)}.`, {
       hint: 'Name a database of its own kind, or a folder. For a folder, the commands that load it are printed.',
     });
   if (only !== undefined && (dialect === undefined || tableAskedOf(only, '') === null))
@@ -86,57 +104,97 @@ function refuseMismatch({ backup: { engine, version }, target, only }: RestoreRe
 export async function restoreToTarget(
   request: RestoreRequest,
   copy: DatedCopy,
-  { order, server, isPresent }: FreeTarget,
+  free: FreeTarget,
   given: BackupContext,
 ): Promise<RestoreResult & Pick<BackupRestore, 'commands'>> {
   const { backup, target } = request;
+  const { order, server, isPresent } = free;
   const progress = trackProgress(given.clock, request.onProgress);
   progress.report('looking at the backup');
   const spec = await buildSpec(request, copy, given).catch((thrown: unknown) => findingOf(thrown, given.signal));
   if ('outcome' in spec)
     return { ...nothingWritten(spec.outcome === 'fail' ? 'fail' : 'unknown', spec.summary), commands: [] };
   const level = levelOfCopy(backup, copy, spec.engine);
-  const describe = (way: readonly Level[], content: Staged | null): string[] =>
-    describeWay({
-      at: spec.at,
-      source: backup.source,
-      hasPassphrase: (request.passphrase ?? backup.source.passphrase_env) !== undefined,
-      target,
-      isTargetPresent: isPresent,
-      way,
-      content,
-    });
+  const hasPassphrase = (request.passphrase ?? backup.source.passphrase_env) !== undefined;
+  const planFor = (way: readonly Level[], taken: Staged | null): Plan =>
+    plan({ at: spec.at, source: backup.source, hasPassphrase, way, taken }, target, isPresent);
   return withStagingFolder(target, given, async (scratchDir) => {
     const context = { ...given, scratchDir, hidesData: true, progress: progress.report };
     const staging = await withStoredCredentials(spec, context, (withKeys) => stageBackup(spec, level, order, withKeys));
     const { staged } = staging;
+    const findings = judgeStaging(staging).map((finding) => withFullDiskNamed(finding, target, given));
     if (given.signal.aborted) return { ...nothingWritten('unknown', 'The restore was stopped.'), commands: [] };
     if (staged.length === 0)
-      return { ...explainNothingStaged(judgeStaging(staging), order), commands: describe([level], null) };
+      return { ...explainNothingStaged(findings, order), commands: printPlan(planFor([level], null)) };
     const found = target.kind === 'folder' ? staged.flatMap(({ folder }) => listFiles(folder)) : null;
     const files = found && { count: found.length, bytes: found.reduce((sum, { size }) => sum + size, 0) };
+    const database = soleDatabase(staged);
+    const conclude = (delivery: Delivery, commands: string[]) => ({
+      ...concludeRestore(staged, findings, delivery, target, files),
+      commands,
+    });
     progress.report(`writing into ${target.at}`);
-    const delivery = await deliver(staged, target, server, given.signal);
-    const commands = staged.flatMap((one) => describe(one.way, one));
-    return { ...concludeRestore(staging, delivery, order, files), commands: [...new Set(commands)] };
+    if (database !== undefined && server !== null) {
+      const planned = planFor(database.way, database);
+      const { delivery, commands } = await load(database, planned, { ...free, server }, context);
+      const isRefused = delivery.written === 'nothing' && !given.signal.aborted;
+      if (!isRefused || database.owned === undefined || free.roles?.isSuperuser === true)
+        return conclude(delivery, commands);
+      // Only the load shows whether an ordinary user may give every object away, so the data gets a second try without owners.
+      const withoutOwners = { ...free, order: { ...order, takesOwners: () => false } };
+      const again = await restoreToTarget(request, copy, withoutOwners, given);
+      return { ...again, notes: [...delivery.notes, ...again.notes] };
+    }
+    const commands = [...new Set(staged.flatMap((one) => printPlan(planFor(one.way, one))))];
+    if (target.kind === 'folder' || database === undefined) return conclude(putInFolder(staged, target.at), commands);
+    return conclude(await putInFile(join(database.folder, database.file), target.at), commands);
   });
 }
 
-async function deliver(
-  staged: readonly Staged[],
-  target: RestoreTarget,
-  server: TargetServer | null,
-  signal: AbortSignal,
-): Promise<Delivery> {
+/** A folder is staged inside the target. So if the data folder's disk has space, it is the target's disk that is full. */
+function withFullDiskNamed(finding: LevelFinding, target: RestoreTarget, { dataDir }: BackupContext): LevelFinding {
+  const { reason, free } = finding.evidence;
+  if (reason !== 'no-space' || free !== undefined || target.kind !== 'folder') return finding;
+  if ((attempt(() => freeBytes(dataDir)) ?? 0) < 2 * RESERVE) return finding;
+  return { ...finding, summary: `The disk of ${target.at} is full. Free some space there, or choose another folder.` };
+}
+
+function soleDatabase(staged: readonly Staged[]): (Staged & StagedDatabase) | undefined {
   const databases = staged.filter((one) => one.kind === 'database');
-  const [database] = databases;
-  if (databases.length > 1)
-    throw severalDatabases(
-      databases.map(({ way }) => partOf(way)),
-      database?.table,
+  const parts = databases.map(({ way }) => partOf(way));
+  if (databases.length > 1) throw severalDatabases(parts, databases[0]?.table);
+  return databases[0];
+}
+
+/** @throws EngineError `refused` when the database has one of the tables */
+async function load(
+  staged: Staged & StagedDatabase,
+  planned: Plan,
+  { server, roles }: FreeTarget & { server: TargetServer },
+  context: BackupContext,
+): Promise<{ delivery: Delivery; commands: string[] }> {
+  refuseClash(staged, (await server.listNames()) ?? [], server.database);
+  const content = server.client.kind === 'postgres' ? POSTGRES_TABLES : MYSQL_TABLES;
+  const { facts } = await prepareDatabase(staged, { content, owner: '' }, context);
+  const known = { ...facts, staged: context.scratchDir, tables: listSome(staged.names) };
+  const { delivery, values } = await runPlan(planned.load?.actions ?? [], known, server, context.signal);
+  const missing = [...(staged.owned === undefined ? [] : loginsOf(staged.owned))]
+    .filter(([role]) => roles?.isMemberOf.has(role) !== true)
+    // The hash of a password is never printed.
+    .map(([role, login]) => [Buffer.from(role, 'latin1').toString(), login.replace(/ .*/su, '')] as const);
+  return { delivery, commands: printPlan(planned, values, new Map(missing)) };
+}
+
+function refuseClash({ names, owned }: StagedDatabase, present: readonly string[], database: string): void {
+  // Some servers ignore the case of names.
+  const own = new Set(names.map((name) => name.toLowerCase()));
+  const taken = present.filter((name) => owned !== undefined || own.has(name.toLowerCase()));
+  if (taken.length > 0)
+    throw new EngineError(
+      'refused',
+      `The database ${database} has ${listSome(taken)} already, and a restore never replaces what is there.`,
+      { hint: 'Name a new database, or rename what is there first.' },
     );
-  if (target.kind === 'folder' || database === undefined) return deliverToFolder(staged, target.at);
-  return server === null ? deliverToFile(database, target.at) : deliverToServer(database, server, signal);
 }
 
 /** For a folder it lies inside the target, so that the disk of the target has to hold the files, and only once. */

@@ -45,10 +45,6 @@ export function withFrontMatter(runbook: string, change: (front: string) => stri
   return runbook.replace(/(?<=^\uFEFF?---\r?\n).*?\n(?=---)/su, change);
 }
 
-export function withFrontEntries(runbook: string, field: string, entries: object): string {
-  return withFrontMatter(runbook, (front) => withEntries(front, field, entries));
-}
-
 /** @param more whole sections @returns null if the step is not in this text, but in one that it includes */
 export function withStepsAt(text: string, where: 'before' | 'after', step: string, more: string): string | null {
   const { lines, sections } = parseOutline(text);

@@ -43,7 +43,8 @@ export function rowsOf(block: StepBlock): TableRow[] {
 }
 
 function rowOfAction(block: StepBlock, action: StepAction): TableRow {
-  const { title, stage: _stage, by_hand: _byHand, only_if: _onlyIf, hides_rows: _hidesRows, ...program } = action;
+  const { title, stage: _stage, by_hand: _byHand, only_if: _onlyIf, hides_rows: _hidesRows, ...rest } = action;
+  const { on_failure: _onFailure, ...program } = rest;
   return { name: title, action, block: { ...block, kind: 'run', actions: undefined, ...program } };
 }
 

@@ -136,12 +136,23 @@ function beginsArgument(before: TemplatePart | undefined, { marks = '' }: { mark
   return before === undefined || (marks.endsWith('|sh') && 'literal' in before && before.literal.endsWith(" '"));
 }
 
+/** Such an argument inside the shell line for a host: `'--port={{port|optional|sh}}'`. */
+const OPTIONAL_IN_LINE = / '[\w-]+=\{\{([\w.-]+)\|optional\|sh\}\}'/gu;
+
 /** A command without the arguments in which a value that is marked `|optional` is empty. */
 export function withoutEmptyOptions(argv: readonly string[], values: Readonly<Record<string, string>>): string[] {
-  return argv.filter((word) => {
+  return argv.flatMap((word) => {
     const name = /^[^{]*\{\{([\w.-]+)\|optional\}\}$/u.exec(word)?.[1];
-    return name === undefined || values[name] !== '';
+    if (name !== undefined && values[name] === '') return [];
+    return [word.replace(OPTIONAL_IN_LINE, (whole, inner: string) => (values[inner] === '' ? '' : whole))];
   });
+}
+
+/** The title of a place without the host or the port whose value is empty. */
+export function withoutEmptyAddress(title: string, values: Readonly<Record<string, string>>): string {
+  return title.replace(/(?:, port| at) \{\{([\w.-]+)\}\}(?=,|$)/gu, (whole, name: string) =>
+    values[name] === '' ? '' : whole,
+  );
 }
 
 const WORDING: Readonly<Record<TemplatePlace, string>> = {

@@ -79,8 +79,7 @@ export function PartFields({ part, host, onChange }: PartProps) {
   return (
     <div className="stack" role="group" aria-label={title}>
       <CheckField label={title} value={part.ticked} onChange={(ticked) => onChange({ ticked })} />
-      {part.ticked && part.kind === 'commands' && <p className="s12 t3 keep-part">{KEEP.ownPrograms}</p>}
-      {part.ticked && part.kind !== 'commands' && (
+      {part.ticked && (
         <div className={`keep-pair keep-part${isOnServer(part) ? ' keep-database' : ''}`}>
           <TextField
             mono
@@ -101,13 +100,15 @@ export function PartFields({ part, host, onChange }: PartProps) {
                 onChange={(text) => onChange({ [field]: text })}
               />
             ))}
-          <TextField
-            mono
-            label={labels.owner}
-            value={part.owner}
-            problem={ownerProblem(part, part.owner)}
-            onChange={(owner) => onChange({ owner })}
-          />
+          {labels.owner !== null && (
+            <TextField
+              mono
+              label={labels.owner}
+              value={part.owner}
+              problem={ownerProblem(part, part.owner)}
+              onChange={(owner) => onChange({ owner })}
+            />
+          )}
         </div>
       )}
     </div>

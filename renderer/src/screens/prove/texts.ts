@@ -273,7 +273,6 @@ export const KEEP = {
   newSystem: 'A new system',
   sudo: 'Use sudo there. It must not ask for a password',
   login: { port: 'Port', user: 'Database user' },
-  ownPrograms: 'It is restored by its own programs on this laptop. A run asks where it goes.',
   needPart: 'Tick at least one part.',
   needAnswers: 'Correct the marked field.',
   name: 'Name of the system',

@@ -1,34 +1,13 @@
 /** The client of MariaDB or MySQL. */
+import { mysqlName } from '../../../../contract/quoting.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
-import { MYSQL_LOAD_OPTIONS } from '../../../runbooks/format/system/restore/load-commands.ts';
 import { mostTellingLine } from '../../core/run-program.ts';
 import { mysqlMessageWithoutValues } from '../../core/without-values.ts';
 import { mariaDbAdvice } from '../../servers/install-advice.ts';
-import { feed, type StockInput, type StockProgram } from '../../stock/stock-command.ts';
 import type { ServerClient } from '../server-client.ts';
 
-export const mariaDb = (options: readonly string[]): string[] => [
-  'mariadb',
-  ...options,
-  '--default-character-set=utf8mb4',
-];
-
-export const createMariaDbDatabase = (options: string[], name: string): string[] => [
-  ...mariaDb(options),
-  '-e',
-  `CREATE DATABASE \`${name}\` CHARACTER SET utf8mb4`,
-];
-
-/** @param database null for a dump that names its own */
-export function restoreMysqlSql(input: StockInput, options: string[], database: string | null): StockProgram {
-  return feed(input, [
-    ...mariaDb(options),
-    ...(database === null ? [] : [`--database=${database}`]),
-    ...MYSQL_LOAD_OPTIONS,
-  ]);
-}
-
 export const MARIADB_CLIENT: ServerClient = {
+  kind: 'mysql',
   title: 'MariaDB or MySQL',
   settings: ['socket'],
   ownVariables: /^(?:MYSQL|MARIADB)_(?:PWD|HOST|TCP_PORT|UNIX_PORT|HOME)$/u,
@@ -44,7 +23,7 @@ export const MARIADB_CLIENT: ServerClient = {
   find: (program, env) => findProgramPath(program, env) ?? findProgramPath(program.replace('mariadb', 'mysql'), env),
   installAdvice: mariaDbAdvice,
   ask: (options, database) => [
-    ...mariaDb(options),
+    ...['mariadb', ...options, '--default-character-set=utf8mb4'],
     ...['--batch', '--raw', '--skip-column-names', '--connect-timeout=30'],
     ...(database === null ? [] : [`--database=${database}`]),
   ],
@@ -59,14 +38,11 @@ export const MARIADB_CLIENT: ServerClient = {
       (from) => `SELECT ${from.replace(/^\w+/u, 'convert($& USING utf8mb4) COLLATE utf8mb4_bin')}_schema = database()`,
     )
     .join(' UNION '),
-  create: createMariaDbDatabase,
-  drop: (options, database) => [...mariaDb(options), '-e', `DROP DATABASE \`${database}\``],
+  useDatabase: (name) => `USE ${mysqlName(name)};`,
   dump: (database, table) => [
     ...['mariadb-dump', '--skip-add-drop-table', '--hex-blob', '--no-tablespaces'],
     ...(table === null ? ['--routines', '--events', '--', database] : ['--skip-triggers', '--', database, table]),
   ],
-  load: (options, database, file) => restoreMysqlSql({ file, stages: [] }, [...options, '--skip-force'], database),
-  isAtomic: false,
   complaint(printed) {
     const error = /^ERROR\b.*/mu.exec(printed)?.[0];
     if (error === undefined) return mostTellingLine(printed) ?? 'it gave no reason';

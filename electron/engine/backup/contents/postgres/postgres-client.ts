@@ -1,28 +1,14 @@
 /** psql and its companions. */
-import { sqlText } from '../../../../contract/quoting.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
-import { PSQL } from '../../../runbooks/format/system/restore/load-commands.ts';
+import { PSQL } from '../../../runbooks/format/system/restore/clients.ts';
 import { mostTellingLine } from '../../core/run-program.ts';
 import { postgresMessageWithoutValues } from '../../core/without-values.ts';
 import { postgresAdvice } from '../../servers/install-advice.ts';
 import type { ServerClient } from '../server-client.ts';
 import { findPostgres } from './find-postgres.ts';
 
-export const createDatabase = (name: string): string[] => ['createdb', '--template=template0', name];
-
-export const POSTGRES_ROLES = {
-  list: "SELECT quote_ident(rolname) FROM pg_roles WHERE rolname !~ '^(pg_|postgres$|blackstart_)' ORDER BY 1",
-  /** Roles that exist stay as they are, and new ones cannot log in. @param roles each quoted */
-  create: (roles: readonly string[]): string[] => [
-    ...['psql', '-X', '--set=ON_ERROR_STOP=1', '--dbname=postgres'],
-    ...roles.flatMap((role) => [
-      '-c',
-      `DO ${sqlText(`BEGIN CREATE ROLE ${role}; EXCEPTION WHEN duplicate_object THEN NULL; END`)}`,
-    ]),
-  ],
-};
-
 export const POSTGRES_CLIENT: ServerClient = {
+  kind: 'postgres',
   title: 'PostgreSQL',
   settings: ['host', 'sslmode', 'sslrootcert'],
   ownVariables: /^PG[A-Z_]+$/u,
@@ -46,16 +32,17 @@ export const POSTGRES_CLIENT: ServerClient = {
   names: `SELECT n.nspname || '.' || c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') AND n.nspname !~ '^(pg_|information_schema$)'
     AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e') ORDER BY 1`,
-  create: (_, database) => createDatabase(database),
-  drop: (_, database) => ['dropdb', database],
-  dump: (database, table) => [
-    ...['pg_dump', '--no-owner', '--no-privileges', '--no-tablespaces', '--no-subscriptions'],
+  // In this form the name cannot select another host or user.
+  useDatabase: (name) =>
+    `\\connect -reuse-previous=on "dbname='${name
+      .replace(/['\\]/gu, '\\$&')
+      .replaceAll('"', '""')
+      .replace(/\p{Cc}/gu, ' ')}'"`,
+  dump: (database, table, { keepsOwners } = { keepsOwners: false }) => [
+    ...['pg_dump', ...(keepsOwners ? [] : ['--no-owner', '--no-privileges']), '--no-tablespaces', '--no-subscriptions'],
     ...(table === null ? [] : [`--table=${table.replace(/[^.]*[^a-z\d_.][^.]*/gu, '"$&"')}`]),
     database,
   ],
-  load: (_, database, file) => ({ run: [...PSQL, '--single-transaction', `--dbname=${database}`, `--file=${file}`] }),
-  isAtomic: true,
-  roles: POSTGRES_ROLES,
   complaint(printed) {
     const error = /\bERROR: +(.*)/u.exec(printed)?.[1];
     if (error === undefined) return mostTellingLine(printed) ?? 'it gave no reason';

@@ -6,7 +6,7 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { pluralize } from '../../../../contract/wording.ts';
 import { listFiles } from '../../../base/files/file-access.ts';
-import { mongoSeries, restoreMongodump, folderOptions, restoreByMongorestore } from './restore-mongodump.ts';
+import { mongoSeries, restoreMongodump, folderOptions } from './restore-mongodump.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { BsonFault, DocumentStream, readDocument } from './bson.ts';
 import { levelProven, levelUnprovable } from '../../core/ladder.ts';
@@ -22,6 +22,11 @@ import { type BackupInspection, notListed, type FileFormat, originBy } from '../
 import { faultDamaged, faultEmpty, type FoundFault, prefixFault } from '../../core/fault.ts';
 import { MONGO_COLLECTIONS } from '../../contents/content.ts';
 import type { BackupFacts } from '../../../../contract/backup-facts.ts';
+import { writeMongodump } from './write-mongodump.ts';
+import { loadedByClient } from '../../stock/load-commands.ts';
+
+const CAUTION = 'The dump names its own databases, and adds to what they hold. Use an empty server.';
+const ARCHIVE = loadedByClient(({ input }) => ({ into: 'mongodb', form: 'archive', input, caution: CAUTION }));
 
 const PART = /\.(?:bson|metadata\.json)(?:\.gz)?$/u;
 /** Metadata are a few kilobytes; a file of gigabytes is none. */
@@ -44,10 +49,11 @@ export const mongodump: FileFormat = {
   mayHoldDatabases: true,
   origin: originBy(/server_version\0.{4}([\w.-]+)/su),
   content: MONGO_COLLECTIONS,
-  stockCommands: ({ input, isFolder }) => [
-    { comment: 'The dump names its own databases, and adds to what they hold. Use an empty server.' },
-    restoreByMongorestore(input, 'mongodb://localhost:27017', isFolder ? folderOptions(input.file).slice(1) : null),
-  ],
+  stockCommands: (places) =>
+    places.isFolder
+      ? [{ comment: CAUTION }, { run: ['mongorestore', ...folderOptions(places.input.file)] }]
+      : ARCHIVE.stockCommands(places),
+  writeAllDatabases: writeMongodump,
 
   inspect: (path, context) =>
     statSync(path).isDirectory() ? inspectFolder(path, context) : inspectArchive(path, context),

@@ -9,12 +9,9 @@ import type { BackupContext } from '../../core/context.ts';
 import { mongoCommands } from '../../contents/mongodb/mongo-command.ts';
 import { queryMongo } from '../../contents/mongodb/mongo-query.ts';
 import { startScratchMongoDb } from '../../contents/mongodb/scratch-mongodb.ts';
-import { feed, type StockInput, type StockProgram } from '../../stock/stock-command.ts';
+import { MONGORESTORE_OPTIONS as OPTIONS } from '../../../runbooks/format/system/restore/clients.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { RestoreFailed, type RestoredBackup } from '../../core/restored.ts';
-
-/** A collection may hold documents that are older than its validator. */
-const OPTIONS = ['--stopOnError', '--bypassDocumentValidation'];
 
 /** "7.0" of "7.0.14". */
 export const mongoSeries = (version: string | null): string | null => /^\d+\.\d+/u.exec(version ?? '')?.[0] ?? null;
@@ -33,7 +30,7 @@ export async function restoreMongodump(
     );
     context.progress('restoring into a scratch server');
     const { ok, stderr } = await (isFolder(path)
-      ? scratch.mongorestore([...OPTIONS, ...folderOptions(path)])
+      ? scratch.mongorestore(folderOptions(path))
       : withUnpackedFile(path, context, (plain) =>
           scratch.mongorestore([...OPTIONS, '--archive'], { stdin: { file: plain.path } }),
         ));
@@ -57,30 +54,29 @@ export async function restoreMongodump(
   }
 }
 
-/** For a server that stays. @param ofFolder the options for a folder, without its path; null for an archive */
-export function restoreByMongorestore(input: StockInput, server: string, ofFolder: string[] | null): StockProgram {
-  const restore = ['mongorestore', `--uri=${server}`, ...OPTIONS];
-  return ofFolder === null
-    ? feed(input, [...restore, '--archive'])
-    : { run: [...restore, `--dir=${input.file}`, ...ofFolder] };
+/** The name of the database, if the folder is that of one database and not of a whole dump. */
+export function soleDatabaseOf(path: string): string | null {
+  const isOneDatabase = namesInFolder(path).some((name) => /\.metadata\.json(?:\.gz)?$/u.test(name));
+  return isOneDatabase ? basename(path).replace(/[\s."$]/gu, '_') : null;
 }
 
-/** The folder comes first. */
 export function folderOptions(path: string): string[] {
-  const isOneDatabase = namesInFolder(path).some((name) => /\.metadata\.json(?:\.gz)?$/u.test(name));
+  const database = soleDatabaseOf(path);
   return [
+    ...OPTIONS,
     `--dir=${path}`,
     ...(isFolder(path) && listFiles(path).some((file) => file.path.endsWith('.bson.gz')) ? ['--gzip'] : []),
-    ...(isOneDatabase ? [`--db=${basename(path).replace(/[\s."$]/gu, '_')}`] : []),
+    ...(database === null ? [] : [`--db=${database}`]),
   ];
 }
 
+/** From the first brace on, the message quotes a document. */
+export const mongoComplaint = (printed: string): string =>
+  /(?:Failed|error connecting to host): ([^{\n]*)/u.exec(printed)?.[1]?.replace(/[\s:]+$/u, '') ?? 'it gave no reason';
+
 /** Only a duplicate key is the dump's fault on every version. */
 function explainFailure(printed: string, laptop: string | null, dump: string | null): Error {
-  // from the first brace on it quotes a document
-  const why =
-    /(?:Failed|error connecting to host): ([^{\n]*)/u.exec(printed)?.[1]?.replace(/[\s:]+$/u, '') ??
-    'it gave no reason';
+  const why = mongoComplaint(printed);
   const duplicate = /E11000 .*?(?= dup key|$)/u.exec(why)?.[0];
   if (duplicate !== undefined) return new RestoreFailed(`MongoDB refuses it: ${duplicate}`);
   const advice =

@@ -27,7 +27,7 @@ export const mydumper: FileFormat = {
   },
   mayHoldDatabases: true,
   content: MYSQL_TABLES,
-  stockCommands: ({ input, connection }) => [{ run: ['myloader', ...connection, `--directory=${input.file}`] }],
+  stockCommands: ({ input }) => [{ run: ['myloader', `--directory=${input.file}`] }],
 
   async inspect(path, context) {
     if (!isFolder(path)) return notListed(faultDamaged('it is a file, and a dump of mydumper is a folder'));

@@ -9,7 +9,7 @@ import { type BackupInspection, notListed, type FileFormat, originBy } from '../
 import { faultCutOff, faultDamaged, faultEmpty, type FoundFault } from '../../core/fault.ts';
 import { MYSQL_TABLES } from '../../contents/content.ts';
 import { listedXormText } from '../xorm-text.ts';
-import { createMariaDbDatabase, restoreMysqlSql } from '../../contents/mariadb/mariadb-client.ts';
+import { loadedByClient } from '../../stock/load-commands.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import type { ServerVersion } from '../../core/restored.ts';
 
@@ -23,11 +23,16 @@ export const mysqldump: FileFormat = {
   mayHoldDatabases: true,
   origin: originBy(/^-- (?:Server version:?|Adminer\S* \S+ \w+)\s+(\d[\w.-]*)/mu),
   content: MYSQL_TABLES,
-  stockCommands: ({ input, connection, database }) => [
-    { run: createMariaDbDatabase(connection, database) },
-    { comment: 'A dump with a line USE overwrites the database that it names there.' },
-    restoreMysqlSql(input, connection, database),
-  ],
+  ...loadedByClient(({ input }) => ({
+    ...{ into: 'mysql', form: 'sql', input },
+    caution: 'A dump with a line USE overwrites the database that it names there.',
+  })),
+  async writeAllDatabases(path, file, context) {
+    const { createdDatabases: databases, definers } = await readMysqlDump(path, file, context);
+    const roles = new Map(definers.map((account) => [account, '']));
+    const about = { database: null, encoding: null, mainOwner: null, owners: [] };
+    return databases.length === 0 ? null : { form: 'sql', databases, roles, ...about };
+  },
   /** Reads it all once: a cut or a damage shows before a server is started for it. */
   async inspect(path, context): Promise<BackupInspection> {
     const reading = await readOrDescribeFault(() => readMysqlDump(path, null, context), context.signal);

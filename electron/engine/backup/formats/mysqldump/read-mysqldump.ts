@@ -29,6 +29,8 @@ export interface MysqlText {
   servers: MysqlServer[];
   /** A character set that rows were written in: the narrowest, where there are several. */
   charset: string | null;
+  /** Without quotes, and without the server's own. */
+  createdDatabases: readonly string[];
   /** Those that it uses and does not create, quoted. */
   expectedDatabases: readonly string[];
   tables: number;
@@ -125,6 +127,9 @@ export class MysqlNotes {
       servers: servers.length === 0 && this.#hasMysqlCollation ? [MYSQL_8_OR_NEWER] : servers,
       // Adminer reads in utf8mb4, and says so before the first table that needs it
       charset: this.#adminer.isSeen ? null : this.#charset,
+      createdDatabases: [...this.#created]
+        .map((name) => name.slice(1, -1).replaceAll('``', '`'))
+        .filter((name) => name !== 'mysql'),
       expectedDatabases: [...this.#used].filter((name) => !this.#created.has(name)),
       tables: this.#tables,
       inserts: this.#inserts,

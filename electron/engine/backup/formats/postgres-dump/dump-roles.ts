@@ -10,6 +10,7 @@ export class DumpRoles {
   hasTables = false;
   #encoding: string | null = null;
   readonly #named = new Set<string>();
+  readonly #owners = new Set<string>();
   readonly #tablesOf = new Map<string, number>();
   /** Of a dump of a whole server. */
   readonly logins = new Map<string, string>();
@@ -27,14 +28,15 @@ export class DumpRoles {
     const owner = roles[0] ?? (hasPostgres ? 'postgres' : undefined);
     const givesTable =
       (head.startsWith('alter table ') && isOwnerChange(words)) || head.startsWith('set session authorization ');
-    if (owner !== undefined && givesTable) this.own(owner, true);
+    const givesAny = isOwnerChange(words) || head.startsWith('alter default privileges for ');
+    if (owner !== undefined && (givesTable || givesAny)) this.own(owner, givesTable);
     if (head.startsWith('set client_encoding ')) this.#encoding ??= words.at(-1)?.value ?? null;
     if (/^create (?:unlogged )?table /u.test(head)) this.hasTables = true;
     if (owner !== undefined && /^(?:alter|create) role /u.test(head)) this.#takeLogin(owner, words);
   }
 
   own(role: string, isTable: boolean): void {
-    if (!role.startsWith('pg_')) this.#named.add(role);
+    if (!role.startsWith('pg_')) for (const all of [this.#named, this.#owners]) all.add(role);
     if (isTable) this.#tablesOf.set(role, (this.#tablesOf.get(role) ?? 0) + 1);
   }
 
@@ -46,11 +48,12 @@ export class DumpRoles {
     this.logins.set(role, password?.kind === 'text' ? `LOGIN PASSWORD ${password.raw}` : 'LOGIN');
   }
 
-  describe(logins: ReadonlyMap<string, string>): Pick<OwnedDump, 'encoding' | 'roles' | 'mainOwner'> {
+  describe(logins: ReadonlyMap<string, string>): Pick<OwnedDump, 'encoding' | 'roles' | 'mainOwner' | 'owners'> {
     const [most] = [...this.#tablesOf].toSorted(([, a], [, b]) => b - a);
     return {
       encoding: this.#encoding,
       roles: new Map([...this.#named].map((role) => [role, logins.get(role) ?? ''])),
+      owners: [...this.#owners],
       mainOwner: most?.[0] ?? null,
     };
   }

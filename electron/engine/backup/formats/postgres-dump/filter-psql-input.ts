@@ -1,5 +1,6 @@
 /** Rewrites an untrusted SQL dump so that psql only sends it to the server: no programs, no files, no other connections. */
 import { randomBytes } from 'node:crypto';
+import { POSTGRES_CLIENT } from '../../contents/postgres/postgres-client.ts';
 import { DumpDamaged } from './dump-item.ts';
 import { isOwnerChange } from './named-objects.ts';
 import { connectedTo } from './read-sql.ts';
@@ -68,8 +69,7 @@ function needsSuperuser({ sql, line }: Extract<SqlPiece, { type: 'statement' }>)
 function allowedCommand({ text, line }: Extract<SqlPiece, { type: 'command' }>): string {
   if (HARMLESS.test(text)) return text;
   const database = connectedTo(text);
-  if (database !== null && !/\p{Cc}/u.test(database))
-    return `\\connect -reuse-previous=on "dbname='${database.replace(/['\\]/gu, '\\$&').replaceAll('"', '""')}'"`;
+  if (database !== null && !/\p{Cc}/u.test(database)) return POSTGRES_CLIENT.useDatabase(database);
   const name = /^\\(?:\w{1,20}|[!-~])?/u.exec(text)?.[0] ?? '';
   throw new DumpDamaged(`line ${line} contains the psql command ${name}, which a rehearsal does not run`);
 }

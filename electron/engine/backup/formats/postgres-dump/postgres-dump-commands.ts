@@ -1,58 +1,38 @@
-/** How psql and pg_restore restore a dump. */
-import { PG_RESTORE, PSQL } from '../../../runbooks/format/system/restore/load-commands.ts';
-import { createDatabase } from '../../contents/postgres/postgres-client.ts';
-import type { Format } from '../format.ts';
-import {
-  feed,
-  type StockCommand,
-  type StockInput,
-  type StockPlaces,
-  type StockProgram,
-} from '../../stock/stock-command.ts';
+/** How stock programs turn a dump of PostgreSQL into what psql or pg_restore loads. */
+import { PG_RESTORE } from '../../../runbooks/format/system/restore/clients.ts';
+import { through } from '../../stock/layer-commands.ts';
+import { loadedByClient } from '../../stock/load-commands.ts';
 
-/** Everything then belongs to the user who restores. */
-function restoreArchive(input: StockInput, database: string, options: string[]): StockProgram {
-  const restore = [...PG_RESTORE, '--no-owner', '--no-privileges', '--no-tablespaces'];
-  const argv = [...restore, `--dbname=${database}`, ...options];
-  return input.stages.length > 0 ? feed(input, argv) : { run: [...argv, input.file] };
-}
+const into = 'postgres';
+const caution = 'The roles that own objects in the dump must exist.';
 
-/** @param dropsFirst sed leaves out what the dump removes first, because a new database does not have it */
-function restoreSql(input: StockInput, database: string, dropsFirst: boolean): StockProgram {
-  const once = [...PSQL, '--single-transaction', `--dbname=${database}`, '--file=-'];
-  return dropsFirst ? feed(input, ['sed', '-E', '1,/^CREATE /{/^(DROP|ALTER .* DROP) /d;}'], once) : feed(input, once);
-}
+/** A folder cannot go through a pipe, so pg_restore converts it to SQL. */
+export const ARCHIVE_COMMANDS = loadedByClient(({ input, isFolder }) =>
+  isFolder
+    ? { into, caution, form: 'sql', input: through(input, [...PG_RESTORE, '--no-tablespaces', '--file=-']) }
+    : { into, caution, form: 'archive', input },
+);
 
-/** Of a dump that names its own databases. sed leaves out what fails on a new server. */
-export function restoreServerSql(input: StockInput, user: string): StockProgram {
-  return feed(
-    input,
-    ['sed', '-E', '-e', '1,/^.connect /{/ template1;/b', '-e', `/^(DROP |CREATE ROLE "?${user}"?;)/d;}`],
-    [...PSQL, '--dbname=postgres'],
-  );
-}
+/** sed leaves out what the dump drops first, because a new database does not have it. */
+const WITHOUT_DROPS = ['sed', '-E', '1,/^CREATE /{/^(DROP|ALTER .* DROP) /d;}'];
 
-function commandsOf(loadOriginal: NonNullable<Format['loadOriginal']>): Pick<Format, 'loadOriginal' | 'stockCommands'> {
-  return {
-    loadOriginal,
-    stockCommands: ({ input, database, evidence }) => [
-      { run: createDatabase(database) },
-      loadOriginal.program(input, database, evidence),
-    ],
-  };
-}
+export const SQL_COMMANDS = loadedByClient(({ input, evidence }) => ({
+  ...{ into, caution, form: 'sql' },
+  input: evidence.drops_first === true ? through(input, WITHOUT_DROPS) : input,
+}));
 
-export const ARCHIVE_COMMANDS = commandsOf({
-  keepsOwners: false,
-  program: (input, database) => restoreArchive(input, database, ['--single-transaction']),
-});
-
-export const SQL_COMMANDS = commandsOf({
-  keepsOwners: true,
-  program: (input, database, evidence) => restoreSql(input, database, evidence.drops_first === true),
-});
-
-export const serverSqlCommands = ({ input }: StockPlaces): StockCommand[] => [
-  { comment: 'The dump names its own databases and would overwrite them. Use an empty server.' },
-  restoreServerSql(input, 'postgres'),
+/** sed leaves out what fails on a new server. */
+const FOR_NEW_SERVER = [
+  'sed',
+  '-E',
+  '-e',
+  '1,/^.connect /{/ template1;/b',
+  '-e',
+  '/^(DROP |CREATE ROLE "?postgres"?;)/d;}',
 ];
+
+export const SERVER_COMMANDS = loadedByClient(({ input }) => ({
+  ...{ into, form: 'sql', isWholeServer: true },
+  caution: 'The dump names its own databases and would overwrite them. Use an empty server.',
+  input: through(input, FOR_NEW_SERVER),
+}));

@@ -36,8 +36,8 @@ import { Readable } from 'node:stream';
 import { ArchiveBytes } from './archive-bytes.ts';
 import { readArchiveHead } from './archive-head.ts';
 import { exportPostgres } from '../../contents/postgres/export-postgres.ts';
-import { writeOwnedDump } from './write-owned-dump.ts';
-import { ARCHIVE_COMMANDS, serverSqlCommands, SQL_COMMANDS } from './postgres-dump-commands.ts';
+import { writeAllDatabases, writeOwnedDump } from './write-owned-dump.ts';
+import { ARCHIVE_COMMANDS, SERVER_COMMANDS, SQL_COMMANDS } from './postgres-dump-commands.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
 import { listRestoredDatabases } from '../../contents/postgres/list-restored-databases.ts';
@@ -58,6 +58,7 @@ const formatOf = (scope: DumpScope): Omit<FileFormat, 'marks' | 'stockCommands'>
   inspect: (path, context) => inspectDump(path, scope, context),
   writeWithOwners: (path, wanted, file, context) =>
     withDump(path, context, (open) => writeOwnedDump({ path, open }, wanted, file, context)),
+  writeAllDatabases: (path, file, context) => withDump(path, context, (open) => writeAllDatabases(open, file, context)),
   restore: (path, context, options) => restoreAnyDump(path, scope, context, options),
 });
 
@@ -73,7 +74,8 @@ export const postgresPlain: FileFormat = {
 
 export const postgresDumpall: FileFormat = {
   ...formatOf('cluster'),
-  stockCommands: serverSqlCommands,
+  ...SERVER_COMMANDS,
+  isWholeServer: true,
   marks: { bytes: /^-- PostgreSQL database cluster dump/mu },
 };
 

@@ -1,8 +1,8 @@
-/** One database of a dump, with its owners and rights, as a file that loads into a new database of any name and touches no other. */
+/** Writes a dump with its owners and privileges: one database that loads under any name and touches no other, or all of them for an empty server. */
 import { createWriteStream } from 'node:fs';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { PG_RESTORE } from '../../../runbooks/format/system/restore/load-commands.ts';
+import { PG_RESTORE } from '../../../runbooks/format/system/restore/clients.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine, requireProgram, runProgram } from '../../core/run-program.ts';
 import { POSTGRES_CLIENT } from '../../contents/postgres/postgres-client.ts';
@@ -49,9 +49,27 @@ export async function writeOwnedDump(
   const roles = name === undefined ? undefined : sections.get(name);
   const again = roles === undefined ? null : await openOrFail(dump.open);
   if (name === undefined || roles === undefined || again === null || 'archive' in again) return null;
-  await pipeline(textOf(again.items, name), createWriteStream(file, { mode: 0o600 }), { signal: context.signal });
+  await pipeline(textOf(again.items, new SectionText(name)), createWriteStream(file, { mode: 0o600 }), {
+    signal: context.signal,
+  });
   const logins = sections.get(FIRST_SECTION)?.logins ?? new Map<string, string>();
   return { form: 'sql', database: name === FIRST_SECTION ? null : name, ...roles.describe(logins) };
+}
+
+/** @returns null unless the dump is SQL that connects to its own databases */
+export async function writeAllDatabases(
+  open: DumpOpener,
+  file: string,
+  context: BackupContext,
+): Promise<OwnedDump | null> {
+  const opened = await openOrFail(open);
+  if ('archive' in opened) return readToEnd(opened.archive.items).then(() => null);
+  const text = new ServerText();
+  await pipeline(textOf(opened.items, text), createWriteStream(file, { mode: 0o600 }), { signal: context.signal });
+  const databases = [...text.connected].filter((name) => !OF_EVERY_SERVER.includes(name));
+  if (text.connected.size === 0) return null;
+  const logins = new Map([...[...text.created].map((role) => [role, 'NOLOGIN'] as const), ...text.roles.logins]);
+  return { form: 'sql', database: null, databases, ...text.roles.describe(logins) };
 }
 
 /** A folder cannot go through a pipe, so pg_restore makes SQL of it here. */
@@ -91,8 +109,7 @@ async function readSections(items: DumpItems): Promise<Map<string, DumpRoles>> {
   return sections;
 }
 
-async function* textOf(items: DumpItems, database: string): AsyncGenerator<Buffer> {
-  const section = new SectionText(database);
+async function* textOf(items: DumpItems, section: SectionText): AsyncGenerator<Buffer> {
   for await (const group of items) yield Buffer.concat(group.flatMap((item) => section.take(item)));
 }
 
@@ -112,7 +129,7 @@ class SectionText {
   take(item: DumpItem): Buffer[] {
     if (item.type === 'connect') this.#isInside = item.database === this.#database;
     if (!this.#isInside) return [];
-    if (item.type === 'statement') return isInsert(item.sql) ? [item.sql, END_OF_STATEMENT] : this.#statement(item);
+    if (item.type === 'statement') return isInsert(item.sql) ? [item.sql, END_OF_STATEMENT] : this.statement(item);
     if (item.type === 'copy') return [item.sql, END_OF_STATEMENT];
     if (item.type === 'rows-end') return [Buffer.from(this.#endOfRows)];
     if (item.type !== 'rows') return [];
@@ -121,12 +138,50 @@ class SectionText {
   }
 
   /** A new database has nothing that the dump could remove first, but it has the schema public. */
-  #statement({ sql, at }: Extract<DumpItem, { type: 'statement' }>): Buffer[] {
+  protected statement({ sql, at }: Extract<DumpItem, { type: 'statement' }>): Buffer[] {
     const { head, words } = readStatement(sql, at);
     const isPublic = head.startsWith('create schema ') && words.length === 3 && words[2]?.value === 'public';
     if (isPublic || NOT_OF_THIS_DATABASE.test(head)) return [];
     this.#hasCreated ||= head.startsWith('create ');
     const removes = words.some(({ kind, value }) => kind === 'word' && (value === 'drop' || value === 'lo_unlink'));
     return removes && !this.#hasCreated ? [] : [sql, END_OF_STATEMENT];
+  }
+}
+
+const OF_EVERY_SERVER = ['postgres', 'template1'];
+/** A new server has nothing to drop, and another machine lacks the tablespaces. Roles are created before the dump is loaded. */
+const NOT_FOR_NEW_SERVER =
+  /^(?:drop (?:database|role)|create role|(?:create|alter|drop|comment on) tablespace|(?:grant|revoke) .*on tablespace|set (?:transaction_timeout|default_tablespace)) /u;
+
+/** All sections. A role that exists keeps its password, or the next `\connect` could fail. */
+class ServerText extends SectionText {
+  readonly roles = new DumpRoles();
+  readonly created = new Set<string>();
+  readonly connected = new Set<string>();
+
+  constructor() {
+    super(FIRST_SECTION);
+  }
+
+  override take(item: DumpItem): Buffer[] {
+    if (item.type !== 'connect') return super.take(item);
+    this.connected.add(item.database);
+    return [Buffer.from(`${POSTGRES_CLIENT.useDatabase(item.database)}\n`)];
+  }
+
+  protected override statement({ sql, at }: Extract<DumpItem, { type: 'statement' }>): Buffer[] {
+    const statement = readStatement(sql, at);
+    const { head, words } = statement;
+    const name = words[2]?.value ?? '';
+    this.roles.take(statement);
+    if (head.startsWith('create role ')) this.created.add(name);
+    const createsDatabase = head.startsWith('create database ');
+    if (NOT_FOR_NEW_SERVER.test(head) || (createsDatabase && OF_EVERY_SERVER.includes(name))) return [];
+    const clause = createsDatabase ? 'tablespace' : head.startsWith('alter role ') ? 'password' : null;
+    const first = words.findIndex(({ kind, value }, index) => index > 2 && kind === 'word' && value === clause);
+    if (first < 0) return [sql, END_OF_STATEMENT];
+    const from = words[first - 1]?.value === 'encrypted' ? words[first - 1] : words[first];
+    const to = words[first + (words[first + 1]?.value === '=' ? 2 : 1)];
+    return [sql.subarray(0, from?.start), sql.subarray(to?.end ?? sql.length), END_OF_STATEMENT];
   }
 }

@@ -9,8 +9,9 @@ import type { FileOwner, FileOwners } from '../../core/restored-files.ts';
 import { listSome } from '../../contents/list-some.ts';
 import { parentOf, plainPath } from '../../streamed/entry-tree.ts';
 import type { Staged } from '../staged.ts';
-import { DATA_FILE, type PreparedInput } from './prepared-input.ts';
-import { writeTar } from './write-tar.ts';
+import type { PreparedInput } from '../prepared-input.ts';
+import { STAGED } from '../../../runbooks/format/system/restore/load-target.ts';
+import { writeTar } from '../write-tar.ts';
 
 interface Content {
   /** Inside the backup. */
@@ -35,7 +36,7 @@ export async function prepareFiles(
   };
   const { files, bytes } = await writeTar(
     { top: join(staged.folder, top), names, ownerOf },
-    join(into, DATA_FILE),
+    join(into, STAGED.data),
     signal,
   );
   const what =
@@ -45,7 +46,8 @@ export async function prepareFiles(
       form: names === null ? 'folder' : 'files',
       amount: `${countOf(files, 'file', 'files')} with ${formatBytes(bytes)}`,
       files: String(files),
-      mode: owners.get(top)?.mode.toString(8) ?? '',
+      // PostgreSQL refuses a data folder that others can read.
+      mode: staged.kind === 'plain' && staged.file === null ? '700' : (owners.get(top)?.mode.toString(8) ?? ''),
       main_owner: String(main?.uid ?? 0),
       owners: order.owner === '' ? (main === undefined ? 'present' : 'backup') : 'place',
     },

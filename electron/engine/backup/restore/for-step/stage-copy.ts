@@ -4,7 +4,14 @@ import type { DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts'
 import type { StageOrder } from '../../../../contract/stage-order.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/temporary-folder.ts';
 import type { BackupContext } from '../../core/context.ts';
-import { FILES, summarizeTables } from '../../contents/content.ts';
+import {
+  FILES,
+  MONGO_COLLECTIONS,
+  MYSQL_TABLES,
+  POSTGRES_TABLES,
+  SQLITE_TABLES,
+  summarizeTables,
+} from '../../contents/content.ts';
 import { MYSQL, POSTGRES, SQLITE } from '../../contents/sql-dialects.ts';
 import { backupTitle } from '../../copies/detect-content.ts';
 import { BY_FILE_TIME } from '../../names/made-at.ts';
@@ -15,13 +22,13 @@ import { buildSpec } from '../../recognise/build-spec.ts';
 import { withStoredCredentials } from '../../sources/s3/stored-credentials.ts';
 import { severalDatabases } from '../choose-parts.ts';
 import { describeFinding, explainNothingStaged } from '../conclude-restore.ts';
-import { describeWay } from '../describe-way.ts';
-import type { RestoreTarget } from '../restore-target.ts';
+import { partOf } from '../../plan/opened-path.ts';
+import { printOpening } from '../../plan/plan.ts';
 import { judgeStaging, type LevelFinding, stageBackup } from '../stage-backup.ts';
-import { levelOfCopy, partOf, type RestoreOrder, type Staged } from '../staged.ts';
-import { prepareDatabase } from './prepare-database.ts';
+import { levelOfCopy, programOfTarget, type RestoreOrder, type Staged, takes } from '../staged.ts';
+import { prepareDatabase } from '../prepare-database.ts';
 import { prepareFiles } from './prepare-files.ts';
-import type { PreparedInput } from './prepared-input.ts';
+import type { PreparedInput } from '../prepared-input.ts';
 import { unknown, type Verdict } from '../../core/outcome.ts';
 import type { BackupSpec } from '../../core/spec.ts';
 
@@ -31,13 +38,14 @@ interface Choice {
   copy: DatedCopy;
 }
 
-const DIALECTS = { postgres: POSTGRES, mysql: MYSQL, sqlite: SQLITE };
+const CONTENTS = { postgres: POSTGRES_TABLES, mysql: MYSQL_TABLES, mongodb: MONGO_COLLECTIONS, sqlite: SQLITE_TABLES };
 
-function targetOf({ into, known_as: at }: StageOrder): RestoreTarget {
+function targetOf({ into, all_databases: isAll, known_as: at }: StageOrder): RestoreOrder['target'] {
   if (into === 'folder') return { kind: 'folder', at };
   if (into === 'sqlite') return { kind: 'file', at, dialect: SQLITE };
+  if (isAll === true) return { kind: 'all-databases', content: CONTENTS[into] };
   const address = { user: null, host: null, port: null, database: at, settings: {} };
-  return { kind: 'server', at, dialect: DIALECTS[into], address };
+  return { kind: 'server', at, dialect: into === 'mysql' ? MYSQL : POSTGRES, address };
 }
 
 /** @throws EngineError when the backup does not have what the step asks for, or has it several times */
@@ -51,7 +59,7 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
   if (mismatch !== null) return mismatch;
   const wanted = new WantedPaths(holds);
   const step = { newest: order.newest, wanted };
-  const asked: RestoreOrder = { target, only: only === '.' ? null : only, database, isTargetEmpty: true, step };
+  const asked: RestoreOrder = { target, only: only === '.' ? null : only, database, takesOwners: () => true, step };
   const level = levelOfCopy(backup, copy, spec.engine);
   const scratchDir = createTemporaryFolder(context.scratchDir);
   try {
@@ -65,9 +73,10 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
     const missing = findMissing(staged, order, staging.archivesLeft > 0 ? null : wanted);
     if (missing !== null)
       return backupFailed('wrong-content', `${copy.name} is not as the system file demands. ${missing}`, {});
+    const { into, owner } = order;
     const input =
-      staged.kind === 'database' && target.kind !== 'folder'
-        ? await prepareDatabase(staged, { order, dialect: target.dialect }, context)
+      staged.kind === 'database' && into !== 'folder'
+        ? await prepareDatabase(staged, { content: CONTENTS[into], owner, rows: order.backup.rows }, context)
         : await prepareFiles(staged, order, context.scratchDir, context.signal);
     return describeInput(input, choice, { staged, findings, at: spec.at }, context.clock.now());
   } finally {
@@ -75,10 +84,10 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
   }
 }
 
-function findMismatch({ engine }: BackupSpec, target: RestoreTarget): Verdict | null {
+function findMismatch({ engine }: BackupSpec, target: RestoreOrder['target']): Verdict | null {
   const { content } = FORMATS[engine];
-  if (content === FILES || target.kind === 'folder' || content.dialect === target.dialect) return null;
-  const place = target.dialect.client?.title ?? 'SQLite';
+  if (content === FILES || target.kind === 'folder' || takes({ target }, content)) return null;
+  const place = programOfTarget(target);
   return unknown('refused', `This backup (${backupTitle(engine)}) cannot go into ${place}. Correct the step.`);
 }
 
@@ -128,13 +137,9 @@ function describeInput(
   const evidence = staged.way[0]?.evidence ?? {};
   const madeAt = (evidence.dated_by === BY_FILE_TIME ? null : evidence.made_at) ?? copy.made_at;
   const newest = newestOf(staged, order, now);
-  const way = describeWay({
-    ...{ at, source: backup.source, hasPassphrase: order.backup.cipher !== undefined, isTargetPresent: false },
-    target: { kind: 'folder', at: 'restored' },
-    way: staged.way,
-    content: null,
-    isOnlyOpened: true,
-  });
+  const hasPassphrase = order.backup.cipher !== undefined;
+  const way = printOpening({ at, source: backup.source, hasPassphrase, way: staged.way }, 'restored');
+  const { noteOnFolder = [] } = FORMATS[staged.way.at(-1)?.engine ?? 'folder'];
   return {
     facts: {
       ...input.facts,
@@ -149,8 +154,11 @@ function describeInput(
     notes: [
       ...(copy === backup.copies[0] ? (backup.warnings ?? []) : []),
       ...findings.filter(({ outcome }) => outcome !== 'pass').map(describeFinding),
-      ...(staged.kind === 'database' && !staged.isOriginal ? [staged.way.at(-1)?.evidence.note ?? []].flat() : []),
+      ...(staged.kind === 'database' && staged.owned === undefined
+        ? [staged.way.at(-1)?.evidence.note ?? []].flat()
+        : []),
       ...input.notes,
+      ...(staged.kind === 'plain' ? [noteOnFolder].flat() : []),
       ...newest.notes,
       ['Stock programs open this copy in this way:', ...way].join('\n  '),
     ],

@@ -9,7 +9,7 @@ import { findingOf } from '../../core/finding-of.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { backupFailed } from '../../core/fault.ts';
 import { gaveNoCopy, type NamedBackup, NO_SOURCE, recogniseNamed, sourcesOf } from '../../recognise/recognise-named.ts';
-import type { PreparedInput } from './prepared-input.ts';
+import type { PreparedInput } from '../prepared-input.ts';
 import { stageCopy } from './stage-copy.ts';
 import { unknown, type Verdict } from '../../core/outcome.ts';
 

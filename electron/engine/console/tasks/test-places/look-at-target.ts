@@ -4,6 +4,7 @@ import { quoteTemplate } from '../../../../contract/quoting.ts';
 import type { StageOrder } from '../../../../contract/stage-order.ts';
 import { pluralize } from '../../../../contract/wording.ts';
 import type { ResolvedPlace } from '../../../runbooks/format/system/places/place-kind.ts';
+import { COUNT_ON_SERVER } from '../../../runbooks/format/system/restore/require-empty.ts';
 import { machineOf } from '../../../runbooks/format/system/scene.ts';
 import type { AskPlace } from './place-access.ts';
 
@@ -16,7 +17,16 @@ interface Seen {
   disk?: Disk | undefined;
 }
 
-const LOOKS = { postgres: lookAtPostgres, mysql: lookAtMysql, sqlite: lookAtPath, folder: lookAtPath };
+/** Which collections of MongoDB would be in the way is known only once the dump has been read. */
+const lookAtMongoDb = async (): Promise<Seen> => ({ content: null });
+
+const LOOKS = {
+  postgres: lookAtPostgres,
+  mysql: lookAtMysql,
+  mongodb: lookAtMongoDb,
+  sqlite: lookAtPath,
+  folder: lookAtPath,
+};
 
 /** @param orders of the steps that restore there */
 export async function lookAtTarget(
@@ -27,10 +37,20 @@ export async function lookAtTarget(
   const [order] = orders;
   if (order === undefined) return {};
   const { version, content, disk } = await LOOKS[order.into](place, ask);
-  const findings: PlaceFinding[] = [describeContent(content, order)];
+  const findings: PlaceFinding[] = [
+    describeContent(order.all_databases === true ? await lookAtServer(place, order, ask) : content, order),
+  ];
   if (version !== undefined) findings.unshift({ about: 'version', outcome: 'pass', words: `It runs ${version}.` });
   if (disk === undefined) findings.push({ about: 'room', outcome: 'unknown', words: 'The free room is not known.' });
   return { findings, disk };
+}
+
+async function lookAtServer(place: ResolvedPlace, { into }: StageOrder, ask: AskPlace): Promise<Seen['content']> {
+  if (into !== 'postgres' && into !== 'mysql') return null;
+  const anywhere = into === 'postgres' ? '--dbname=postgres' : '--database=information_schema';
+  const [count] = (await ask(place, [...(place.behaviour.ask?.([COUNT_ON_SERVER[into]]) ?? []), anywhere])) ?? [];
+  if (count === undefined) return null;
+  return count === '0' ? 'absent' : { what: 'The server has data' };
 }
 
 function describeContent(content: Seen['content'], { into, replace }: StageOrder): PlaceFinding {

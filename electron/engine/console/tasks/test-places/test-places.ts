@@ -100,8 +100,8 @@ function listTargets({ steps }: Runbook): Map<string, StageOrder[]> {
 }
 
 /** A proof measures all files of a copy, but only one of its databases. */
-function findNeed({ copy, into, backup }: StageOrder): PlaceRoom['needs'][number] {
+function findNeed({ copy, into, backup, all_databases: isAll }: StageOrder): PlaceRoom['needs'][number] {
   const slot = soleValueIn(copy);
-  if (slot === undefined || (into !== 'folder' && backup.database !== undefined)) return null;
+  if (slot === undefined || isAll === true || (into !== 'folder' && backup.database !== undefined)) return null;
   return { slot, as: into === 'folder' ? 'files_bytes' : 'database_bytes' };
 }

@@ -6,7 +6,12 @@ import type { RunbookSnapshot } from '../../../../contract/run/snapshot.ts';
 import { paramsEscapingRehearsal, rehearsalRefusalReason } from '../../../runbooks/format/rules/step-rules.ts';
 import { evaluateExpression, valueTypes } from '../../../runbooks/format/expression.ts';
 import { withColumnNames } from '../../../runbooks/format/table-rows.ts';
-import { fillTemplate, type TemplatePlace, withoutEmptyOptions } from '../../../runbooks/format/template.ts';
+import {
+  fillTemplate,
+  type TemplatePlace,
+  withoutEmptyAddress,
+  withoutEmptyOptions,
+} from '../../../runbooks/format/template.ts';
 import { containsMask } from '../../../base/secrets/create-redactor.ts';
 import { quoteValue } from '../../../../contract/quoting.ts';
 import type { PinnedPlace } from '../../../../contract/runbook.ts';
@@ -115,7 +120,7 @@ export function fillWithVariables(
 
 /** Human text: what has no value yet stays as it is written. */
 export function fillForDisplay(text: string, names: TemplateVariables): string {
-  return withColumnNames(text).replace(
+  return withoutEmptyAddress(withColumnNames(text), names.values).replace(
     /\{\{\{\{|\{\{([a-z][a-z0-9_.-]*)([|a-z]*)\}\}/gu,
     (_whole, name: string | undefined, marks: string) => {
       const value = name === undefined ? '{{' : names.values[name];

@@ -6,6 +6,7 @@ import { toSentence } from '../../../../contract/wording.ts';
 import { HAS_PROCESS_TABLE } from '../../../base/tool/process-table.ts';
 import { goesToSshPlace } from '../../../base/tool/ssh/ssh-stage.ts';
 import { commandLinesOf } from '../../../runbooks/format/commands.ts';
+import { fillForDisplay } from '../rules/template-variables.ts';
 import { separateAssertions } from './evaluate-assertions.ts';
 import { fetchFromSources } from './obtain-secrets.ts';
 import { findAssertionSecrets } from './programs.ts';
@@ -60,11 +61,12 @@ function howFar(context: RunContext, step: StepState): Look {
   const [next, ...later] = rowStepsOf(step, names).filter((row) => !row.isDone && !isLeftOut(row, names));
   if (next === undefined) return { holds: null, words: 'All its parts were done, but its end was not recorded.' };
   const order = stageOrderOf(step.plan.block);
-  const isUntouched = order !== undefined && order.into !== 'mysql' && later.length > 0;
+  const isUntouched = order !== undefined && order.into !== 'mysql' && order.all_databases !== true && later.length > 0;
   const advice = isUntouched ? ' What is in use was not touched, so it is safe to try again.' : '';
+  const left = next.action?.on_failure?.left;
   return {
     holds: later.length > 0 ? false : null,
-    words: `It had come as far as “${next.name}”.${advice}`,
+    words: `It had come as far as “${next.name}”.${advice}${left === undefined ? '' : ` ${fillForDisplay(left, names)}`}`,
     is_safe_to_retry: isUntouched,
   };
 }

@@ -12,6 +12,7 @@ import { createTemporaryFolder, removeRestoredFolder } from '../../../base/tool/
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import { MARIADB_CLIENT } from '../../../backup/contents/mariadb/mariadb-client.ts';
 import { POSTGRES_CLIENT } from '../../../backup/contents/postgres/postgres-client.ts';
+import { mongoComplaint } from '../../../backup/formats/mongodump/restore-mongodump.ts';
 import { stageForStep } from '../../../backup/restore/for-step/stage-for-step.ts';
 import { removeLeftoverData } from '../../../proof/prove/proof-context.ts';
 import { fillNestedTemplates } from '../../../runbooks/format/nested-templates.ts';
@@ -105,9 +106,14 @@ function namesOfAttempt(
 
 /** The outcome with the server's complaint in place of all that the client printed. */
 export function withoutRows(outcome: ToolOutcome, server: NonNullable<StepAction['hides_rows']>): ToolOutcome {
-  const client = server === 'postgres' ? POSTGRES_CLIENT : MARIADB_CLIENT;
-  const complaint = outcome.ok ? '' : `${client.complaint(outcome.stderr.text)}\n`;
-  return { ...outcome, stdout: { text: '', truncated: false }, stderr: { text: complaint, truncated: false } };
+  const { complaint } = { postgres: POSTGRES_CLIENT, mysql: MARIADB_CLIENT, mongodb: { complaint: mongoComplaint } }[
+    server
+  ];
+  const counts = /(\d+) document\(s\) restored successfully\. (\d+) document/u.exec(outcome.stderr.text);
+  const summary =
+    server === 'mongodb' && counts !== null ? `${counts[1] ?? ''} restored, ${counts[2] ?? ''} failed` : '';
+  const stderr = outcome.ok ? '' : `${complaint(outcome.stderr.text)}\n`;
+  return { ...outcome, stdout: { text: summary, truncated: false }, stderr: { text: stderr, truncated: false } };
 }
 
 /** Of a step that has succeeded: which copy is in place, and how much data is lost. None for another kind of step. */
@@ -124,7 +130,7 @@ export function restoreEvents({ runState }: RunContext, { plan }: StepState): Ru
       size: Number(fact('bytes')),
       sha256: fact('sha256') === '' ? null : fact('sha256'),
       amount: fact('amount'),
-      kept: fact(PREVIOUS) === 'nothing' ? null : fact(PREVIOUS),
+      kept: ['nothing', ''].includes(fact(PREVIOUS)) ? null : fact(PREVIOUS),
     },
   };
   if (namesOwnRpo(runState, plan.scope)) return [restored];

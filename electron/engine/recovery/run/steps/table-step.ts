@@ -2,6 +2,7 @@
 import type { AssertionResult } from '../../../../contract/assertion.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
 import { type StepAction, stageOrderOf } from '../../../../contract/step.ts';
+import { toSentence } from '../../../../contract/wording.ts';
 import { rowsOf, tableOf, withColumnNames } from '../../../runbooks/format/table-rows.ts';
 import type { OutputSink } from '../../../base/tool/tool.ts';
 import { emptyResult, type ResultData } from '../rules/common-events.ts';
@@ -20,6 +21,9 @@ import type { RunContext, StepExecution } from './run-context.ts';
 import { discardOutput, storeOutput } from './run-helper.ts';
 import { storeAssertions } from './step-result.ts';
 import { ConnectionLost } from './ssh-problems.ts';
+
+const CLEAN_UP = 'Remove the incomplete data';
+const CLEAN_UP_MS = 60_000;
 
 export interface RowStep {
   /** What the record calls the row; `name` is the same with its values filled in. */
@@ -99,7 +103,10 @@ async function executeRows(context: RunContext, execution: StepExecution, folder
       if (signal.aborted) data = { ...data, ok: false, how: 'killed', reason: `It was stopped before ${row.name}.` };
       else
         data = await executeRow(context, { ...execution, step: row.step }, row, { attempt, output, results, folder });
-      if (!data.ok) break;
+      if (data.ok) continue;
+      const outcome = await cleanUp(context, row, { attempt, output, results: [], folder });
+      if (outcome !== null) data = { ...data, reason: `${toSentence(data.reason ?? '')} ${outcome}` };
+      break;
     }
   } catch (thrown) {
     const stored = await output.sink.finish();
@@ -120,6 +127,23 @@ interface TableAttempt {
   results: AssertionResult[];
   /** Of a step that stages a backup. */
   folder: string;
+}
+
+/** It also runs after the step was stopped, so it has its own time limit. @returns a sentence on what was removed or is left */
+async function cleanUp(context: RunContext, row: RowStep, table: TableAttempt): Promise<string | null> {
+  const { plan } = row.step;
+  const { run, left } = row.action?.on_failure ?? {};
+  if (left === undefined || plan.block.kind !== 'run') return null;
+  const advice = context.redactor().text(fillForDisplay(left, context.templateVariables(plan.scope)));
+  if (run === undefined) return advice;
+  const none = { pipe: undefined, stdin: undefined, verify: undefined, capture: undefined, wait_until: undefined };
+  const step = { ...row.step, plan: { ...plan, block: { ...plan.block, ...none, run } } };
+  const removal = { key: CLEAN_UP, name: CLEAN_UP, isDone: false, step, action: undefined };
+  const isRemoved = await executeRow(context, { step, signal: AbortSignal.timeout(CLEAN_UP_MS) }, removal, table).then(
+    ({ ok }) => ok,
+    () => false,
+  );
+  return isRemoved ? 'The incomplete data was removed.' : advice;
 }
 
 async function executeRow(

@@ -30,6 +30,8 @@ function targetsAt(place: ResolvedPlace, hasTerminal: boolean): ReachableTarget[
   const { name, behaviour, definition } = place;
   const title = describePlace(place);
   const reached = (argv: string[]): string[] => asWords(reach(place, { argv, env: {}, readsInput: true, hasTerminal }));
+  // The database tools of MongoDB have no interactive client.
+  if (kindOf(definition) === 'mongodb') return [];
   try {
     if (behaviour.session === undefined)
       return kindOf(definition) === 'sqlite'

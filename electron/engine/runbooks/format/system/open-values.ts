@@ -60,6 +60,7 @@ function openFieldsOf(place: Place): OpenField[] {
       ...named,
     ];
   }
+  if ('mongodb' in place) return [...field('mongodb', 'address', place.mongodb), ...field('user', 'user', place.user)];
   const paths: Readonly<Record<string, unknown>> = place;
   return ['folder', 'sqlite', 'compose'].flatMap((name) => {
     const path = paths[name];

@@ -21,7 +21,7 @@ function keyFileOf(place: Exclude<Place, 'laptop'>): string | undefined {
   if ('ssh' in place) return place.identity;
   if ('kubernetes' in place) return place.kubeconfig;
   if ('aws' in place) return place.credentials;
-  return 'mysql' in place ? place.options : undefined;
+  return 'mysql' in place || 'mongodb' in place ? place.options : undefined;
 }
 
 function livePathOf(place: Exclude<Place, 'laptop'>): string | undefined {

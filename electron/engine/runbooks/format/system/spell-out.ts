@@ -82,7 +82,7 @@ function spellWork(step: WrittenStep, placer: StepPlacer): Fields {
     case 'restore': {
       const { actions, needs_alive } = spellRestore(step, placer);
       const written = { backup: undefined, before: undefined, copy: undefined, only: undefined, replace: undefined };
-      return { kind: 'run', ...written, needs_alive, ...withActions(step, actions, placer) };
+      return { kind: 'run', ...written, all_databases: undefined, needs_alive, ...withActions(step, actions, placer) };
     }
     case 'stop':
     case 'start': {

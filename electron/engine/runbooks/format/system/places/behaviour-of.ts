@@ -2,7 +2,7 @@
 import { type Place, PLACE_KINDS, type PlaceKindName } from '../../../../../contract/system.ts';
 import { awsRegion } from './aws.ts';
 import { composeProject } from './compose.ts';
-import { mysql, postgres } from './databases.ts';
+import { mongodb, mysql, postgres } from './databases.ts';
 import { folder, sqlite } from './files.ts';
 import { cluster } from './kubernetes.ts';
 import { container, LAPTOP, pod, sshHost } from './machines.ts';
@@ -22,6 +22,7 @@ export const MAY_LIE_ON: Readonly<Record<PlaceWord, readonly PlaceWord[]>> = {
   container: ['laptop', 'ssh', 'compose'],
   postgres: MACHINES,
   mysql: MACHINES,
+  mongodb: MACHINES,
   sqlite: [...MACHINES, 'folder', 'compose'],
   folder: [...MACHINES, 'folder', 'compose'],
   aws: [],
@@ -48,6 +49,7 @@ export function behaviourOf(place: Place, setting: PlaceSetting): PlaceBehaviour
   if ('container' in place) return container(place, setting);
   if ('postgres' in place) return postgres(place, setting);
   if ('mysql' in place) return mysql(place);
+  if ('mongodb' in place) return mongodb(place);
   if ('sqlite' in place) return sqlite(place, setting);
   return 'folder' in place ? folder(place, setting) : awsRegion(place);
 }

@@ -15,7 +15,7 @@ export function withOptions(
   const own = (end < 0 ? argv : argv.slice(0, end)).map((word) => word.split('=')[0]);
   const added = options.flatMap(([spellings, value]) => {
     const names = spellings.split(' ');
-    if (value === undefined || names.some((name) => own.includes(name))) return [];
+    if (value === undefined || value === '' || names.some((name) => own.includes(name))) return [];
     return [`${names[0] ?? ''}=${String(value).replace(/^\{\{([\w.-]+)\}\}$/u, '{{$1|optional}}')}`];
   });
   return [...argv.slice(0, 1), ...added, ...argv.slice(1)];

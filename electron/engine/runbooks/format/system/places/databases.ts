@@ -5,6 +5,10 @@ import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
 
 const ANSWERS = [{ number: { equals: 1 } }];
 
+function titleOf(database: string, { host = '', port = '' }: Pick<PlaceOf<'mysql'>, 'host' | 'port'>): string {
+  return `the database ${database}${host === '' ? '' : ` at ${host}`}${port === '' ? '' : `, port ${port}`}`;
+}
+
 /** `pg_restore` gets no database: with one, it would restore where its author only wanted to list. */
 const POSTGRES_CLIENTS: Readonly<Record<string, boolean>> = {
   psql: true,
@@ -29,7 +33,7 @@ export function postgres(place: PlaceOf<'postgres'>, { parent }: PlaceSetting): 
     ...statements.map((sql) => `--command=${withQuotedValues(sql, { "'": 'sql', '"': 'sqlname' })}`),
   ];
   return {
-    title: `the database ${database}${host === undefined ? '' : ` at ${host}`}${port === undefined ? '' : `, port ${port}`}`,
+    title: titleOf(database, place),
     fields: { database, host, port: port?.toString(), user, owner },
     takes: (argv) => Object.hasOwn(POSTGRES_CLIENTS, programOf(argv)),
     enter(command) {
@@ -81,7 +85,7 @@ export function mysql(place: PlaceOf<'mysql'>): PlaceBehaviour {
     `--execute=${statements.map((sql) => withQuotedValues(sql, { "'": 'mysql', '`': 'mysqlname' })).join('; ')}`,
   ];
   return {
-    title: `the database ${database}${host === undefined ? '' : ` at ${host}`}${port === undefined ? '' : `, port ${port}`}`,
+    title: titleOf(database, place),
     fields: { database, host, port: port?.toString(), user, owner, options },
     takes,
     enter(command) {
@@ -103,5 +107,26 @@ export function mysql(place: PlaceOf<'mysql'>): PlaceBehaviour {
       spec: { kind: 'mariadb' },
       place: { mysql: database, options: `{{${scratch}.options}}`, owner },
     }),
+  };
+}
+
+export function mongodb({ mongodb: address, user, options }: PlaceOf<'mongodb'>): PlaceBehaviour {
+  const takes = (argv: readonly string[]): boolean =>
+    /^mongo(?:restore|dump|export|import|files)$/u.test(programOf(argv));
+  const login = [
+    ['--uri', address],
+    ['--username -u', user],
+    ['--config', options],
+  ] as const;
+  return {
+    title: `MongoDB at ${address}`,
+    fields: { address, user, options },
+    takes,
+    enter: (command) => (takes(command.argv) ? { ...command, argv: withOptions(command.argv, login) } : command),
+    // The collection need not exist.
+    test: {
+      run: ['mongoexport', '--db=test', '--collection=blackstart', '--limit=1', '--fields=_id'],
+      verify: [{ stderr: { contains: 'exported' } }],
+    },
   };
 }

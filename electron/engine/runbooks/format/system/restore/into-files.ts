@@ -1,15 +1,7 @@
 /** A folder and an SQLite file are written with the programs that every Linux has, also where that is BusyBox. */
 import type { StepAction } from '../../../../../contract/step.ts';
-import { keptName, type RestoreSpelling, stagedFile } from './restore-spelling.ts';
-
-/** Values go in as arguments, so the shell never reads them as commands. */
-const script = (lines: readonly string[], ...values: string[]): string[] => [
-  'sh',
-  '-c',
-  lines.join('; '),
-  'sh',
-  ...values,
-];
+import { keptName, type LoadTarget, onFailure, script, stagedFile } from './load-target.ts';
+import { requireEmpty } from './require-empty.ts';
 
 const IF_ROOT = 'if [ "$(id -u)" = 0 ]; then';
 const ENTRIES = ['-mindepth', '1', '-maxdepth', '1'];
@@ -36,51 +28,68 @@ const OWN_THE_FOLDER = [
 const KEEP_NAMESAKES =
   'd=$1; shift; for f; do f=$d/${f##*/}; if [ -e "$f" ] || [ -L "$f" ]; then mv -- "$f" "$0" || exit; fi; done';
 
+/** A folder that is created here is private. */
+const COUNT_IN_FOLDER = ['set -e', 'mkdir -p -m 700 -- "$1"', 'ls -A "$1/." | wc -l'];
+const COUNT_FILE = [
+  'set -e',
+  'mkdir -p -m 700 -- "$(dirname -- "$1")"',
+  'if [ -e "$1" ]; then echo 1; else echo 0; fi',
+];
+
 /** The content is moved, and not the folder: that may be a mount point, or be mounted into a container. */
-export function intoFolder(spelling: RestoreSpelling): StepAction[] {
-  const { place, placer, target, named, fact } = spelling;
-  const there = (argv: string[], readsInput = false): string[] => placer.onMachineOf(place, argv, readsInput);
+export function intoFolder(target: LoadTarget): StepAction[] {
+  const { name: path, named, fact, onMachine: there } = target;
   const [fresh, kept] = [`{{${named('room')}}}${fact('new')}`, `{{${named('room')}}}${fact('kept')}`];
   const form = (is: string): StepAction['only_if'] => ({ name: named('form'), is });
   const others = ['!', '-name', 'lost+found', '!', '-name', '.blackstart-*'];
+  const remove = there(['rm', '-rf', fresh]);
+  const incomplete = { run: remove, left: `The incomplete folder ${fresh} may still be there. Delete it.` };
+  const halfMoved = {
+    left: `The folder ${path} may be incomplete. Old files are in ${kept}, and new files in ${fresh}.`,
+  };
   return [
+    ...(target.mode === 'new' ? [requireEmpty('The folder is empty', there(script(COUNT_IN_FOLDER, path)))] : []),
     {
       title: 'Find room on the disk of the folder',
-      run: there(script(FIND_ROOM, target)),
+      run: there(script(FIND_ROOM, path)),
       capture: { [named('room')]: { regex: String.raw`^/.*\.blackstart-$`, type: 'string' } },
     },
-    { title: 'Remove what an earlier attempt unpacked', run: there(['rm', '-rf', fresh]) },
-    { title: 'Create a folder for the new files', run: there(['mkdir', '-m', '700', fresh]) },
-    {
-      title: 'Unpack the files',
-      run: there(['tar', '-x', '-p', '--numeric-owner', '-f', '-', '-C', fresh], true),
-      stdin: stagedFile(spelling, 'data'),
-    },
-    ...giveFiles(spelling, fresh),
-    {
-      title: 'Count the files',
-      run: there(script([String.raw`find "$1" -type f -print0 | tr -dc '\000' | wc -c`], fresh)),
-      verify: [{ title: 'It has all files of the backup', number: { equals: fact('files') } }],
-    },
-    {
-      title: 'Give the folder its owner and its mode',
-      run: there(script(OWN_THE_FOLDER, target, fresh, fact('form'), fact('mode'))),
-    },
-    { title: 'Create a folder for the old files', run: there(['mkdir', '-m', '700', kept]) },
-    {
-      title: 'Keep all that is there, if the whole folder is restored',
-      only_if: form('folder'),
-      run: there(['find', `${target}/.`, ...ENTRIES, ...others, ...moveInto(kept)]),
-    },
-    {
-      title: 'Keep the files of the same names, if single files are restored',
-      only_if: form('files'),
-      run: there(['find', fresh, ...ENTRIES, '-exec', 'sh', '-c', KEEP_NAMESAKES, kept, target, '{}', '+']),
-    },
-    {
-      title: 'Move the new files in',
-      run: there(['find', fresh, ...ENTRIES, ...moveInto(`${target}/.`)]),
-    },
+    { title: 'Remove what an earlier attempt unpacked', run: remove },
+    ...onFailure(incomplete, [
+      { title: 'Create a folder for the new files', run: there(['mkdir', '-m', '700', fresh]) },
+      {
+        title: 'Unpack the files',
+        run: there(['tar', '-x', '-p', '--numeric-owner', '-f', '-', '-C', fresh], true),
+        stdin: stagedFile(target, 'data'),
+      },
+      ...giveFiles(target, fresh),
+      {
+        title: 'Count the files',
+        run: there(script([String.raw`find "$1" -type f -print0 | tr -dc '\000' | wc -c`], fresh)),
+        verify: [{ title: 'It has all files of the backup', number: { equals: fact('files') } }],
+      },
+      {
+        title: 'Give the folder its owner and its mode',
+        run: there(script(OWN_THE_FOLDER, path, fresh, fact('form'), fact('mode'))),
+      },
+      { title: 'Create a folder for the old files', run: there(['mkdir', '-m', '700', kept]) },
+    ]),
+    ...onFailure(halfMoved, [
+      {
+        title: 'Keep all that is there, if the whole folder is restored',
+        only_if: form('folder'),
+        run: there(['find', `${path}/.`, ...ENTRIES, ...others, ...moveInto(kept)]),
+      },
+      {
+        title: 'Keep the files of the same names, if single files are restored',
+        only_if: form('files'),
+        run: there(['find', fresh, ...ENTRIES, '-exec', 'sh', '-c', KEEP_NAMESAKES, kept, path, '{}', '+']),
+      },
+      {
+        title: 'Move the new files in',
+        run: there(['find', fresh, ...ENTRIES, ...moveInto(`${path}/.`)]),
+      },
+    ]),
     {
       title: 'Remove the folders that are empty now',
       run: there(
@@ -90,17 +99,17 @@ export function intoFolder(spelling: RestoreSpelling): StepAction[] {
           kept,
         ),
       ),
-      capture: keptName(spelling),
+      capture: keptName(target),
     },
   ];
 }
 
 /** On a rebuilt machine the application may have another number than in the backup. */
-function giveFiles({ place, placer, target, owner, named, fact }: RestoreSpelling, fresh: string): StepAction[] {
+function giveFiles({ name: path, owner, named, fact, onMachine }: LoadTarget, fresh: string): StepAction[] {
   const likeFolder: StepAction = {
     title: 'Give the files to the owner of the folder, if the backup names no owners',
     only_if: { name: named('owners'), is: 'present' },
-    run: placer.onMachineOf(place, script([`${IF_ROOT} chown -hR "$(stat -c %u:%g "$1/.")" "$2"; fi`], target, fresh)),
+    run: onMachine(script([`${IF_ROOT} chown -hR "$(stat -c %u:%g "$1/.")" "$2"; fi`], path, fresh)),
   };
   if (owner === undefined) return [likeFolder];
   const chown = ['-exec', 'chown', '-h', '--', owner, '{}', '+'];
@@ -109,7 +118,7 @@ function giveFiles({ place, placer, target, owner, named, fact }: RestoreSpellin
     {
       title: 'Give the files of their main owner to the owner of the place',
       only_if: { name: named('owners'), is: 'place' },
-      run: placer.onMachineOf(place, ['find', fresh, '-user', fact('main_owner'), ...chown]),
+      run: onMachine(['find', fresh, '-user', fact('main_owner'), ...chown]),
     },
   ];
 }
@@ -142,29 +151,36 @@ const REPLACE_THE_FILE = [
   'if [ -e "$3" ]; then echo "Kept: $3"; else echo Kept: nothing; fi',
 ];
 
-export function intoSqlite(spelling: RestoreSpelling): StepAction[] {
-  const { place, placer, target, owner = '', fact } = spelling;
-  const there = (argv: string[], readsInput = false): string[] => placer.onMachineOf(place, argv, readsInput);
-  const [fresh, kept] = [`${target}.${fact('new')}`, `${target}.${fact('kept')}`];
+export function intoSqlite(target: LoadTarget): StepAction[] {
+  const { name: path, owner = '', fact, onMachine: there } = target;
+  const [fresh, kept] = [`${path}.${fact('new')}`, `${path}.${fact('kept')}`];
+  const incomplete = {
+    run: there(['rm', '-f', '--', fresh, ...['', '-wal', '-shm', '-journal'].map((end) => `${kept}${end}`)]),
+    left: `The incomplete file ${fresh} may still be there. Delete it.`,
+  };
   return [
-    { title: 'Create the folder of the database, if it is missing', run: there(script(MAKE_FOLDER, target, owner)) },
-    {
-      title: 'Write the database beside what is there',
-      // As the last command, cat would take the shell's place and close its output. containerd then ends the input too.
-      run: there(script(['set -e', 'umask 077', 'rm -f -- "$1"', 'cat > "$1"', 'echo written'], fresh), true),
-      stdin: stagedFile(spelling, 'data'),
-    },
-    {
-      title: 'Compare it with the file that was counted',
-      run: there(['sha256sum', '--', fresh]),
-      verify: [{ title: 'Every byte has arrived', stdout: { contains: fact('staged_sha256') } }],
-    },
-    { title: 'Give it its owner and its mode', run: there(script(OWN_THE_FILE, target, fresh, owner)) },
-    { title: 'Keep what is there, with its log', run: there(script(KEEP_THE_FILE, target, kept)) },
+    ...(target.mode === 'new' ? [requireEmpty('The database is not there yet', there(script(COUNT_FILE, path)))] : []),
+    { title: 'Create the folder of the database, if it is missing', run: there(script(MAKE_FOLDER, path, owner)) },
+    ...onFailure(incomplete, [
+      {
+        title: 'Write the database beside what is there',
+        // As the last command, cat would take the shell's place and close its output. containerd then ends the input too.
+        run: there(script(['set -e', 'umask 077', 'rm -f -- "$1"', 'cat > "$1"', 'echo written'], fresh), true),
+        stdin: stagedFile(target, 'data'),
+      },
+      {
+        title: 'Compare it with the file that was counted',
+        run: there(['sha256sum', '--', fresh]),
+        verify: [{ title: 'Every byte has arrived', stdout: { contains: fact('staged_sha256') } }],
+      },
+      { title: 'Give it its owner and its mode', run: there(script(OWN_THE_FILE, path, fresh, owner)) },
+      { title: 'Keep what is there, with its log', run: there(script(KEEP_THE_FILE, path, kept)) },
+    ]),
     {
       title: 'Put the new database in its place',
-      run: there(script(REPLACE_THE_FILE, target, fresh, kept)),
-      capture: keptName(spelling),
+      run: there(script(REPLACE_THE_FILE, path, fresh, kept)),
+      on_failure: { left: `The restored database may still be in ${fresh}, and the previous one in ${kept}.` },
+      capture: keptName(target),
     },
   ];
 }

@@ -1,92 +1,159 @@
-/** MySQL cannot rename a database. So a dump is tried beside it, the database is copied, and then the dump is loaded again. */
+/** Loads a dump into MariaDB or MySQL. They cannot rename a database, so a replacement is tried beside it, and then loaded again. */
 import { quoteTemplate } from '../../../../../contract/quoting.ts';
 import type { StepAction } from '../../../../../contract/step.ts';
-import { MYSQL_LOAD_OPTIONS } from './load-commands.ts';
-import { createdRoles, HAS_ALL_ROWS, keptName, type RestoreSpelling, stagedFile } from './restore-spelling.ts';
+import {
+  createdRoles,
+  HAS_ALL_ROWS,
+  incompleteDatabase,
+  incompleteServer,
+  keptName,
+  type LoadTarget,
+  onFailure,
+  stagedFile,
+} from './load-target.ts';
+import { COUNT_ON_SERVER, requireEmpty } from './require-empty.ts';
 
 const text = (template: string): string => `'${quoteTemplate(template, '|mysql')}'`;
 const name = (template: string): string => `\`${quoteTemplate(template, '|mysqlname')}\``;
 const ofDatabase = (database: string): string =>
   `FROM information_schema.schemata WHERE schema_name = ${text(database)}`;
 const UTF8 = '--default-character-set=utf8mb4';
+const LOAD_OPTIONS = ['--skip-force', '--binary-mode', '--loose-skip-print-query-on-error', '--max-allowed-packet=1G'];
+/** Every user may connect to it. */
+const NO_DATABASE = 'information_schema';
 
-function commandsOf(spelling: RestoreSpelling) {
-  const { place, placer } = spelling;
-  const { definition } = place;
-  const client = (typeof definition === 'object' && 'mysql' in definition ? definition.client : null) ?? 'mariadb';
+function commandsOf(target: LoadTarget) {
+  const client = target.mysqlClient ?? 'mariadb';
   const rows = [client, UTF8, '--batch', '--raw', '--skip-column-names'];
   const reading = (argv: string[], database: string): string[] =>
-    placer.at(place, [...argv, `--database=${database}`], { readsInput: true });
-  const loading = (database: string): string[] =>
-    reading([client, UTF8, '--skip-force', ...MYSQL_LOAD_OPTIONS], database);
+    target.client([...argv, `--database=${database}`], true);
+  const loading = (database: string): string[] => reading([client, UTF8, ...LOAD_OPTIONS], database);
   return {
+    loading,
     ask: (...statements: string[]): string[] =>
-      placer.at(place, [...rows, '--database=information_schema', `--execute=${statements.join('; ')}`]),
-    // The events of a copy would go on changing it.
+      target.client([...rows, `--database=${NO_DATABASE}`, `--execute=${statements.join('; ')}`]),
+    // The events of a copy would keep changing it, so they are left out.
     copy: (from: string, to: string): string[][] => [
-      placer.at(place, [
+      target.client([
         ...(client === 'mysql' ? ['mysqldump', '--loose-set-gtid-purged=OFF'] : ['mariadb-dump']),
         ...[UTF8, '--max-allowed-packet=1G', '--hex-blob', '--no-tablespaces', '--routines', '--', from],
       ]),
       loading(to),
     ],
-    fill: (database: string, what: string): StepAction[] => [
-      {
-        title: `Load the dump into ${what}`,
-        run: loading(database),
-        stdin: stagedFile(spelling, 'data'),
-        hides_rows: 'mysql',
-      },
-      {
-        title: `Count the rows of ${what}`,
-        run: reading(rows, database),
-        stdin: stagedFile(spelling, 'counts.sql'),
-        verify: HAS_ALL_ROWS,
-      },
-    ],
+    load: (database: string, what: string): StepAction => ({
+      title: `Load the dump into ${what}`,
+      run: loading(database),
+      stdin: stagedFile(target, 'data'),
+      hides_rows: 'mysql',
+    }),
+    count: (database: string, what: string): StepAction => ({
+      title: `Count the rows of ${what}`,
+      run: reading(rows, database),
+      stdin: stagedFile(target, 'counts'),
+      verify: HAS_ALL_ROWS,
+    }),
   };
 }
 
-export function intoMysql(spelling: RestoreSpelling): StepAction[] {
-  const { target, named, fact } = spelling;
-  const { ask, copy, fill } = commandsOf(spelling);
+const drop = (database: string): string => `DROP DATABASE IF EXISTS ${name(database)}`;
+
+export function intoMysql(target: LoadTarget): StepAction[] {
+  const { name: database, mode } = target;
+  const { ask, load, count } = commandsOf(target);
+  const fill = (failure: StepAction['on_failure']): StepAction[] => [
+    { ...load(database, 'the database'), on_failure: failure },
+    count(database, 'the database'),
+  ];
+  switch (mode) {
+    case 'replace':
+      return loadAndReplace(target);
+    case 'new':
+      return [
+        requireEmpty('The database is not there yet', ask(`SELECT count(*) ${ofDatabase(database)}`)),
+        ...loadAndReplace(target),
+      ];
+    case 'create':
+      return [
+        { title: 'Create the database', run: ask(`CREATE DATABASE ${name(database)} CHARACTER SET utf8mb4`) },
+        ...fill(incompleteDatabase(database, ask(drop(database)))),
+      ];
+    case 'add':
+      return fill({
+        left: `The database ${database} may now contain incomplete tables of the backup, such as {{${target.named('tables')}}}. Drop them before you restore again.`,
+      });
+    case 'all-databases':
+      return loadAllDatabases(target);
+  }
+}
+
+function loadAllDatabases(target: LoadTarget): StepAction[] {
+  const { ask, loading, load, count } = commandsOf(target);
+  return [
+    requireEmpty('The server has no data', ask(COUNT_ON_SERVER.mysql)),
+    {
+      title: 'Create the missing accounts that views and routines run as, locked',
+      run: loading(NO_DATABASE),
+      stdin: stagedFile(target, 'roles'),
+    },
+    ...onFailure(incompleteServer(target), [load(NO_DATABASE, 'the server'), count(NO_DATABASE, 'all databases')]),
+    // This comes last, because it may change the password of this login. A temporary server does not allow it.
+    ...(target.isTemporary === true
+      ? []
+      : [{ title: 'Activate the accounts of the dump', run: ask('FLUSH PRIVILEGES') }]),
+  ];
+}
+
+function loadAndReplace(target: LoadTarget): StepAction[] {
+  const { name: live, named, fact } = target;
+  const { ask, copy, load, count } = commandsOf(target);
   const [fresh, kept] = [fact('new'), fact('kept')];
   const create = (database: string): string => `CREATE DATABASE ${name(database)} {{${named('options')}}}`;
-  const renew = (database: string): string[] => ask(`DROP DATABASE IF EXISTS ${name(database)}`, create(database));
+  const renew = (database: string): string[] => ask(drop(database), create(database));
   const isThere = { name: named('present'), is: '1' };
   const options = "concat(max(default_character_set_name), ' COLLATE ', max(default_collation_name))";
+  const halfReplaced = {
+    left: `The database ${live} may be incomplete. The restored data is in ${fresh}, and the previous data, if there was any, in ${kept}.`,
+  };
   return [
     {
       title: 'Read whether the database is there, and its character set',
-      run: ask(`SELECT count(*), concat('CHARACTER SET ', coalesce(${options}, 'utf8mb4')) ${ofDatabase(target)}`),
+      run: ask(`SELECT count(*), concat('CHARACTER SET ', coalesce(${options}, 'utf8mb4')) ${ofDatabase(live)}`),
       capture: {
         [named('present')]: { regex: String.raw`^\d+`, type: 'int' },
         [named('options')]: { regex: String.raw`CHARACTER SET [\w ]+$`, type: 'string' },
       },
     },
-    { title: 'Create an empty database beside it, in place of what an earlier attempt loaded', run: renew(fresh) },
-    ...fill(fresh, 'the database beside it'),
-    ...grantToOwner(spelling, ask),
-    { title: 'If the database is there, create one for its copy', only_if: isThere, run: ask(create(kept)) },
-    { title: 'If the database is there, copy it', only_if: isThere, pipe: copy(target, kept), hides_rows: 'mysql' },
-    { title: 'Empty the database', run: renew(target) },
-    ...fill(target, 'the database'),
+    ...onFailure(incompleteDatabase(fresh, ask(drop(fresh))), [
+      { title: 'Create an empty database beside it, in place of what an earlier attempt loaded', run: renew(fresh) },
+      load(fresh, 'the database beside it'),
+      count(fresh, 'the database beside it'),
+      ...grantToOwner(target, ask),
+    ]),
+    ...onFailure(incompleteDatabase(`${kept} or ${fresh}`, ask(drop(kept), drop(fresh))), [
+      { title: 'If the database is there, create one for its copy', only_if: isThere, run: ask(create(kept)) },
+      { title: 'If the database is there, copy it', only_if: isThere, pipe: copy(live, kept), hides_rows: 'mysql' },
+    ]),
+    ...onFailure(halfReplaced, [
+      { title: 'Empty the database', run: renew(live) },
+      load(live, 'the database'),
+      count(live, 'the database'),
+    ]),
     {
       title: 'Remove the database beside it',
       run: ask(
         `DROP DATABASE ${name(fresh)}`,
         `SELECT concat('Kept: ', coalesce(max(schema_name), 'nothing')) ${ofDatabase(kept)}`,
       ),
-      capture: keptName(spelling),
+      capture: keptName(target),
     },
   ];
 }
 
 /** `owner` is USER or USER@HOST. An account that is missing stays locked, because it has no password. */
-function grantToOwner(spelling: RestoreSpelling, ask: (...statements: string[]) => string[]): StepAction[] {
-  const { owner, place, target, named } = spelling;
+function grantToOwner(target: LoadTarget, ask: (...statements: string[]) => string[]): StepAction[] {
+  const { owner, isTemporary, name: database, named } = target;
   // A temporary server has no accounts.
-  if (owner === undefined || place.isTemporary) return [];
+  if (owner === undefined || isTemporary === true) return [];
   const isGiven = { name: named('owners'), is: 'place' };
   const [given, accounts] = [text(owner), `{{${named('accounts')}}}`];
   const missing = `concat(quote(substring_index(${given}, '@', 1)), '@', quote(if(instr(${given}, '@'), substring_index(${given}, '@', -1), 'localhost')))`;
@@ -105,9 +172,9 @@ function grantToOwner(spelling: RestoreSpelling, ask: (...statements: string[]) 
       run: ask(
         `SELECT concat('Created:', if(count(*) = 0, concat(' locked=', hex(${missing})), '')) ${ofOwner}`,
         `CREATE USER IF NOT EXISTS ${accounts} ACCOUNT LOCK`,
-        `GRANT ALL ON ${name(target)}.* TO ${accounts}`,
+        `GRANT ALL ON ${name(database)}.* TO ${accounts}`,
       ),
-      capture: createdRoles(spelling),
+      capture: createdRoles(target),
     },
   ];
 }

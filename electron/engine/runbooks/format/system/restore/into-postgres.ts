@@ -1,8 +1,18 @@
-/** A dump goes into a new database of PostgreSQL, and one transaction swaps the names. */
+/** Loads a dump into PostgreSQL. To replace a database, it goes into a new one, and one transaction swaps the names. */
 import { quoteTemplate } from '../../../../../contract/quoting.ts';
 import type { StepAction } from '../../../../../contract/step.ts';
-import { PG_RESTORE, PSQL } from './load-commands.ts';
-import { createdRoles, HAS_ALL_ROWS, keptName, type RestoreSpelling, stagedFile } from './restore-spelling.ts';
+import { PG_RESTORE, PSQL } from './clients.ts';
+import {
+  createdRoles,
+  HAS_ALL_ROWS,
+  incompleteDatabase,
+  incompleteServer,
+  keptName,
+  type LoadTarget,
+  onFailure,
+  stagedFile,
+} from './load-target.ts';
+import { COUNT_ON_SERVER, requireEmpty } from './require-empty.ts';
 
 const inOneLine = (sql: string): string => sql.replace(/\n\s*/gu, ' ');
 const text = (template: string): string => `'${quoteTemplate(template, '|sql')}'`;
@@ -43,8 +53,8 @@ const SWAP = inOneLine(`DO $$ BEGIN FOR try IN 1..5 LOOP BEGIN
   RETURN; EXCEPTION WHEN object_in_use THEN IF try = 5 THEN RAISE; END IF; END; END LOOP; END $$`);
 
 /** Those of the database that is there. Of a lost one, the dump knows only the encoding. */
-function askOptions({ target, owner = '', fact }: RestoreSpelling): string {
-  const [live, encoding] = [text(target), `nullif(${text(fact('encoding'))}, '')`];
+function askOptions({ name, owner = '', fact }: LoadTarget): string {
+  const [live, encoding] = [text(name), `nullif(${text(fact('encoding'))}, '')`];
   return inOneLine(`SELECT format('OWNER %I ', coalesce(nullif(${text(owner)}, ''), CASE WHEN datname = ${live} THEN pg_get_userbyid(datdba) END,
       nullif(${text(fact('main_owner'))}, ''), current_user))
     || CASE WHEN datname <> ${live} AND pg_char_to_encoding(${encoding}) <> encoding THEN format('ENCODING %L LC_COLLATE %2$L LC_CTYPE %2$L', ${encoding}, 'C')
@@ -53,60 +63,116 @@ function askOptions({ target, owner = '', fact }: RestoreSpelling): string {
     FROM pg_database d, to_jsonb(d) j WHERE datname IN (${live}, 'template0') ORDER BY datname = 'template0' LIMIT 1`);
 }
 
-export function intoPostgres(spelling: RestoreSpelling): StepAction[] {
-  const { place, placer, target, named, fact } = spelling;
-  const [fresh, server] = [fact('new'), target === 'postgres' ? 'template1' : 'postgres'];
+function commandsOf(target: LoadTarget) {
+  const { name, mode, named } = target;
   const psql = (database: string, ...statements: string[]): string[] =>
-    placer.at(place, [...PSQL, '-At', `--dbname=${database}`, ...statements.map((sql) => `--command=${sql}`)]);
-  const reading = (file: string, ...argv: string[]): Pick<StepAction, 'run' | 'stdin'> => ({
-    run: placer.at(place, argv, { readsInput: true }),
-    stdin: stagedFile(spelling, file),
+    target.client([...PSQL, '-At', `--dbname=${database}`, ...statements.map((sql) => `--command=${sql}`)]);
+  const reading = (file: Parameters<typeof stagedFile>[1], ...argv: string[]): Pick<StepAction, 'run' | 'stdin'> => ({
+    run: target.client(argv, true),
+    stdin: stagedFile(target, file),
   });
-  const names = `SET restore.live = ${text(target)}; SET restore.new = '${fresh}'; SET restore.kept = '${fact('kept')}'`;
-  const load = ['--single-transaction', `--dbname=${fresh}`];
-  return [
-    {
+  // A user who only adds tables may have no access to other databases.
+  const server = mode === 'add' ? name : name === 'postgres' && mode !== 'all-databases' ? 'template1' : 'postgres';
+  const identifier = (database: string): string => `"${quoteTemplate(database, '|sqlname')}"`;
+  return {
+    psql,
+    reading,
+    server,
+    roles: {
       title: 'Create the roles that are missing',
-      ...reading('roles.sql', ...PSQL, '-At', `--dbname=${server}`, '--file=-'),
-      capture: createdRoles(spelling),
-    },
-    {
+      ...reading('roles', ...PSQL, '-At', `--dbname=${server}`, '--file=-'),
+      capture: createdRoles(target),
+    } satisfies StepAction,
+    readOptions: {
       title: 'Read the owner and the encoding of the database',
-      run: psql(server, askOptions(spelling)),
+      run: psql(server, askOptions(target)),
       capture: { [named('options')]: { regex: '^OWNER .+$', type: 'string' } },
-    },
-    {
-      title: 'Create an empty database beside it, in place of what an earlier attempt loaded',
-      run: psql(
-        server,
-        `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '${fresh}' AND usename IS NOT NULL`,
-        `DROP DATABASE IF EXISTS "${fresh}"`,
-        `CREATE DATABASE "${fresh}" TEMPLATE template0 {{${named('options')}}}`,
-      ),
-    },
-    {
-      title: 'Load the dump, if it is an archive',
-      only_if: { name: named('form'), is: 'archive' },
-      hides_rows: 'postgres',
-      ...reading('data', ...PG_RESTORE, '--no-tablespaces', ...load),
-    },
-    {
-      title: 'Load the dump, if it is SQL',
-      only_if: { name: named('form'), is: 'sql' },
-      hides_rows: 'postgres',
-      ...reading('data', ...PSQL, ...load, '--file=-'),
-    },
-    {
-      title: 'Give everything to the owner of the database, if the dump gives it nothing',
-      only_if: { name: named('owners'), is: 'place' },
-      run: psql(fresh, GIVE_TO_OWNER),
-    },
-    {
+    } satisfies StepAction,
+    create: (database: string): string =>
+      `CREATE DATABASE ${identifier(database)} TEMPLATE template0 {{${named('options')}}}`,
+    drop: (database: string): string[] => [
+      `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = ${text(database)} AND usename IS NOT NULL`,
+      `DROP DATABASE IF EXISTS ${identifier(database)}`,
+    ],
+    load: (database: string): StepAction[] => [
+      {
+        title: 'Load the dump, if it is an archive',
+        only_if: { name: named('form'), is: 'archive' },
+        hides_rows: 'postgres',
+        ...reading('data', ...PG_RESTORE, '--no-tablespaces', '--single-transaction', `--dbname=${database}`),
+      },
+      {
+        title: 'Load the dump, if it is SQL',
+        only_if: { name: named('form'), is: 'sql' },
+        hides_rows: 'postgres',
+        ...reading('data', ...PSQL, '--single-transaction', `--dbname=${database}`, '--file=-'),
+      },
+    ],
+    count: (database: string): StepAction => ({
       title: 'Count the rows',
-      ...reading('counts.sql', ...PSQL, '-At', `--dbname=${fresh}`, '--file=-'),
+      ...reading('counts', ...PSQL, '-At', `--dbname=${database}`, '--file=-'),
       verify: HAS_ALL_ROWS,
-    },
-    { title: 'Copy the rights and the settings of the database', run: psql(server, names, COPY_SETTINGS) },
+    }),
+  };
+}
+
+export function intoPostgres(target: LoadTarget): StepAction[] {
+  const { name, mode } = target;
+  const { psql, reading, server, roles, readOptions, create, drop, load, count } = commandsOf(target);
+  switch (mode) {
+    case 'replace':
+      return loadAndSwap(target);
+    case 'new': {
+      const present = psql('postgres', `SELECT count(*) FROM pg_database WHERE datname = ${text(name)}`);
+      return [requireEmpty('The database is not there yet', present), ...loadAndSwap(target)];
+    }
+    case 'create':
+      return [
+        roles,
+        readOptions,
+        { title: 'Create the database', run: psql(server, create(name)) },
+        ...onFailure(incompleteDatabase(name, psql(server, ...drop(name))), load(name)),
+        count(name),
+      ];
+    case 'add':
+      // The load is one transaction, so a failure leaves nothing.
+      return [roles, ...load(name), count(name)];
+    case 'all-databases': {
+      const data = reading('data', ...PSQL, `--dbname=${server}`, '--file=-');
+      return [
+        requireEmpty('The server has no data', psql(server, COUNT_ON_SERVER.postgres)),
+        roles,
+        ...onFailure(incompleteServer(target), [
+          { title: 'Load all databases', hides_rows: 'postgres', ...data },
+          count(server),
+        ]),
+      ];
+    }
+  }
+}
+
+function loadAndSwap(target: LoadTarget): StepAction[] {
+  const { name, named, fact } = target;
+  const { psql, server, roles, readOptions, create, drop, load, count } = commandsOf(target);
+  const fresh = fact('new');
+  const names = `SET restore.live = ${text(name)}; SET restore.new = '${fresh}'; SET restore.kept = '${fact('kept')}'`;
+  return [
+    roles,
+    readOptions,
+    ...onFailure(incompleteDatabase(fresh, psql(server, ...drop(fresh))), [
+      {
+        title: 'Create an empty database beside it, in place of what an earlier attempt loaded',
+        run: psql(server, ...drop(fresh), create(fresh)),
+      },
+      ...load(fresh),
+      {
+        title: 'Give everything to the owner of the database, if the dump gives it nothing',
+        only_if: { name: named('owners'), is: 'place' },
+        run: psql(fresh, GIVE_TO_OWNER),
+      },
+      count(fresh),
+      { title: 'Copy the rights and the settings of the database', run: psql(server, names, COPY_SETTINGS) },
+    ]),
     {
       title: 'End all sessions, keep the database under another name, and put the new one in its place',
       run: psql(
@@ -115,7 +181,8 @@ export function intoPostgres(spelling: RestoreSpelling): StepAction[] {
         SWAP,
         `SELECT 'Kept: ' || coalesce((SELECT datname::text FROM pg_database WHERE datname = ${KEPT}), 'nothing')`,
       ),
-      capture: keptName(spelling),
+      capture: keptName(target),
+      on_failure: { left: `If the names were not swapped, the restored data is in the database ${fresh}.` },
     },
   ];
 }

@@ -1,31 +1,19 @@
-/** The action of a `restore` step with `replace: false`, which fails where the step would replace anything. */
-import { quoteTemplate } from '../../../../../contract/quoting.ts';
-import type { StageOrder } from '../../../../../contract/stage-order.ts';
+/** The first action of a restore that must not replace anything. */
 import type { StepAction } from '../../../../../contract/step.ts';
-import { PSQL } from './load-commands.ts';
-import type { RestoreSpelling } from './restore-spelling.ts';
 
-/** A folder that is created here is private. */
-const COUNT = {
-  folder: 'set -e; mkdir -p -m 700 -- "$1"; ls -A "$1/." | wc -l',
-  sqlite: 'set -e; mkdir -p -m 700 -- "$(dirname -- "$1")"; if [ -e "$1" ]; then echo 1; else echo 0; fi',
+export const NOTHING_REPLACED = 'Check that nothing would be replaced';
+
+/** @param count prints how many things are in the way */
+export const requireEmpty = (title: string, count: string[]): StepAction => ({
+  title: NOTHING_REPLACED,
+  run: count,
+  verify: [{ title, number: { equals: 0 } }],
+});
+
+/** Queries that return 0 on a new server. */
+export const COUNT_ON_SERVER = {
+  postgres:
+    "SELECT count(*) + (SELECT count(*) FROM pg_stat_user_tables) FROM pg_database WHERE NOT datistemplate AND datname <> 'postgres'",
+  mysql:
+    "SELECT count(*) FROM information_schema.tables WHERE table_schema NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')",
 };
-
-function countPresent(into: StageOrder['into'], { place, placer, target }: RestoreSpelling): string[] {
-  if (into === 'folder' || into === 'sqlite') return placer.onMachineOf(place, ['sh', '-c', COUNT[into], 'sh', target]);
-  if (into === 'postgres') {
-    const query = `SELECT count(*) FROM pg_database WHERE datname = '${quoteTemplate(target, '|sql')}'`;
-    return placer.at(place, [...PSQL, '-At', '--dbname=postgres', `--command=${query}`]);
-  }
-  const ask = place.behaviour.ask?.([`SELECT count(*) FROM schemata WHERE schema_name = '${target}'`]) ?? [];
-  return placer.at(place, [...ask, '--database=information_schema']);
-}
-
-export function requireEmpty(into: StageOrder['into'], spelling: RestoreSpelling): StepAction {
-  const title = into === 'folder' ? 'The folder is empty' : 'The database is not there yet';
-  return {
-    title: 'Check that nothing would be replaced',
-    run: countPresent(into, spelling),
-    verify: [{ title, number: { equals: 0 } }],
-  };
-}

@@ -10,20 +10,18 @@ import { withQuotedValues } from '../places/command-words.ts';
 import { PlaceMistake, type ResolvedPlace } from '../places/place-kind.ts';
 import { Scene } from '../scene.ts';
 import type { StepPlacer } from '../step-placer.ts';
-import { intoFolder, intoSqlite } from './into-files.ts';
-import { intoMysql } from './into-mysql.ts';
-import { intoPostgres } from './into-postgres.ts';
-import type { RestoreSpelling } from './restore-spelling.ts';
-import { requireEmpty } from './require-empty.ts';
+import type { LoadTarget } from './load-target.ts';
+import { planLoad } from './plan-load.ts';
 
 type Restore = WrittenStepOf<'restore'>;
 
 const SQL_QUOTES = { "'": 'sql', '"': 'sqlname' };
 const KINDS = {
-  postgres: { spell: intoPostgres, quotes: SQL_QUOTES, input: 'the dump' },
-  mysql: { spell: intoMysql, quotes: { "'": 'mysql', '`': 'mysqlname' }, input: 'the dump, without lines with USE,' },
-  sqlite: { spell: intoSqlite, quotes: SQL_QUOTES, input: 'the database file' },
-  folder: { spell: intoFolder, quotes: {}, input: 'a tar archive of the content of the folder' },
+  postgres: { quotes: SQL_QUOTES, input: 'the dump' },
+  mysql: { quotes: { "'": 'mysql', '`': 'mysqlname' }, input: 'the dump, without lines with USE,' },
+  sqlite: { quotes: SQL_QUOTES, input: 'the database file' },
+  mongodb: { quotes: {}, input: 'the archive, or a tar archive of the content of the dump folder,' },
+  folder: { quotes: {}, input: 'a tar archive of the content of the folder' },
 } as const;
 
 export function spellRestore(
@@ -33,16 +31,25 @@ export function spellRestore(
   const backup = findBackup(step, placer.scene);
   const place = placer.place();
   const into = kindOf(place.definition);
-  if (into !== 'postgres' && into !== 'mysql' && into !== 'sqlite' && into !== 'folder')
+  if (!isTarget(into))
     throw new PlaceMistake(
       `Nothing can be restored onto ${place.name}.`,
-      'Name a place with postgres, mysql, sqlite or folder.',
+      'Name a place with postgres, mysql, mongodb, sqlite or folder.',
     );
+  const mode = modeOf(step, into);
   const prefix = step.id.replaceAll('-', '_').slice(0, 48);
   const named = (word: string): string => `${prefix}_${word}`;
   const { owner } = place.behaviour.fields;
   const target = targetOf(place);
-  const spelling: RestoreSpelling = { place, placer, target, owner, named, fact: (fact) => `{{${named(fact)}}}` };
+  const { definition } = place;
+  const loadTarget: LoadTarget = {
+    ...{ into, mode, owner, named, name: target, isTemporary: place.isTemporary },
+    mysqlClient: typeof definition === 'object' && 'mysql' in definition ? definition.client : undefined,
+    client: (argv, readsInput) => placer.at(place, argv, { readsInput }),
+    withLogin: (argv) => [...place.behaviour.enter({ argv, env: {} }).argv],
+    onMachine: (argv, readsInput) => placer.onMachineOf(place, argv, readsInput),
+    fact: (fact) => `{{${named(fact)}}}`,
+  };
   const { system } = placer.scene;
   const stage: StageOrder = {
     name: step.backup,
@@ -51,7 +58,8 @@ export function spellRestore(
     secrets: secretsOf(backup).filter((name) => system?.secrets?.[name] !== undefined),
     before: step.before ?? '',
     copy: step.copy,
-    replace: step.replace,
+    replace: mode === 'all-databases' ? false : step.replace,
+    all_databases: mode === 'all-databases' ? true : undefined,
     newest: withQuotedValues(backup.newest ?? '', KINDS[into].quotes),
     into,
     known_as: targetOf(new Scene(system, 'check').place(system?.places?.[step.on] === undefined ? 'laptop' : step.on)),
@@ -62,13 +70,25 @@ export function spellRestore(
   };
   const needed = [...(step.needs_alive ?? []), ...(backup.or_at === undefined ? stage.needs_alive : [])];
   return {
-    actions: [
-      stageAction(stage, spelling),
-      ...(step.replace === false ? [requireEmpty(into, spelling)] : []),
-      ...KINDS[into].spell(spelling),
-    ],
+    actions: [stageAction(stage, loadTarget), ...planLoad(loadTarget)],
     needs_alive: needed.length === 0 ? undefined : [...new Set(needed)],
   };
+}
+
+const isTarget = (kind: string): kind is StageOrder['into'] => Object.hasOwn(KINDS, kind);
+
+/** A dump of MongoDB always names its own databases. */
+function modeOf({ all_databases: isAll, replace }: Restore, into: StageOrder['into']): LoadTarget['mode'] {
+  if (isAll !== true && into !== 'mongodb') return replace === false ? 'new' : 'replace';
+  if (into === 'folder' || into === 'sqlite')
+    throw new PlaceMistake('all_databases needs a database server.', 'Remove it, or name another place.', [
+      'all_databases',
+    ]);
+  if (replace === true)
+    throw new PlaceMistake('This restore cannot replace existing data.', 'Remove replace, and use an empty server.', [
+      'replace',
+    ]);
+  return 'all-databases';
 }
 
 const isNewFolder = (place?: Place): boolean => typeof place === 'object' && 'folder' in place && place.new === true;
@@ -89,8 +109,8 @@ function secretsOf({ key, credentials, or_at: other }: Backup): string[] {
   return names.flatMap((name) => name?.replace(/^secret:/u, '') ?? []);
 }
 
-function stageAction(stage: StageOrder, { named, fact }: RestoreSpelling): StepAction {
-  const { name, backup, before, into } = stage;
+function stageAction(stage: StageOrder, { named, fact }: LoadTarget): StepAction {
+  const { name, backup, before, into, all_databases: isAll = false } = stage;
   const { at, or_at: other, only, cipher } = backup;
   const sentences = [
     `Take the newest copy at ${at}${other === undefined ? '' : `, or else at ${other.at}`}.`,
@@ -98,9 +118,12 @@ function stageAction(stage: StageOrder, { named, fact }: RestoreSpelling): StepA
     ...(stage.copy === undefined ? [] : ['If the run names another copy, take that one.']),
     `Fetch it, ${cipher === undefined ? '' : `decrypt it with ${cipher.secret}, `}and unpack it.`,
     ...(only === undefined ? [] : [`Take ${only} out of it.`]),
-    `Save ${KINDS[into].input} as ${fact('staged')}/data.`,
-    `Choose two unused names for ${fact('new')} and ${fact('kept')}.`,
-    ...(into === 'postgres' ? ['In place of roles.sql, create the roles that the dump names.'] : []),
+    `Save ${isAll && into !== 'mongodb' ? 'the whole dump' : KINDS[into].input} as ${fact('staged')}/data.`,
+    ...(isAll ? [] : [`Choose two unused names for ${fact('new')} and ${fact('kept')}.`]),
+    ...(into === 'mongodb' ? ['In the file collections, write a line DATABASE COLLECTION for each one.'] : []),
+    ...(into === 'postgres' || (into === 'mysql' && isAll)
+      ? ['In place of roles.sql, create the roles that the dump names.']
+      : []),
     ...(into === 'postgres' || into === 'mysql' ? ['In place of counts.sql, count the rows of the main tables.'] : []),
   ];
   return {

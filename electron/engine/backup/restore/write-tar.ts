@@ -9,7 +9,7 @@ import {
   type Stats,
 } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
-import type { FileOwner } from '../../core/restored-files.ts';
+import type { FileOwner } from '../core/restored-files.ts';
 
 const BLOCK = 512;
 const NAME_BYTES = 100;

@@ -1,0 +1,73 @@
+/** The stock commands that fetch a backup and open it, level by level, as far as the content of the last level. */
+import { posix } from 'node:path';
+import type { BackupSource } from '../../../contract/prove.ts';
+import { joinSplitFiles } from '../copies/split-file.ts';
+import { FORMATS, repositoryOf } from '../formats/formats.ts';
+import { fetchCommands } from '../stock/fetch-commands.ts';
+import { through, throughLayer } from '../stock/layer-commands.ts';
+import { formatStockCommand, type StockCommand, type StockInput, type StockPlaces } from '../stock/stock-command.ts';
+import type { Level, OpenedPath } from './opened-path.ts';
+
+export const SPARE_DATABASE = 'restored';
+
+export interface LastLevel {
+  /** They must run first. */
+  commands: StockCommand[];
+  level: Level;
+  places: StockPlaces;
+}
+
+/** @returns null for an empty path */
+export function planOpen({ at, source, way, hasPassphrase }: OpenedPath): LastLevel | null {
+  const keyFile = source.key_file ?? source.passphrase_file ?? (hasPassphrase ? 'PASSPHRASE_FILE' : null);
+  const [first] = way;
+  const isFetched = first !== undefined && repositoryOf(first.engine)?.readsRemotes !== true;
+  const fetched = isFetched ? fetchCommands(at, first.isFolder, source) : { commands: [], file: at };
+  const { commands } = fetched;
+  let { file } = fetched;
+  for (const [index, level] of way.entries()) {
+    const input = openLayers(level, file, { ...source, keyFile }, commands);
+    const { isFolder, name: copy, evidence } = level;
+    const folder = `unpacked-${index + 1}`;
+    const places = { input, isFolder, folder, database: SPARE_DATABASE, copy, source, keyFile, evidence };
+    const next = way[index + 1];
+    if (next === undefined) return { commands, level, places };
+    commands.push(...unpack(level, places));
+    file = posix.join(folder, next.name);
+  }
+  return null;
+}
+
+/** @param commands gets what has to run before */
+function openLayers(
+  { engine, layers, cipher }: Level,
+  file: string,
+  { keyFile, key_file: privateKey }: BackupSource & Pick<StockPlaces, 'keyFile'>,
+  commands: StockCommand[],
+): StockInput {
+  const format = FORMATS[engine];
+  if ('repository' in format) return { file, stages: [] };
+  return layers.reduce<StockInput>(
+    (input, layer) => {
+      if (layer === 'split') {
+        const pieces = joinSplitFiles([{ at: file, size: 0, mtimeMs: 0 }])[0]?.split?.pieces.map(({ at }) => at);
+        if (pieces === undefined) commands.push({ comment: 'Name all pieces of the split file, in their order.' });
+        return { file, stages: [['cat', ...(pieces ?? [file])]] };
+      }
+      if (layer === format.ownLayer || (layer === 'zip' && format.isArchiveLayer === true)) return input;
+      if (layer !== 'gpg' || privateKey === undefined) return throughLayer(input, layer, cipher, keyFile ?? '');
+      commands.push({ run: ['gpg', '--import', privateKey] });
+      return through(input, ['gpg', '--decrypt']);
+    },
+    { file, stages: [] },
+  );
+}
+
+export const makeFolder = (path: string): StockCommand => ({ run: ['mkdir', '-p', '-m', '700', path] });
+
+/** The format's own commands, after one that creates their folder. */
+export function unpack({ engine }: Level, places: StockPlaces): StockCommand[] {
+  const commands = FORMATS[engine].stockCommands(places);
+  const isUsed = commands.some((command) => formatStockCommand(command).includes(places.folder));
+  return isUsed ? [makeFolder(places.folder), ...commands] : commands;
+}

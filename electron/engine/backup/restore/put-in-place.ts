@@ -1,0 +1,36 @@
+/** A folder or an SQLite file on this laptop needs no client: the staged files are moved there. */
+import { constants, mkdirSync, rmSync } from 'node:fs';
+import { chmod, copyFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
+import { moveTree } from '../contents/copy-tree.ts';
+import { partOf } from '../plan/opened-path.ts';
+import type { Delivery } from './conclude-restore.ts';
+import type { Staged } from './staged.ts';
+
+const DONE: Delivery = { written: 'all', fault: null, notes: [] };
+
+/** The staged folders are on the same disk, so this only renames. The files of an inner archive go below its path. */
+export function putInFolder(staged: readonly Staged[], target: string): Delivery {
+  try {
+    for (const { kind, folder, way } of staged)
+      moveTree(folder, kind === 'files' ? join(target, partOf(way)) : target, () => true);
+    return DONE;
+  } catch (thrown) {
+    const fault = `Not all files could be put in place: ${errorMessage(thrown)}. Delete ${target}, and restore again.`;
+    return { written: 'some', fault, notes: [] };
+  }
+}
+
+export async function putInFile(staged: string, target: string): Promise<Delivery> {
+  try {
+    mkdirSync(dirname(target), { recursive: true });
+    await chmod(staged, 0o600);
+    await copyFile(staged, target, constants.COPYFILE_EXCL);
+    return DONE;
+  } catch (thrown) {
+    if (errorCode(thrown) !== 'EEXIST') rmSync(target, { force: true, maxRetries: 0 });
+    const why = errorCode(thrown) === 'ENOSPC' ? `the disk of ${dirname(target)} is full` : errorMessage(thrown);
+    return { written: 'nothing', fault: `The file cannot be written: ${why}.`, notes: [] };
+  }
+}
