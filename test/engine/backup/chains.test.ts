@@ -46,7 +46,12 @@ describe('a chain of tar -g', () => {
   it('passes with an empty increment, and counts and restores the whole state', async () => {
     const { evidence } = await expectOutcome(`${chain}/nas`, 'pass', '8 files');
     expect(evidence['depends_on']).toEqual([FULL, SECOND, THIRD].map((name) => `${place.folder}/${chain}/nas/${name}`));
-    expect((await restoreIn(place, `${chain}/nas`, '--to', 'restored')).status).toBe(0);
+    const { status, commands } = await restoreIn(place, `${chain}/nas`, '--to', 'restored');
+    expect(status).toBe(0);
+    shellIn(
+      place,
+      `mv restored ours\n${commands.join('\n')}\ndiff -r --no-dereference ours restored; rm -r restored; mv ours restored`,
+    );
     expect(shellIn(place, `diff -r --no-dereference ${chain}/www restored/www; stat -c %h restored/www/hard.txt`)).toBe(
       '2',
     );
@@ -126,7 +131,9 @@ describe('a series of git bundles', () => {
 
   it('is restored with its whole history and its unchanged branches', async () => {
     await expectOutcome(`${series}/nas`, 'pass', '3 commits');
-    expect((await restoreIn(place, `${series}/nas`, '--to', 'bundle')).status).toBe(0);
+    const { status, commands } = await restoreIn(place, `${series}/nas`, '--to', 'bundle');
+    const byHand = `mv bundle ours\n${commands.join('\n')}\ngit -C bundle rev-list --count main; rm -rf bundle; mv ours bundle`;
+    expect([status, shellIn(place, byHand)]).toEqual([0, '3']);
     const branches =
       'git clone -q --mirror bundle/*.bundle clone; git -C clone branch --format="%(refname:short) %(subject)"';
     expect(shellIn(place, branches)).toBe('idle a\nmain c');

@@ -26,10 +26,18 @@ export function planOpen({ at, source, way, hasPassphrase }: OpenedPath): LastLe
   const { commands } = fetched;
   let { file } = fetched;
   for (const [index, level] of way.entries()) {
-    const input = openLayers(level, file, { ...source, keyFile }, commands);
     const { isFolder, name: copy, evidence } = level;
+    const open = (path: string): StockInput => openLayers(level, path, { ...source, keyFile }, commands);
+    const earlier = (evidence.depends_on ?? []).map((link, number) => {
+      // The links of a part were found in a temporary folder.
+      if (index > 0) return open(posix.join(file, posix.relative(evidence.path ?? link, link)));
+      const local = fetchCommands(link, false, source, `${number + 1}-`);
+      commands.push(...local.commands);
+      return open(local.file);
+    });
+    const input = open(file);
     const folder = `unpacked-${index + 1}`;
-    const places = { input, isFolder, folder, database: SPARE_DATABASE, copy, source, keyFile, evidence };
+    const places = { input, earlier, isFolder, folder, database: SPARE_DATABASE, copy, source, keyFile, evidence };
     const next = way[index + 1];
     if (next === undefined) return { commands, level, places };
     commands.push(...unpack(level, places));

@@ -104,7 +104,8 @@ function intoFolder({ level, places }: LastLevel, { way, taken }: OpenedPath, ta
     const rest = more > 0 ? [{ comment: `Copy the ${more} further paths in the same way.` }] : [];
     return { open: [...unpack(level, places), makeFolder(folder), { cwd: places.folder, run: copy }, ...rest] };
   }
-  if (format.content === FILES || 'repository' in format || (taken?.kind === 'plain' && taken.file === null))
+  const isDataFolder = taken?.kind === 'plain' && taken.file === null;
+  if (format.content === FILES || 'repository' in format || isDataFolder || places.earlier.length > 0)
     return { open: unpack(level, { ...places, folder: target }) };
   const file = posix.join(target, plainName(level.name));
   if (format.isRestoredFirst === true)

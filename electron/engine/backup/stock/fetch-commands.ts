@@ -12,14 +12,15 @@ export function awsCommand({ endpoint, region }: StockPlaces['source']): string[
 
 export const rcloneTarget = (address: string): string => address.replace(/^rclone:\/\/([^/]+)\/?/u, '$1:');
 
-/** @returns no commands for a path of this laptop */
+/** @param prefix for the name of the local file @returns no commands for a path of this laptop */
 export function fetchCommands(
   at: string,
   isFolder: boolean,
   source: StockPlaces['source'],
+  prefix = '',
 ): { commands: StockCommand[]; file: string } {
   if (!/^\w+:\/\//u.test(at)) return { commands: [], file: at };
-  const file = `./${posix.basename(at)}`;
+  const file = `./${prefix}${posix.basename(at)}`;
   if (at.startsWith('rclone://')) return { commands: [{ run: ['rclone', 'copyto', rcloneTarget(at), file] }], file };
   const recursive = (flag: string): string[] => (isFolder ? [flag] : []);
   const run = at.startsWith('s3://')

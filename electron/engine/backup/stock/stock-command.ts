@@ -21,6 +21,8 @@ export interface StockInput {
 
 export interface StockPlaces {
   input: StockInput;
+  /** The backups that an increment depends on, the oldest first. */
+  earlier: StockInput[];
   isFolder: boolean;
   /** An empty folder for files. */
   folder: string;
@@ -45,7 +47,10 @@ export function writePlain(input: StockInput, file: string): StockProgram {
 }
 
 /** For programs that read back and forth in a file. */
-export function withPlainFile({ input }: StockPlaces, use: (file: string) => StockCommand[]): StockCommand[] {
+export function withPlainFile(
+  { input }: Pick<StockPlaces, 'input'>,
+  use: (file: string) => StockCommand[],
+): StockCommand[] {
   if (input.stages.length === 0) return use(input.file);
   return [writePlain(input, 'unpacked-backup'), ...use('unpacked-backup')];
 }

@@ -24,8 +24,14 @@ export const gitBundle: FileFormat = {
   title: () => 'git bundle',
   marks: { bytes: /^# v[23] git bundle\n/u },
   content: COMMITS,
-  stockCommands: (places) =>
-    withPlainFile(places, (file) => [{ run: ['git', 'clone', '--mirror', file, places.folder] }]),
+  stockCommands: ({ input: last, earlier, folder }) =>
+    [...earlier, last].flatMap((input, index) =>
+      withPlainFile({ input }, (file) => [
+        index === 0
+          ? { run: ['git', 'clone', '--mirror', file, folder] }
+          : { run: ['git', `--git-dir=${folder}`, 'fetch', file, '+refs/*:refs/*'] },
+      ]),
+    ),
   needsPlainFile: true,
   findChain: joinBundles,
   ...restoredByGit(async (path, git, _folder, context) => {

@@ -35,7 +35,11 @@ export const tar: FileFormat = {
   title: () => 'tar archive of files',
   marks: { bytes: /^[^\0].{256}ustar[\0 ]/su },
   content: FILES,
-  stockCommands: ({ input, folder }) => [extractTar(input, folder, '--preserve-permissions')],
+  stockCommands({ input, earlier, folder }) {
+    // With this option, tar also deletes and renames what an increment says.
+    const incremental = earlier.length === 0 ? [] : ['--listed-incremental=/dev/null'];
+    return [...earlier, input].map((one) => extractTar(one, folder, '--preserve-permissions', ...incremental));
+  },
   ...readerOf([]),
   async findChain(path, source, context) {
     const chain = await findTarChain(path, source, context);
