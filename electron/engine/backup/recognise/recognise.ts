@@ -26,6 +26,7 @@ import type { Place } from '../sources/place.ts';
 import { withPlace, normalizeAddress } from '../copies/with-place.ts';
 import { recogniseRepository } from './recognise-repository.ts';
 import { backupName } from '../names/series.ts';
+import { claimedType } from '../file-types/file-types.ts';
 import { FORMATS, KINDS_READ } from '../formats/formats.ts';
 import { warnOfMissingCopies, warnOfStoppedJob } from '../copies/missing-copies.ts';
 import { InconclusiveError } from '../core/outcome.ts';
@@ -185,6 +186,9 @@ async function onlyBackups(
     const reason = index < MOST_OPENED ? await whyNoBackup(series, place, context) : 'too-many';
     if (reason !== null) reasons.set(series, reason);
   }
+  // Beside another backup, a disk image is only named. On its own, it is what the user means.
+  if (reasons.size === all.length)
+    for (const series of all) if (claimedType(series.newest.name)?.family === 'disk-image') reasons.delete(series);
   const files = [
     ...unfinished.map((file) => ({ file, reason: 'unfinished' as const })),
     ...others.map((file) => ({ file, reason: file.closed ?? ('note' as const) })),

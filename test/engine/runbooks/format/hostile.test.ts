@@ -216,7 +216,9 @@ describe('a hostile runbook is refused', () => {
     ]);
     const including = compose({ body: block('include', 'file: more.md') + step('a', 'needs: []') });
     expect(
-      parseRunbook(Buffer.from(including), 'sample.runbook.md', () => Buffer.from(step('a'))).findings,
+      parseRunbook(Buffer.from(including), 'sample.runbook.md', (name) =>
+        name === 'more.md' ? Buffer.from(step('a')) : null,
+      ).findings,
     ).toMatchObject([{ rule: 'duplicate-id', message: expect.stringContaining('line 6 of more.md') }]);
     const check = block('check', '{ id: a, title: A, kind: power, severity: warning, expires: 1d }');
     expect(rulesOf({ body: check + step('a') })).toEqual(['duplicate-id']);
