@@ -31,7 +31,8 @@ export function restoreProcessName(): void {
 const nameOf = (pid: number | 'self'): string => attempt(() => readFileSync(`/proc/${pid}/comm`, 'utf8').trim()) ?? '';
 
 function findNpm(): ProcessEntry | null {
-  if (process.platform !== 'linux' || !['blackstart', 'start'].includes(process.env['npm_lifecycle_event'] ?? '')) return null;
+  if (process.platform !== 'linux' || !['blackstart', 'start'].includes(process.env['npm_lifecycle_event'] ?? ''))
+    return null;
   let ancestor = readProcess(process.ppid);
   for (let level = 0; ancestor !== null && level < MOST_ANCESTORS; level += 1) {
     if (nameOf(ancestor.pid).startsWith('npm')) return ancestor;

@@ -58,7 +58,7 @@ export const PLACE_KINDS = {
   }),
   mongodb: z.strictObject({
     /** The address of the server, without a password or a database. */
-    mongodb: Text,
+    mongodb: Text.regex(/^[^@]*$/u, 'Leave the login out of the address. Use the fields user and options.'),
     user: Text.optional(),
     /** A configuration file of the database tools, with the password. */
     options: Text.optional(),

@@ -9,10 +9,27 @@ export type CreatedRole = z.infer<typeof CreatedRole>;
 /** An action of a `restore` step captures this under `PREFIX_created`: "Created:", and `HOW=NAME` for each, with the name in hex. */
 export const CREATED = 'created';
 
+/** In place of `how`, for a role that was created with the login that the dump has for it. It needs no action. */
+export const AS_BEFORE = 'asbefore';
+
+function readEntries(captured: string): { how: string; name: string }[] {
+  return [...captured.matchAll(/(\w+)=((?:[\da-f]{2})+)/giu)].map(([, how = '', hex = '']) => ({
+    how,
+    name: decodeName(hex),
+  }));
+}
+
 export function readCreatedRoles(captured: string): CreatedRole[] {
-  return [...captured.matchAll(/(\w+)=((?:[\da-f]{2})+)/giu)].flatMap(([, how, hex = '']) => {
-    return CreatedRole.safeParse({ how, name: decodeName(hex) }).data ?? [];
-  });
+  return readEntries(captured).flatMap((entry) => CreatedRole.safeParse(entry).data ?? []);
+}
+
+/** One sentence for each role that was created, whether or not it needs an action. */
+export function describeAllCreated(captured: string): string[] {
+  const restored = readEntries(captured).filter(({ how }) => how === AS_BEFORE);
+  return [
+    ...readCreatedRoles(captured).map(describeCreatedRole),
+    ...restored.map(({ name }) => `The restore created the role ${name} with its login from the backup.`),
+  ];
 }
 
 /** A dump that is not in UTF-8 is read as Latin-1. */

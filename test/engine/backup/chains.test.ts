@@ -111,6 +111,22 @@ describe('a chain of tar -g', () => {
     await expectOutcome(`${folder}/nas`, 'pass', '8 files');
   });
 
+  it('does not pass without its full archive because it has more new files than unchanged ones', async () => {
+    const folder = make(`site; pack ${FULL}; mkdir www/new; for n in $(seq 10); do seq $n > www/new/$n.csv; done
+      pack ${SECOND}; rm nas/${FULL}`);
+    await expectOutcome(`${folder}/nas`, 'warn', 'an earlier archive is missing');
+  });
+
+  it('is compared with the full archive before it', async () => {
+    const folder = make(`site; pack ${FULL}`);
+    await expectOutcome(`${folder}/nas`, 'pass');
+    shellIn(
+      place,
+      `${TOOLS}\ncd ${folder}; for f in www/pages/*; do head -c 4000 /dev/urandom > $f; done; pack ${SECOND}`,
+    );
+    await expectOutcome(`${folder}/nas`, 'fail', 'ransomware');
+  });
+
   it('keeps unchanged files that were named on the command line', async () => {
     const folder = make(
       `site; echo a > a.conf; pack ${FULL} --add-file=a.conf; echo x > www/new.txt; pack ${SECOND} --add-file=a.conf`,

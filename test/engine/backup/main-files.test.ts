@@ -84,6 +84,32 @@ describe('an archive', () => {
     ],
     ['with a compressed image', 'take disk.img.gz; seq 9 > notes', 'pass', ''],
     ['with a truncated compressed image', 'take disk.img.gz; cut disk.img.gz; seq 9 > notes', 'fail', 'cut off'],
+    [
+      'of a folder named test',
+      'mkdir test; cd test; take disk.qcow2; cut *; seq 9 > vm.xml; cd ..',
+      'fail',
+      'is truncated',
+    ],
+    ['with a VHDX image of zeros', 'truncate -s 1M vm.vhdx; seq 9 > vm.xml', 'fail', 'does not have the signature'],
+    ['with VHDX and VDI images', 'for f in vhdx vdi; do qemu-img create -q -f $f vm.$f 1M; done', 'pass', ''],
+    [
+      'with noise named .gz',
+      'head -c 9000 /dev/urandom > export.json.gz; seq 9 > README',
+      'fail',
+      'does not have the signature',
+    ],
+    [
+      'with one truncated shard of twelve',
+      `each 12 'seq $n 9000 | gzip > shard-$n.dat.gz'; cut shard-7.dat.gz`,
+      'warn',
+      'shard-7.dat.gz',
+    ],
+    [
+      'with a saved partition table',
+      'truncate -s 1M sda.img; printf "EFI PART%024d\\\\377\\\\377\\\\377" 0 | dd of=sda.img bs=1 seek=512 conv=notrunc; seq 9 > fstab',
+      'pass',
+      '',
+    ],
     ['with a raw image', 'take disk.img', 'pass', 'its format was not checked'],
     ['with an empty Terraform state', 'seq 9 > main.tf; : > terraform.tfstate', 'fail', 'terraform.tfstate is empty'],
     [
@@ -93,6 +119,12 @@ describe('an archive', () => {
       '',
     ],
     ['with a truncated export', 'take state.json; cut state.json; seq 9 > README', 'fail', 'state.json is truncated'],
+    [
+      'with one truncated export of two',
+      'take state.json; cp state.json b.json; cut b.json',
+      'fail',
+      'b.json is truncated',
+    ],
     ['with an empty export', `: > shop-realm.json; each 5 'seq $n > $n.conf'`, 'warn', 'shop-realm.json is empty'],
     [
       'with refused exports',
@@ -141,7 +173,25 @@ describe('an archive', () => {
   });
 });
 
+describe('a restore into a new folder', () => {
+  it('warns about signs of ransomware', async () => {
+    const script = `each 9 'head -c 4000 /dev/urandom > invoice-$n.pdf.locked'; echo pay > HOW_TO_DECRYPT.txt`;
+    const { status, stdout } = await place.run(
+      'restore',
+      join(make(place.folder, script), 'backup.tar'),
+      '--to',
+      'locked',
+    );
+    expect([status, stdout]).toEqual([0, expect.stringContaining('ransomware')]);
+  });
+});
+
 describe('a named file in an unknown format', () => {
+  it('is found if it is a disk image that is alone in its folder', async () => {
+    const { proof } = await proveIn(place, join(make(place.folder, 'take disk.qcow2; cut disk.qcow2'), 'data'));
+    expect([proof.outcome, proof.summary]).toEqual(['fail', expect.stringContaining('truncated')]);
+  });
+
   it.each([
     ['disk.img.gz', 'take disk.img.gz', 'unknown', 'No fault was found in its gzip compression'],
     ['disk.img.gz', 'take disk.img.gz; cut disk.img.gz', 'fail', 'cut off'],

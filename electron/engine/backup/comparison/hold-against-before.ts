@@ -25,9 +25,7 @@ export function identifyBackup(at: string, stanza: string | undefined, evidence:
   if (Array.isArray(paths)) return JSON.stringify([at, host, seriesPattern(JSON.stringify(paths))]);
   const name = nameOfCopy(evidence);
   const series = isDated(name) ? untaggedPattern(name) : name.replace(/\d+/gu, '*');
-  // An increment has only what changed, so it is never compared with a full backup.
-  const kind = evidence.is_increment === true ? ['increment'] : [];
-  return JSON.stringify([at, evidence.stanza ?? [stanza, series], ...kind]);
+  return JSON.stringify([at, evidence.stanza ?? [stanza, series]]);
 }
 
 export function nameOfCopy({ snapshot, label, path }: BackupFacts): string {

@@ -9,7 +9,7 @@ import type { FileScan } from '../core/file-scan.ts';
 import { BACKUP_SECRET } from '../core/spec.ts';
 import { withFreeSpace } from '../core/with-free-space.ts';
 import { FLAWS } from '../file-types/describe-flaw.ts';
-import { scanCompressed, scanOnDisk, withoutWrapping } from '../file-types/run-scan.ts';
+import { scanCompressed, scanOnDisk } from '../file-types/run-scan.ts';
 import { detectCompression } from '../layers/compression.ts';
 import { detectEncryption, firstBytes } from '../layers/detect-encryption.ts';
 import { decryptSealedBackup } from '../layers/open-seal.ts';
@@ -17,6 +17,7 @@ import type { Place } from '../sources/place.ts';
 import type { FoundCopy } from './find-copies.ts';
 import type { IdentifiedCopy } from './identify-copy.ts';
 import { writeJoined } from './split-file.ts';
+import { withoutWrapping } from '../names/endings.ts';
 
 const MOST_BACKING_FILES = 64;
 

@@ -6,7 +6,7 @@ import { unpackBesideInZip } from '../layers/unpack-zip.ts';
 import { readCompressed, type CompressionFacts } from '../layers/read-compressed.ts';
 import { anyEnding } from '../names/endings.ts';
 
-const COMPRESSED = new RegExp(`^(.+)(${anyEnding('compression')})$`, 'iu');
+const COMPRESSED = new RegExp(`^(.+)(${anyEnding('compression', 'zip')})$`, 'iu');
 
 /** Names under which one may lie, the likeliest first: `wiki.db.gz` and `-wal` give `wiki.db-wal.gz`, `wiki.db-wal`, `wiki.db.gz-wal`. */
 export function companionNames(name: string, suffix: string): string[] {

@@ -11,6 +11,8 @@ import { firstBytes } from '../layers/detect-encryption.ts';
 import { wrapsOneFile } from '../layers/unpack-zip.ts';
 import { BACKUP_SECRET } from '../core/spec.ts';
 import type { FoundFault } from '../core/fault.ts';
+import { claimedType } from '../file-types/file-types.ts';
+import { withoutWrapping } from '../names/endings.ts';
 import { detectUnopenedKind, type UnopenedKind } from '../formats/unopened-kinds.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 
@@ -88,7 +90,9 @@ async function detectByHead(path: string, context: BackupContext, keepsArchive: 
     const unopened = detectUnopenedKind(head);
     if (unopened !== undefined) return { ...unopenedContent(unopened), layers };
     const other = await detectOtherContent(path, 'tar', context);
-    return { ...(other === null || other.fault === 'wrong-key' ? UNKNOWN_CONTENT : faultyContent(other)), layers };
+    if (other !== null && other.fault !== 'wrong-key') return { ...faultyContent(other), layers };
+    const isImage = claimedType(withoutWrapping(path))?.family === 'disk-image';
+    return { ...UNKNOWN_CONTENT, ...(isImage ? { title: 'Disk image' } : {}), layers };
   }
   const { server, madeMs } = (await FORMATS[engine].origin?.(head)) ?? { server: '' };
   const version = /^\d+(?:\.\d+)*/u.exec(server)?.[0] ?? null;

@@ -14,7 +14,8 @@ import { measureFolder } from './folder-time.ts';
 
 /** The first bytes of this many of the largest files without a telling name are read. */
 const MOST_SNIFFED = 20;
-const [DOCUMENT, SOURCE_FILE] = [endsIn('document'), endsIn('source')];
+const [DOCUMENT, SOURCE_FILE, ZIP] = [endsIn('document'), endsIn('source'), endsIn('zip')];
+const WRAPPED = endsIn('compression', 'encryption');
 /** Few of these alone are the notes of a job, not its data. */
 const NOTE = /\.(?:txt|md|json|html?|xml|py)$|(?:^|\/)[A-Z]+$/u;
 /** `shop.sql.gz.locked` */
@@ -82,7 +83,7 @@ function kindOf(file: FoundCopy, path: string, isProject: boolean): FileKind {
   const isTop = !path.includes('/');
   if (ending === null) return looksLikeBackup(file) || isLeftByJob(path) ? 'backup' : 'plain';
   if (isDated(posix.basename(path))) return /\.zip$/iu.test(path) && !isTop ? 'packed' : 'backup';
-  if (ending === 'archive') return /\.(?:zip|7z)$/iu.test(path) || isProject ? 'packed' : 'backup';
+  if (ending === 'archive') return ZIP.test(path) || isProject ? 'packed' : 'backup';
   if (ending === 'dump') return isProject && (!isTop || hasSourceName(path)) ? 'packed' : 'backup';
   return isTop && !isProject && !/thumbs\.db$|\.bak$/iu.test(path) ? 'backup' : 'packed';
 }
@@ -90,9 +91,7 @@ function kindOf(file: FoundCopy, path: string, isProject: boolean): FileKind {
 /** A backup that is compressed, unfinished, renamed by ransomware, or of a format that Blackstart does not know. */
 function isLeftByJob(path: string): boolean {
   if (RENAMED_BACKUP.test(path)) return true;
-  return (
-    !path.includes('/') && (isDated(path) || hasUnfinishedName(path) || endsIn('compression', 'encryption').test(path))
-  );
+  return !path.includes('/') && (isDated(path) || hasUnfinishedName(path) || WRAPPED.test(path));
 }
 
 /** Dated folders with the same file names are copies, of which only the latest counts. Albums by date have different names. */

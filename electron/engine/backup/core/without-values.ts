@@ -1,5 +1,6 @@
 /** A server's message quotes the row that it refuses. The record and its readers get the place and the cause, never the row. */
-import { QueryFailed, NoSuchFile } from './restored.ts';
+import type { QueryFailed } from './restored.ts';
+import { NoSuchFile } from './restored.ts';
 
 /** Up to where a value could begin. A value can hold quotes itself, so nothing after that is safe. */
 function beforeValue(message: string): string {

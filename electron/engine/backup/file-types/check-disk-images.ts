@@ -99,7 +99,11 @@ export function* checkDynamicVhd(head: Buffer, size: number | null): RangeReader
 }
 
 /** The second copy of a GPT header is in the last sector of the disk. */
-export function* checkGptDisk(head: Buffer): RangeReader<Structure> {
+/** Administrators keep the first sectors of a disk, with `dd` or `sgdisk --backup`, to save its partition table. */
+const LARGEST_SAVED_TABLE = 2 * 1024 * 1024;
+
+export function* checkGptDisk(head: Buffer, size: number | null): RangeReader<Structure> {
+  if (size !== null && size <= LARGEST_SAVED_TABLE && size % SECTOR === 0) return { flaw: null };
   if (head.length < 2 * SECTOR) return { flaw: 'truncated' };
   return truncatedIf(yield* isShorterThan(Number(head.readBigUInt64LE(SECTOR + 32)) * SECTOR));
 }

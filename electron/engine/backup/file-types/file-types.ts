@@ -1,5 +1,6 @@
 /** The one table of cheap checks: what a file name claims, and what content with a given signature must look like. */
 import type { FileFlaw, FileScan } from '../core/file-scan.ts';
+import { isUtf8 } from 'node:buffer';
 import { isBlank } from '../core/looks-like-noise.ts';
 import { HEAD_BYTES } from '../core/restored-files.ts';
 import {
@@ -13,14 +14,22 @@ import {
 import { checkJson } from './check-json.ts';
 import { findLfsPointers } from './lfs-pointer.ts';
 import { endsWith, HEAD_LENGTH, isShorterThan, type RangeReader, type Structure, truncatedIf } from './structure.ts';
+import { detectCompression, skippableFrameLength } from '../layers/compression.ts';
+import { COMPRESSION_ENDINGS } from '../names/endings.ts';
 
 export interface ClaimedType {
   family: 'json' | 'document' | 'text' | 'disk-image' | 'compressed';
   /** Singular and plural. */
   called: readonly [string, string];
-  /** It always starts with a signature of its own. */
-  needsSignature?: boolean;
+  /** For a type that always starts with a signature. */
+  hasSignature?: (head: Buffer) => boolean;
 }
+
+const startsWith = (signature: RegExp) => (head: Buffer) => signature.test(head.toString('latin1', 0, HEAD_BYTES));
+
+/** Download tools decompress a file and keep its name. */
+const isCompressedOrText = (head: Buffer): boolean =>
+  detectCompression(head) !== null || skippableFrameLength(head) > 0 || isUtf8(head.subarray(0, 64));
 
 const DISK_IMAGE = { family: 'disk-image', called: ['disk image', 'disk images'] } as const;
 const TYPES: readonly (readonly [string, ClaimedType])[] = [
@@ -30,9 +39,14 @@ const TYPES: readonly (readonly [string, ClaimedType])[] = [
     { family: 'document', called: ['document or picture', 'documents and pictures'] },
   ],
   ['csv tsv xml yaml yml ldif', { family: 'text', called: ['text export', 'text exports'] }],
-  ['qcow2', { ...DISK_IMAGE, needsSignature: true }],
-  ['img raw qcow vmdk vhd vhdx vdi iso', DISK_IMAGE],
-  ['gz zst xz bz2 lz4 lz', { family: 'compressed', called: ['compressed file', 'compressed files'] }],
+  ['qcow2', { ...DISK_IMAGE, hasSignature: startsWith(/^QFI\xfb/u) }],
+  ['vhdx', { ...DISK_IMAGE, hasSignature: startsWith(/^vhdxfile/u) }],
+  ['vdi', { ...DISK_IMAGE, hasSignature: startsWith(/^.{64}\x7f\x10\xda\xbe/su) }],
+  ['img raw qcow vmdk vhd iso', DISK_IMAGE],
+  [
+    COMPRESSION_ENDINGS.join(' '),
+    { family: 'compressed', called: ['compressed file', 'compressed files'], hasSignature: isCompressedOrText },
+  ],
 ];
 const BY_EXTENSION = new Map(TYPES.flatMap(([names, type]) => names.split(' ').map((name) => [name, type] as const)));
 
@@ -76,7 +90,7 @@ export function* scanFile(name: string, size: number | null): RangeReader<FileSc
   if (/\.iso$/iu.test(name)) return { ...scan, checkedAs: 'disk-image', ...(yield* checkIso()) };
   // A raw disk is sometimes named like an image in another format.
   const isRawDisk = text.startsWith('\x55\xaa', 510) || head.toString('hex', 1080, 1082) === '53ef';
-  return type?.needsSignature === true && !isRawDisk ? { ...scan, flaw: 'wrong-signature' } : scan;
+  return type?.hasSignature?.(head) === false && !isRawDisk ? { ...scan, flaw: 'wrong-signature' } : scan;
 }
 
 /** What a failed job leaves in place of the content. */

@@ -7,6 +7,7 @@ import type { FileScan } from '../core/file-scan.ts';
 import { type CompressionFacts, readCompressed, readOrDescribeFault } from '../layers/read-compressed.ts';
 import { scanFile } from './file-types.ts';
 import type { ByteRange, RangeReader } from './structure.ts';
+import { withoutWrapping } from '../names/endings.ts';
 
 export class StreamScan {
   readonly #reader: RangeReader<FileScan>;
@@ -80,6 +81,3 @@ export function scanCompressed(
   };
   return readOrDescribeFault(read, context.signal, 'file');
 }
-
-export const withoutWrapping = (name: string): string =>
-  name.replace(/(?:\.(?:gz|zst|xz|bz2|lz4|lz|age|gpg|pgp|enc))+$/iu, '');

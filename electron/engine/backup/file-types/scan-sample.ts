@@ -6,12 +6,6 @@ import { POINTER_BYTES } from './lfs-pointer.ts';
 const FIRST = 200;
 /** The size of a qcow2 image without data. */
 const SMALLEST_IMAGE = 192 * 1024;
-/** Their files may be broken on purpose, or were broken before the backup was made. */
-const NOT_OWN_DATA =
-  /(?:^|\/)(?:node_modules|vendor|site-packages|\.git|\.terraform|\.?cache|\.?trash[^/]*|(?:__)?(?:tests?|fixtures?|mocks)(?:__)?|test[_-]?data|specs?|examples?|samples?)\//iu;
-
-export const isOwnData = (name: string): boolean => !NOT_OWN_DATA.test(name);
-
 export class ScanSample {
   readonly #seen = new Map<string, number>();
 

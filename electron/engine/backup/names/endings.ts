@@ -7,7 +7,9 @@ const ENDINGS = {
   archive: 'tar|tgz|zip|7z|bundle',
   /** Backups have these endings, and so do many other files. */
   ambiguous: 'dmp|backup|bak|db|snap|archive',
-  compression: 'gz|zstd?|xz|bz2|lz4|lz|lzma|zip|7z',
+  compression: 'gz|zst|zstd|xz|bz2|lz4|lz|lzma',
+  /** An archive that often serves as the compression of one file. */
+  zip: 'zip|7z',
   encryption: 'age|gpg|pgp|enc',
   /** Disk images, and the backups of programs that Blackstart does not know. */
   foreign: 'vbk|vib|tibx?|qcow2|vmdk|vhdx?|img|wim|bkf|bkp|fbk|trn|bacpac|mdf|aof|ldif|rar|xb|xbstream',
@@ -27,7 +29,8 @@ export const anyEnding = (...kinds: EndingKind[]): string =>
 
 export const endsIn = (...kinds: EndingKind[]): RegExp => new RegExp(`${anyEnding(...kinds)}$`, 'iu');
 
-const WRAPPINGS = `(?:${anyEnding('compression', 'encryption')})*$`;
+const WRAPPINGS = `(?:${anyEnding('compression', 'zip', 'encryption')})*$`;
+const STREAM_WRAPPINGS = new RegExp(`(?:${anyEnding('compression', 'encryption')})+$`, 'iu');
 const BELOW_WRAPPINGS = (['dump', 'database', 'ambiguous', 'archive'] as const).map(
   (kind) => [kind, new RegExp(anyEnding(kind) + WRAPPINGS, 'iu')] as const,
 );
@@ -40,5 +43,10 @@ export const BACKUP_ENDINGS = new RegExp(`(?:${ANY_BACKUP_ENDING})+$`, 'iu');
 export function kindOfEnding(name: string): 'dump' | 'database' | 'ambiguous' | 'archive' | null {
   return BELOW_WRAPPINGS.find(([, ending]) => ending.test(name))?.[0] ?? null;
 }
+
+/** `shop.json` for `shop.json.gz.age`. */
+export const withoutWrapping = (name: string): string => name.replace(STREAM_WRAPPINGS, '');
+
+export const COMPRESSION_ENDINGS = ENDINGS.compression.split('|');
 
 export const hasBackupName = (name: string): boolean => BACKUP_ENDINGS.test(name);

@@ -3,7 +3,7 @@ import type { QueryAssertion } from '../../../contract/assertion.ts';
 import { parseStoredTime } from '../../base/assertion/stored-time.ts';
 import type { BackupFault } from '../../../contract/readiness.ts';
 import { isNoSuchObject } from '../core/without-values.ts';
-import { QueryFailed } from '../core/restored.ts';
+import type { QueryFailed } from '../core/restored.ts';
 
 /** Of files or documents, or SQL that selects one count and nothing else. */
 const COUNT_QUERY =

@@ -1,6 +1,6 @@
 /** Opens one backup for a restore. Nothing is counted or queried, and the caller opens only the parts that it needs. */
 import { toSentence } from '../../../contract/wording.ts';
-import { prefixFault } from '../core/fault.ts';
+import { prefixFault, type FoundFault } from '../core/fault.ts';
 import { firstFailed } from '../core/ladder.ts';
 import { unknown, withBlame } from '../core/outcome.ts';
 import type { OpenCopy } from '../core/reading.ts';
@@ -13,10 +13,13 @@ import type { BackupContext } from '../core/context.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
 import { readCopy, type ReadRequest } from '../read/read-copy.ts';
 import type { BackupNode } from '../tree/node.ts';
+import { RANSOMWARE } from '../../../contract/comparison.ts';
+import { measureFiles } from '../comparison/measure-files.ts';
+import { findSignsInFirstBackup } from '../comparison/ransomware-signs.ts';
 
 /** @param extract takes the data out while the backup is open. If it throws RestoreFailed, the backup has failed */
 export async function openForRestore(
-  request: Pick<ReadRequest, 'spec' | 'context' | 'isPart'>,
+  { replacesData = false, ...request }: Pick<ReadRequest, 'spec' | 'context' | 'isPart'> & { replacesData?: boolean },
   extract: (copy: OpenCopy) => Promise<void> = async () => {},
 ): Promise<BackupNode> {
   const found: { gaps: string[]; unproven?: RestoredContent['unproven'] } = { gaps: [] };
@@ -25,7 +28,10 @@ export async function openForRestore(
     async use(copy, reading) {
       const { files, unproven } = copy.restored ?? {};
       found.unproven = unproven;
-      if (files !== undefined) found.gaps = await findWarnings(files, request.context);
+      const { fault, warnings = [] } =
+        files === undefined ? {} : await examineFiles(files, replacesData, request.context);
+      if (fault !== undefined) return reading.fail('restored', 'its main files', fault);
+      found.gaps = warnings;
       await extract(copy).catch((thrown: unknown) => {
         if (!(thrown instanceof RestoreFailed)) throw thrown;
         reading.fail('restored', 'restore', prefixFault('it cannot be restored', thrown));
@@ -42,9 +48,17 @@ export async function openForRestore(
   return { ...node, levels: { ...node.levels, restored: { ...node.levels.restored, warning } } };
 }
 
-/** A damaged main file does not stop a restore, because the other files may still be needed. */
-async function findWarnings(files: RestoredFiles, context: BackupContext): Promise<string[]> {
+/** A damaged main file stops only a restore that replaces live data. In a new folder, the other files may still be of use. */
+async function examineFiles(
+  files: RestoredFiles,
+  replacesData: boolean,
+  context: BackupContext,
+): Promise<{ fault?: FoundFault | undefined; warnings?: string[] }> {
   const parts = files.list.flatMap(({ name }) => (foreseePart(name) === 'content' ? [name] : []));
-  const { warning } = judgeMainFiles(await checkMainFiles(files, parts, context), true);
-  return [warning ?? [], await findGapsInFiles(files, context)].flat();
+  const onlyWarns = !replacesData || parts.length > 0;
+  const { fault, warning } = judgeMainFiles(await checkMainFiles(files, parts, context), onlyWarns);
+  // The fingerprints are not stored, so their key does not matter.
+  const signs = findSignsInFirstBackup(await measureFiles(files, parts, Buffer.alloc(32)));
+  const ransomware = signs.map(({ kind, text }) => (kind === 'ransomware' ? `${RANSOMWARE}: ${text}` : text));
+  return { fault, warnings: [ransomware, warning ?? [], await findGapsInFiles(files, context)].flat() };
 }

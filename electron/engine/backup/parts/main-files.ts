@@ -9,10 +9,10 @@ import { commonFolder, type RestoredFile, type RestoredFiles } from '../core/res
 import { FLAWS } from '../file-types/describe-flaw.ts';
 import { claimedType } from '../file-types/file-types.ts';
 import { findLfsPointers, listLfsObjects } from '../file-types/lfs-pointer.ts';
-import { withoutWrapping } from '../file-types/run-scan.ts';
-import { isOwnData } from '../file-types/scan-sample.ts';
 import { withoutDates } from '../names/series.ts';
 import { scanBelowCompression, scanFiles, type ScannedFile } from './scan-files.ts';
+import { anyEnding, withoutWrapping } from '../names/endings.ts';
+import { NOT_OWN_DATA } from '../names/folders.ts';
 
 export interface FileFinding extends FoundFault {
   /** `purpose`: the backup exists for these files. `large`: they are a large share of it, or may be its purpose. */
@@ -29,12 +29,12 @@ const FEWEST_IN_GROUP = 3;
 const FEWEST_IDENTICAL = 5;
 /** A backup with more files is not about a single small one. */
 const MOST_IN_SMALL_BACKUP = 50;
-const MOST_DECOMPRESSED = 20;
+const MOST_DECOMPRESSED = 200;
 const LARGE_SHARE = 0.1;
 const SMALLEST_NOTED_BYTES = 1024 * 1024;
 const EXPORT = /realm|export|backup|dump|snapshot/iu;
 const TERRAFORM = /\.(?:tf|tfvars|hcl|tfstate(?:\.backup)?)$/u;
-const SOURCE_CODE = /\.(?:[cm]?[jt]sx?|py|rb|php|go|rs|java|c|cpp|cs|html|css)$/u;
+const SOURCE_CODE = new RegExp(String.raw`(?:${anyEnding('source')}|\.html|\.css)$`, 'u');
 
 interface Backup {
   list: readonly RestoredFile[];
@@ -53,7 +53,9 @@ export async function checkMainFiles(
   const backup = describeBackup(files.list);
   const tested = new Set(parts);
   const isPart = (name: string): boolean => tested.has(name) || (name !== '.' && isPart(posix.dirname(name)));
-  const scanned = (await scanFiles(files, context.signal)).filter(({ name }) => isOwnData(name) && !isPart(name));
+  const scanned = (await scanFiles(files, context.signal)).filter(
+    ({ name }) => isOwnData(name, backup) && !isPart(name),
+  );
   await scanBelowCompression(chooseCompressed(scanned, backup), files, context);
   const pointers = findLostLfsFiles(scanned, backup);
   const typed = scanned.filter(({ flaw }) => flaw !== 'lfs-pointer');
@@ -67,16 +69,19 @@ export async function checkMainFiles(
 }
 
 function describeBackup(list: readonly RestoredFile[]): Backup {
+  const common = commonFolder(list);
   const few: RestoredFile[] = [];
-  for (const file of list) if (isOwnData(file.name) && few.push(file) > MOST_IN_SMALL_BACKUP) break;
+  for (const file of list) if (isOwnData(file.name, { common }) && few.push(file) > MOST_IN_SMALL_BACKUP) break;
   return {
     list,
     few: few.length > MOST_IN_SMALL_BACKUP ? null : few,
     bytes: bytesOf(list),
-    common: commonFolder(list),
+    common,
   };
 }
 
+const isOwnData = (name: string, { common }: Pick<Backup, 'common'>): boolean =>
+  !NOT_OWN_DATA.test(name.slice(common.length));
 const bytesOf = (files: readonly RestoredFile[]): number => files.reduce((sum, { size }) => sum + size, 0);
 const isSourceTree = ({ few }: Backup): boolean => few?.some(({ name }) => SOURCE_CODE.test(name)) ?? true;
 const isDiskImage = ({ type, checkedAs }: ScannedFile): boolean => (checkedAs ?? type?.family) === 'disk-image';
@@ -90,10 +95,12 @@ function isMainFamily({ type }: ScannedFile, { list, bytes }: Backup): boolean {
   return type !== undefined && (family.length * 2 >= list.length || bytesOf(family) * 2 > bytes);
 }
 
-function chooseCompressed(scanned: readonly ScannedFile[], { bytes, few }: Backup): ScannedFile[] {
+function chooseCompressed(scanned: readonly ScannedFile[], backup: Backup): ScannedFile[] {
+  const { bytes, few } = backup;
   const all = scanned.filter(({ type, flaw }) => type?.family === 'compressed' && flaw === null);
+  const areMain = all[0] !== undefined && isMainFamily(all[0], backup);
   const isMain = ({ name, size }: ScannedFile): boolean =>
-    size >= bytes * LARGE_SHARE || (few !== null && claimedType(withoutWrapping(name)) !== undefined);
+    areMain || size >= bytes * LARGE_SHARE || (few !== null && claimedType(withoutWrapping(name)) !== undefined);
   return all
     .filter(isMain)
     .toSorted((a, b) => b.size - a.size)
@@ -105,7 +112,8 @@ function judgeFile(file: ScannedFile, scanned: readonly ScannedFile[], backup: B
   if (fault === null || isMovedState(file, backup)) return null;
   if (isMainState(file, backup) || isMainDisk(file, scanned, backup) || isMainContent(file, backup))
     return { ...fault, role: isSuperseded(file, scanned) ? 'large' : 'purpose' };
-  return mayBeMain(file, backup) ? { ...fault, role: 'large' } : null;
+  const isBrokenShard = file.compression != null && isMainFamily(file, backup);
+  return isBrokenShard || mayBeMain(file, backup) ? { ...fault, role: 'large' } : null;
 }
 
 /** Terraform leaves an empty local state after it has moved the state to a remote backend. */
@@ -114,15 +122,15 @@ function isMovedState({ name, size }: ScannedFile, { list }: Backup): boolean {
   return size === 0 && name.endsWith('.tfstate') && list.some((one) => one.name === backend);
 }
 
-function isMainState({ name }: ScannedFile, { list }: Backup): boolean {
+function isMainState({ name }: ScannedFile, { list, common }: Backup): boolean {
   if (!withoutWrapping(name).endsWith('.tfstate')) return false;
-  const own = list.filter((one) => isOwnData(one.name));
+  const own = list.filter((one) => isOwnData(one.name, { common }));
   return own.filter((one) => TERRAFORM.test(withoutWrapping(one.name))).length * 4 >= own.length;
 }
 
 /** An overlay or a truncated image can be small, so its own share does not decide. */
 function isMainDisk(file: ScannedFile, scanned: readonly ScannedFile[], backup: Backup): boolean {
-  const isOfMachine = file.checkedAs === 'disk-image' || file.type?.needsSignature === true;
+  const isOfMachine = file.checkedAs === 'disk-image' || (isDiskImage(file) && file.type?.hasSignature !== undefined);
   if (!isOfMachine || file.name.endsWith('.iso')) return false;
   return !isSourceTree(backup) || bytesOf(scanned.filter(isDiskImage)) * 2 > backup.bytes;
 }
@@ -131,6 +139,10 @@ function isMainDisk(file: ScannedFile, scanned: readonly ScannedFile[], backup: 
 function isMainContent(file: ScannedFile, backup: Backup): boolean {
   if (file.type?.family === 'document') return false;
   const isMost = file.size * 2 > backup.bytes;
+  // Truncation makes a file smaller, so its share understates its role.
+  const isLargeExport =
+    file.type?.family === 'json' && file.flaw === 'truncated' && file.size >= backup.bytes * LARGE_SHARE;
+  if (isLargeExport && !isSourceTree(backup)) return true;
   return backup.few?.length === 1 || (isMost && (isDiskImage(file) || !isSourceTree(backup)));
 }
 
@@ -198,14 +210,14 @@ function findIdentical(group: readonly ScannedFile[], backup: Backup): FileFindi
   return { fault: 'wrong-content', detail, role: 'large' };
 }
 
-function findLostLfsFiles(scanned: readonly ScannedFile[], { list, bytes }: Backup): FileFinding[] {
+function findLostLfsFiles(scanned: readonly ScannedFile[], { list, bytes, common }: Backup): FileFinding[] {
   const pointers = scanned.flatMap(({ flaw, head }) =>
     flaw === 'lfs-pointer' ? findLfsPointers(head.toString('latin1')) : [],
   );
   if (pointers.length === 0) return [];
   const objects = listLfsObjects(list);
   const lost = pointers.filter(({ oid, size }) => objects.get(oid) !== size);
-  const isMost = lost.length * 2 >= list.filter(({ name }) => isOwnData(name)).length;
+  const isMost = lost.length * 2 >= list.filter(({ name }) => isOwnData(name, { common })).length;
   const stated = lost.reduce((sum, { size }) => sum + size, 0);
   if (lost.length === 0 || (!isMost && stated < bytes * LARGE_SHARE)) return [];
   const { fault, one, many } = FLAWS['lfs-pointer'];

@@ -3,6 +3,7 @@ import { BACKUP_WORD, hasSourceName } from '../names/part-names.ts';
 import { inFolderOf } from '../names/folders.ts';
 import { isDated } from '../names/series.ts';
 import type { Sniffed } from './sniff-part.ts';
+import { endsIn } from '../names/endings.ts';
 
 /**
  * - `main`: the backup job produced it, or it is the point of the backup. If it is broken, the backup fails.
@@ -34,7 +35,7 @@ export const MOST_SHARE = 0.5;
 
 const [OF_USERS, OF_PROGRAMS, OF_STATE] = [inFolderOf('users'), inFolderOf('programs'), inFolderOf('state')];
 /** People make these by hand. A job on a server makes tar archives. */
-const HANDMADE = /\.(?:zip|7z)$/iu;
+const HANDMADE = endsIn('zip');
 
 const depthOf = (path: string): number => path.split('/').length;
 const isInBackupFolder = (path: string): boolean => BACKUP_WORD.test(path.replace(/[^/]*$/u, ''));

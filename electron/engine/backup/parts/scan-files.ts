@@ -7,9 +7,10 @@ import type { FileScan } from '../core/file-scan.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 import type { RestoredFile, RestoredFiles } from '../core/restored-files.ts';
 import { type ClaimedType, claimedType } from '../file-types/file-types.ts';
-import { scanCompressed, scanOnDisk, withoutWrapping } from '../file-types/run-scan.ts';
+import { scanCompressed, scanOnDisk } from '../file-types/run-scan.ts';
 import { ScanSample } from '../file-types/scan-sample.ts';
 import { detectCompression } from '../layers/compression.ts';
+import { withoutWrapping } from '../names/endings.ts';
 
 export interface ScannedFile extends RestoredFile, FileScan {
   type: ClaimedType | undefined;

@@ -6,6 +6,7 @@ import type { BackupSource } from '../../../contract/prove.ts';
 import type { ServerAddress } from '../contents/server-client.ts';
 import type { SqlDialect } from '../contents/sql-dialects.ts';
 import type { OwnedDump } from '../formats/format.ts';
+import { anyEnding } from '../names/endings.ts';
 
 export type RestoreTarget =
   | { kind: 'folder'; at: string }
@@ -61,8 +62,14 @@ export const partOf = (way: readonly Level[]): string =>
     .map(({ name }) => name)
     .join('/');
 
+/** Compression, encryption, and the first piece of a split file. */
+const LAYER_ENDINGS = new RegExp(
+  String.raw`(?<=.)(?:${anyEnding('compression', 'encryption')}|\.(?:zip|asc|0\d\d|aa|part-?0+))+$`,
+  'iu',
+);
+
 /** "shop.sql" for "db/shop.sql.gz.age". */
 export function plainName(name: string): string {
   const base = name.replace(/\/+$/u, '').replace(/^.*\//su, '');
-  return base.replace(/(?<=.)(?:\.(?:gz|zstd?|xz|bz2|lz4|lz|lzma|zip|age|gpg|pgp|asc|enc|0\d\d|aa|part-?0+))+$/iu, '');
+  return base.replace(LAYER_ENDINGS, '');
 }

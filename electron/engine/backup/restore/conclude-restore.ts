@@ -76,8 +76,8 @@ function notesOn(staged: Staged): string[] {
   const level = staged.way.at(-1);
   if (level === undefined) return [];
   const format = FORMATS[level.engine];
-  if (staged.kind !== 'database') return format.noteOnFolder === undefined ? [] : [format.noteOnFolder];
   const { note } = level.evidence;
+  if (staged.kind !== 'database') return [(staged.kind === 'files' ? note : format.noteOnFolder) ?? []].flat();
   const isCopied = staged.owned === undefined && format.content.dialect?.client !== undefined;
   return [
     ...(isCopied && typeof note === 'string' ? [note] : []),

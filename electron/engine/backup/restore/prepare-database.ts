@@ -2,7 +2,7 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mysqlName, sqlName, sqlText } from '../../../contract/quoting.ts';
-import type { CreatedRole } from '../../../contract/run/created-roles.ts';
+import { type CreatedRole, AS_BEFORE } from '../../../contract/run/created-roles.ts';
 import type { StageOrder } from '../../../contract/stage-order.ts';
 import { STAGED } from '../../runbooks/format/system/restore/load-target.ts';
 import { type Content, summarizeTables } from '../contents/content.ts';
@@ -116,11 +116,11 @@ function roleScript(dump: OwnedDump, owner: string): string {
   const blocks = [...loginsOf(dump, owner)].map(([role, login]) => {
     const how = login.includes('PASSWORD')
       ? 'with its old password'
-      : login === 'LOGIN'
+      : login.startsWith('LOGIN')
         ? 'without a password'
         : 'without login';
-    // A role whose attributes the dump has is as it was before.
-    const noted = (roles.get(role) ?? '') === '' ? noteCreated(role, login === 'LOGIN' ? 'nopassword' : 'nologin') : '';
+    const withoutLogin = login === 'LOGIN' ? 'nopassword' : 'nologin';
+    const noted = noteCreated(role, (roles.get(role) ?? '') === '' ? withoutLogin : AS_BEFORE);
     return `BEGIN IF to_regrole(${sqlText(sqlName(role))}) IS NULL THEN CREATE ROLE ${sqlName(role)} ${login}; ${noted}
       IF current_setting('is_superuser') = 'off' THEN GRANT ${sqlName(role)} TO CURRENT_USER; END IF;
       RAISE NOTICE 'The role % was created ${how}.', ${sqlText(role)}; END IF; END`;
@@ -134,7 +134,7 @@ function roleScript(dump: OwnedDump, owner: string): string {
 const NOTED = "coalesce(current_setting('restore.created', true), '')";
 
 /** For `readCreatedRoles`. A capture has a limit, so of very many roles only the first are noted. */
-function noteCreated(role: string, how: CreatedRole['how']): string {
+function noteCreated(role: string, how: CreatedRole['how'] | typeof AS_BEFORE): string {
   const entry = ` ${how}=${Buffer.from(role, 'latin1').toString('hex')}`;
   return `IF length(${NOTED}) < 3000 THEN PERFORM set_config('restore.created', ${NOTED} || '${entry}', false); END IF;`;
 }

@@ -1,5 +1,5 @@
 /** Runs the actions of a plan without a runbook. After a failure it cleans up as the plan says, or reports what is left. */
-import { CREATED, describeCreatedRole, readCreatedRoles } from '../../../contract/run/created-roles.ts';
+import { CREATED, describeAllCreated } from '../../../contract/run/created-roles.ts';
 import type { StepAction } from '../../../contract/step.ts';
 import { captureValue } from '../../base/assertion/capture.ts';
 import { errorMessage } from '../../base/platform/attempt.ts';
@@ -19,7 +19,7 @@ export async function runPlan(
 ): Promise<{ delivery: Delivery; values: Values }> {
   const values = { ...facts };
   const end = (written: Delivery['written'], fault: string | null, ...more: string[]) => {
-    const notes = [...readCreatedRoles(values[CREATED] ?? '').map(describeCreatedRole), ...more];
+    const notes = [...describeAllCreated(values[CREATED] ?? ''), ...more];
     return { delivery: { written, fault, notes }, values };
   };
   for (const action of actions) {

@@ -8,6 +8,7 @@ import { describeBackup, type KnownBackup } from './known-backups.ts';
 import { judgeLoss } from './judge-loss.ts';
 import { matchFiles } from './match-files.ts';
 import { familyOf } from './recognise.ts';
+import { withoutWrapping } from '../../backup/names/endings.ts';
 
 type Verdict = Pick<CoverItem, 'state' | 'reason'>;
 
@@ -120,11 +121,7 @@ function byJobs(asset: ListedAsset, inventory: Inventory, { backups, listings }:
       return [];
     if ('database' in source && source.isPartial) return unproven(`${where} dumps only a part of it.`);
     const [backup] = backups
-      .filter(
-        ({ path }) =>
-          target !== null &&
-          [path, path.replace(/\.(?:gz|zst|xz|bz2|age|gpg)$/u, '')].some((one) => matches(one, target, DATE)),
-      )
+      .filter(({ path }) => target !== null && [path, withoutWrapping(path)].some((one) => matches(one, target, DATE)))
       .sort((a, b) => Date.parse(b.provenAt) - Date.parse(a.provenAt));
     const job = `${where} copies it${target === null ? '' : ` to ${target}`}`;
     if (backup === undefined) return unproven(`${job}, but no such copy was proven here.`);

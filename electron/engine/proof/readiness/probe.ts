@@ -1,7 +1,7 @@
 /** What a probe is given and what it returns. A probe examines one thing and changes nothing. */
 import type { CheckKind, ProbeOf } from '../../../contract/check.ts';
-import { EscrowKeyView } from '../../../contract/escrow-register.ts';
-import { ProbeResult } from '../../../contract/readiness.ts';
+import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
+import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { BackupContext } from '../../backup/core/context.ts';
 
 /** A person's word for an `attest` check. */

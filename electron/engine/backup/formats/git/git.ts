@@ -48,7 +48,7 @@ export const gitBundle: FileFormat = {
 };
 
 export const gitBare: FileFormat = {
-  title: () => 'bare git repository',
+  title: () => 'git repository',
   stockCommands: ({ input, folder }) => [{ run: ['git', 'clone', '--mirror', '--no-local', input.file, folder] }],
   marks: {
     // Whatever its name, its objects show it.

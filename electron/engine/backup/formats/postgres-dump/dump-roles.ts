@@ -45,7 +45,12 @@ export class DumpRoles {
       words.findIndex(({ kind, value }, at) => at > 2 && kind === 'word' && value === word);
     if (find('login') < 0) return;
     const password = find('password') < 0 ? undefined : words[find('password') + 1];
-    this.logins.set(role, password?.kind === 'text' ? `LOGIN PASSWORD ${password.raw}` : 'LOGIN');
+    const until = find('valid') < 0 ? undefined : words[find('valid') + 2];
+    const options = [
+      password?.kind === 'text' ? `PASSWORD ${password.raw}` : [],
+      until?.kind === 'text' ? `VALID UNTIL ${until.raw}` : [],
+    ];
+    this.logins.set(role, ['LOGIN', ...options.flat()].join(' '));
   }
 
   describe(logins: ReadonlyMap<string, string>): Pick<OwnedDump, 'encoding' | 'roles' | 'mainOwner' | 'owners'> {

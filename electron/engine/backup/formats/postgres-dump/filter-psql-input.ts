@@ -17,6 +17,8 @@ export interface PsqlFilterOptions {
 
 /** A backslash would begin a second command, and backticks start a shell. */
 const HARMLESS = /^\\(?:encoding|echo|qecho|warn|set|unset|timing|pset|x|a|t)(?: [^\\`\p{Cc}]*)?$/u;
+/** The dump controls these variables, and psql reads the value of `:NAME` as input, commands included. `\set` could copy one. */
+const UNSAFE_VARIABLE = /(?<!:):(?:LAST_ERROR_MESSAGE|DBNAME|USER)\b|^\\set .*:/u;
 const NEEDS_SUPERUSER =
   /^(?:(?:create|drop) database (?:if exists )?(?:postgres|template1)|(?:alter|comment on) (?:database|publication)|create (?:publication|tablespace)|set default_tablespace)(?: |$)/u;
 const BYTE_ORDER_MARK = Buffer.from([0xef, 0xbb, 0xbf]);
@@ -31,6 +33,7 @@ export async function* filterPsqlInput(
   const [restrict, unrestrict] = canRestrict ? [`\\restrict ${key}\n`, `\\unrestrict ${key}\n`] : ['', ''];
   let endOfRows = '\\.\n';
   const rewrite = (piece: SqlPiece): Buffer[] => {
+    if (!canRestrict) refuseVariables(piece);
     switch (piece.type) {
       case 'comment':
         return [];
@@ -58,6 +61,12 @@ export async function* filterPsqlInput(
     yield Buffer.concat(splitter.push(hasMark ? chunk.subarray(3) : chunk).flatMap(rewrite));
   }
   yield Buffer.concat(splitter.end().flatMap(rewrite));
+}
+
+function refuseVariables(piece: SqlPiece): void {
+  if (piece.type !== 'command' && piece.type !== 'statement' && piece.type !== 'copy') return;
+  if (UNSAFE_VARIABLE.test(piece.type === 'command' ? piece.text : piece.sql.toString('latin1')))
+    throw new DumpDamaged(`line ${piece.line} uses a psql variable, which a rehearsal does not expand. Update psql`);
 }
 
 function needsSuperuser({ sql, line }: Extract<SqlPiece, { type: 'statement' }>): boolean {

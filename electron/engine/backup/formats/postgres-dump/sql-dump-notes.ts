@@ -18,7 +18,8 @@ const SWALLOWED_MARK = Buffer.from('\n-- PostgreSQL database ');
 /** Longer than all three lines. */
 const SWALLOWED_BYTES = 64;
 /** What pg_dump writes, and what people put around a dump; none of them runs a program. A backslash outside quotes would begin a second command. */
-const HARMLESS = /^\\(?:c|connect|encoding|echo|qecho|warn|set|unset|timing|pset|x|a|t)\b(?:[^`\\]*|(?:[^`\\"']|"[^`"]*")*)$/u;
+const HARMLESS =
+  /^\\(?:c|connect|encoding|echo|qecho|warn|set|unset|timing|pset|x|a|t)\b(?:[^`\\]*|(?:[^`\\"']|"[^`"]*")*)$/u;
 
 export class SqlDumpNotes {
   statements = 0;

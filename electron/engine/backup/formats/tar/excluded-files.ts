@@ -49,8 +49,9 @@ export function guessLevel(listings: Listings, name: string): ArchiveLevel {
   const { omitted, packed } = listings;
   if (omitted.size === 0) return 'full';
   if (packed.size === 0) return 'increment';
-  if (packsOldFolders(listings)) return omitted.size * 10 < packed.size ? 'full' : 'likely-full';
   const unusual = withoutUsualExclusions(omitted, [listings]);
+  if (packsOldFolders(listings))
+    return unusual.length === 0 && omitted.size * 10 < packed.size ? 'full' : 'likely-full';
   const placeOf = (path: string): string => `${parentOf(path)}/${kindOf(path)}`;
   const places = new Set([...packed].map(placeOf));
   // No pattern excludes a file and packs a similar one next to it.
@@ -62,7 +63,7 @@ export function guessLevel(listings: Listings, name: string): ArchiveLevel {
     return mixed < 3 && unusual.length * 4 <= packed.size && !isNamedIncrement ? 'likely-full' : 'increment';
   const kinds = new Set(unusual.map(kindOf)).size;
   if (unusual.length < packed.size && kinds <= MOST_EXCLUDE_PATTERNS)
-    return isNamedIncrement ? 'doubtful' : 'likely-full';
+    return isNamedIncrement || unusual.length * 4 > packed.size ? 'doubtful' : 'likely-full';
   return kinds <= 2 && packed.size >= 3 && !isNamedIncrement ? 'doubtful' : 'increment';
 }
 

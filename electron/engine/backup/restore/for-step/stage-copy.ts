@@ -154,7 +154,7 @@ function describeInput(
     notes: [
       ...(copy === backup.copies[0] ? (backup.warnings ?? []) : []),
       ...findings.filter(({ outcome }) => outcome !== 'pass').map(describeFinding),
-      ...(staged.kind === 'database' && staged.owned === undefined
+      ...(staged.kind === 'files' || (staged.kind === 'database' && staged.owned === undefined)
         ? [staged.way.at(-1)?.evidence.note ?? []].flat()
         : []),
       ...input.notes,

@@ -33,6 +33,8 @@ const PATTERNS: Readonly<Record<string, string>> = {
   host: String.raw`^[\w.:/\[\]-]+$`,
   port: String.raw`^\d{0,5}$`,
   path: '^/',
+  /** A login in the address would reach the arguments of a program, and the journal. */
+  address: '^[^@]+$',
 };
 
 function openFieldsOf(place: Place): OpenField[] {
