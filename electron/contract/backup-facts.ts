@@ -13,7 +13,7 @@ const Count = z.number();
 export const LevelRecord = z.object({
   level: Text,
   ok: z.boolean().nullable(),
-  by: Text,
+  by: Text.exactOptional(),
   detail: Text,
   ms: Count.exactOptional(),
 });

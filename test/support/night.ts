@@ -103,7 +103,9 @@ works: { run: [psql, -XAt, --username=shop_web, -c, SELECT count(*) FROM orders]
 `,
   );
   cli.write('shop/shop-restore.runbook.md', runbookIn(cli.folder));
-  const slow = `#!/bin/sh\ncd ${cli.folder}; touch begun; until [ -e go-on ]; do sleep 0.1; done; touch cache\n`;
+  // A kill ends the step's own program. The work continues outside it, as a job on a server would.
+  const job = 'touch begun; until [ -e go-on ]; do sleep 0.1; done; touch cache';
+  const slow = `#!/bin/sh\ncd ${cli.folder}; setsid --fork --wait env -i /bin/sh -c '${job}' > /dev/null 2>&1\n`;
   writeFileSync(at('fill-cache'), slow, { mode: 0o755 });
   onTestFinished(() => void (existsSync(cli.folder) && writeFileSync(at('go-on'), '')));
   const proven = save(dump, 6);

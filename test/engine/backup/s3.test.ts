@@ -118,7 +118,9 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
       key: { ...SECRETS, query: 'read canary' },
       full_size: '30GiB',
     });
-    expect(found.summary).toBe(`files_1.tar.gz is ${TEXTS.keyOpensContent}.`);
+    expect(found.summary).toBe(
+      `files_1.tar.gz is ${TEXTS.keyOpensContent}. Its main content (large) was read, but its format was not checked.`,
+    );
     expect(found).toMatchObject({
       outcome: 'pass',
       evidence: {
@@ -240,11 +242,14 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
       's3://kit/velero/backups/nightly-*',
       's3://kit/velero/backups/nightly-20260424',
     ]) {
-      expect(await probe({ engine: 'velero', at: address, level: 'intact', max_age: '1h' }), address).toMatchObject({
+      expect(await probe({ engine: 'velero', at: address, level: 'intact' }), address).toMatchObject({
         outcome: 'pass',
         evidence: { path: 's3://kit/velero/backups/nightly-20260424', backup: 'nightly-20260424', level: 'intact' },
       });
     }
+    // It was uploaded a moment ago, but its name dates it.
+    const aged = await probe({ engine: 'velero', at: 's3://kit/velero', level: 'listed', max_age: '1h' });
+    expect(aged.evidence).toMatchObject({ fault: 'too-old', dated_by: 'its name' });
     expect(
       await probe({ engine: 'velero', at: 's3://kit/velero', level: 'listed', keeps: { daily: 7 } }),
     ).toMatchObject({ outcome: 'warn', evidence: { copies: 2 } });

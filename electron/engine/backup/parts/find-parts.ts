@@ -6,7 +6,7 @@ import type { FoundCopy } from '../copies/find-copies.ts';
 import { type JoinedItem, joinFolders } from '../copies/join-folders.ts';
 import { possiblePieces } from '../copies/split-file.ts';
 import { commonFolder, type RestoredFile, type RestoredFiles } from '../core/restored-files.ts';
-import { repositoryOf } from '../formats/formats.ts';
+import { FORMATS, repositoryOf } from '../formats/formats.ts';
 import { isOfWorkingCopy } from '../formats/git/scratch-repository.ts';
 import { endsIn, hasBackupName, kindOfEnding } from '../names/endings.ts';
 import { FOREIGN_FOLDERS } from '../names/folders.ts';
@@ -99,11 +99,14 @@ const isWrittenSql = ({ named, sniffed }: Item): boolean => named === 'dump' && 
 
 function roleOfFolder(item: Item, signs: PartSigns): PartRole | null {
   const { path, sniffed } = signs;
-  if (sniffed === 'dump' && !isDoubtful(item)) return roleOfPart(signs);
-  if (FOREIGN_FOLDERS.test(path)) return null;
+  const engine = item.folder?.engine;
+  // Package managers keep hundreds of git repositories in their caches, and those are not worth listing.
+  const isNumerous = engine != null && FORMATS[engine].content.isNumerous === true;
+  if (FOREIGN_FOLDERS.test(path) && (sniffed !== 'dump' || isNumerous)) return null;
   if (isDoubtful(item)) return 'side';
   if (isOfWorkingCopy(item.name)) return isNearTop(path) ? 'side' : null;
-  if (repositoryOf(item.folder?.engine) !== null) return isNearTop(path) ? 'main' : 'side';
+  if (sniffed === 'dump') return roleOfPart(signs);
+  if (repositoryOf(engine) !== null) return isNearTop(path) ? 'main' : 'side';
   return BACKUP_WORD.test(path) || signs.share > MOST_SHARE ? 'main' : null;
 }
 

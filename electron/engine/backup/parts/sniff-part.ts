@@ -1,6 +1,7 @@
 /** What a restored file is, by its first bytes. Nothing is written to the disk for this. */
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { JoinedItem } from '../copies/join-folders.ts';
+import { FILES } from '../contents/content.ts';
 import { detectEngine, FORMATS } from '../formats/formats.ts';
 import { detectUnopenedKind } from '../formats/unopened-kinds.ts';
 import { detectCompression, uncompressedHead } from '../layers/compression.ts';
@@ -49,6 +50,6 @@ function sniffHead(head: Buffer, isAll: boolean): Sniffed {
 }
 
 function kindOf(engine: BackupEngine): Sniffed {
-  if (FORMATS[engine].content.isFiles === true) return 'archive';
+  if (FORMATS[engine].content === FILES) return 'archive';
   return DATABASE_FILES.has(engine) ? 'database' : 'dump';
 }

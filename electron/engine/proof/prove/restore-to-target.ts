@@ -5,7 +5,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import type { DatedCopy } from '../../../contract/prove.ts';
 import type { BackupRestore } from '../../../contract/restore.ts';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
-import { freeBytes, listFiles } from '../../base/files/file-access.ts';
+import { listFiles } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
 import { FILES, MYSQL_TABLES, POSTGRES_TABLES } from '../../backup/contents/content.ts';
@@ -20,7 +20,6 @@ import {
   type RestoreResult,
 } from '../../backup/restore/conclude-restore.ts';
 import { listSome } from '../../backup/contents/list-some.ts';
-import { RESERVE } from '../../backup/core/with-free-space.ts';
 import { tableAskedOf } from '../../backup/names/selection.ts';
 import { type Level, partOf, type RestoreTarget } from '../../backup/plan/opened-path.ts';
 import { type Plan, plan, printPlan } from '../../backup/plan/plan.ts';
@@ -28,7 +27,7 @@ import { loginsOf, prepareDatabase } from '../../backup/restore/prepare-database
 import { putInFile, putInFolder } from '../../backup/restore/put-in-place.ts';
 import { requireFreePath, UNFINISHED } from '../../backup/restore/restore-target.ts';
 import { runPlan } from '../../backup/restore/run-plan.ts';
-import { judgeStaging, type LevelFinding, stageBackup } from '../../backup/restore/stage-backup.ts';
+import { judgeStaging, stageBackup } from '../../backup/restore/stage-backup.ts';
 import {
   levelOfCopy,
   programOfTarget,
@@ -122,7 +121,7 @@ export async function restoreToTarget(
     const context = { ...given, scratchDir, hidesData: true, progress: progress.report };
     const staging = await withStoredCredentials(spec, context, (withKeys) => stageBackup(spec, level, order, withKeys));
     const { staged } = staging;
-    const findings = judgeStaging(staging).map((finding) => withFullDiskNamed(finding, target, given));
+    const findings = judgeStaging(staging);
     if (given.signal.aborted) return { ...nothingWritten('unknown', 'The restore was stopped.'), commands: [] };
     if (staged.length === 0)
       return { ...explainNothingStaged(findings, order), commands: printPlan(planFor([level], null)) };
@@ -149,14 +148,6 @@ export async function restoreToTarget(
     if (target.kind === 'folder' || database === undefined) return conclude(putInFolder(staged, target.at), commands);
     return conclude(await putInFile(join(database.folder, database.file), target.at), commands);
   });
-}
-
-/** A folder is staged inside the target. So if the data folder's disk has space, it is the target's disk that is full. */
-function withFullDiskNamed(finding: LevelFinding, target: RestoreTarget, { dataDir }: BackupContext): LevelFinding {
-  const { reason, free } = finding.evidence;
-  if (reason !== 'no-space' || free !== undefined || target.kind !== 'folder') return finding;
-  if ((attempt(() => freeBytes(dataDir)) ?? 0) < 2 * RESERVE) return finding;
-  return { ...finding, summary: `The disk of ${target.at} is full. Free some space there, or choose another folder.` };
 }
 
 function soleDatabase(staged: readonly Staged[]): (Staged & StagedDatabase) | undefined {

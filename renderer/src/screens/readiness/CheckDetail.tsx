@@ -4,7 +4,6 @@ import { Notice, StatusWord } from '../../components/StatusLabels.tsx';
 import { checkStatusLabel } from '../../components/texts.ts';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useNow } from '../../use-now.ts';
-import { escapeInvisible } from '../../../../electron/contract/escape-invisible.ts';
 import { formatDayTime } from '../../wording.ts';
 import type { ReadinessDialog } from './ReadinessDialogs.tsx';
 import { CHECKS, formatEvidence, evidenceLabel } from './texts.ts';
@@ -38,7 +37,7 @@ export function evidenceRows(evidence: Evidence): EvidenceRow[] {
   return Object.entries(evidence)
     .filter(([key, value]) => !ON_THE_LADDER.has(key) && value !== null && value !== '')
     .map(([key, value]) => ({
-      label: escapeInvisible(evidenceLabel(key)),
+      label: evidenceLabel(key),
       value: formatEvidence(key, value),
       mono: MONO.test(key),
     }));
@@ -67,16 +66,16 @@ export function CheckDetail({ check, busy, onCheck, onProve, onDialog }: CheckDe
         <span className="end tag">{CHECKS.severity(check.severity)}</span>
       </header>
       <div className="body">
-        <h3>{escapeInvisible(check.title)}</h3>
+        <h3>{check.title}</h3>
         <span>
           <StatusWord state={checkStatusLabel(check)} badge />
         </span>
-        <p className="t2">{escapeInvisible(check.summary)}</p>
+        <p className="t2">{check.summary}</p>
         {check.override !== null && (
           <Notice tone="amber" shape="overridden">
-            “{escapeInvisible(check.override.reason)}”
+            “{check.override.reason}”
             <div className="s12 t2 gap-top">
-              {escapeInvisible(check.override.by)}, {formatDayTime(check.override.at, now)}
+              {check.override.by}, {formatDayTime(check.override.at, now)}
             </div>
           </Notice>
         )}
@@ -96,7 +95,7 @@ export function CheckDetail({ check, busy, onCheck, onProve, onDialog }: CheckDe
         {check.remedy !== null && bad && check.checked_at !== null && (
           <div>
             <div className="label gap">{CHECKS.whatToDo}</div>
-            <p>{escapeInvisible(check.remedy)}</p>
+            <p>{check.remedy}</p>
           </div>
         )}
         <div className="row wrap">

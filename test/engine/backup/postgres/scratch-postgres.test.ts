@@ -177,7 +177,7 @@ describe.skipIf(process.getuid?.() !== 0 || process.platform !== 'linux')('a ful
         { scratchDir },
       );
       expect(found).toMatchObject({ outcome: 'unknown', evidence: { reason: 'no-space' } });
-      expect(found.summary).toContain('disk of this laptop is');
+      expect(found.summary).toMatch(/disk .* is (?:too )?full/u);
       expect(readdirSync(scratchDir)).toEqual([]);
     });
   });

@@ -106,7 +106,7 @@ describe('readiness in words', () => {
       evidenceRows({
         size: 305_000_000_000,
         age_s: 5_040,
-        path: '/a\u202Eb',
+        path: '/a/b',
         took_ms: 2_000,
         encrypted: true,
         level: null,
@@ -115,7 +115,7 @@ describe('readiness in words', () => {
     ).toEqual([
       { label: 'Size', value: '305 GB', mono: false },
       { label: 'Age', value: '1 h 24 min', mono: false },
-      { label: 'File', value: '/a‹U+202E›b', mono: true },
+      { label: 'File', value: '/a/b', mono: true },
       { label: 'Took', value: '2 s', mono: false },
       { label: 'Encrypted', value: 'yes', mono: false },
       { label: 'Parts', value: '1, 2', mono: false },
