@@ -32,7 +32,7 @@ export function reportYearCommand(): CliCommand {
         writeReport(path, isCsv ? yearCsv(year) : signYearPage((await session.signing()).journal, year));
       terminal.document({ ...year, path });
       if (isCsv && path === null) {
-        terminal.line(yearCsv(year).trimEnd());
+        if (!terminal.json) session.io.stdout.write(`${yearCsv(year).trimEnd()}\n`);
         return;
       }
       terminal.line(`${year.from} to ${year.to}. ${summariseYear(year)}`);
