@@ -93,7 +93,7 @@ it.runIf(mayMount)('restore names the target whose disk is full', async () => {
   here.write('big.txt', randomBytes(1_000_000).toString('hex'));
   spawnSync('tar', ['-czf', 'big.tar.gz', 'big.txt'], { cwd: here.folder });
   const { status, stdout } = await here.run('restore', 'big.tar.gz', '--to', join(disk.path, 'back'));
-  expect(stdout).toContain(`The disk that holds ${join(disk.path, 'back')} is full.`);
+  expect(stdout).toContain(`The disk of ${join(disk.path, 'back')} is full.`);
   expect(status).toBe(1);
 });
 

@@ -32,6 +32,6 @@ export function findingOfReading(thrown: unknown, { signal, dataDir, scratchDir 
   if (!isFull || signal.aborted || pathBelow(dataDir, scratchDir) !== null) return findingOf(thrown, signal);
   return unknown(
     'no-space',
-    `The disk that holds ${dirname(scratchDir)} is full. Free some space there, or choose another folder.`,
+    `The disk of ${dirname(scratchDir)} is full. Free some space there, or choose another folder.`,
   );
 }
