@@ -1,4 +1,4 @@
-/** Runbooks that a person adds to this laptop: a file or a folder, copied or linked. */
+/** Schemas for runbooks that the user adds to this laptop. A file or folder is either copied or linked. */
 import { z } from 'zod';
 import { KitChanges } from './kit.ts';
 import { none } from './method-shapes.ts';
@@ -14,25 +14,25 @@ export const AddedRunbooks = z.object({
 });
 export type AddedRunbooks = z.infer<typeof AddedRunbooks>;
 
-/** What adding a file or folder would do. Paths of files are relative to its folder. */
+/** Preview of adding a file or folder. File paths are relative to its folder. */
 export const AddPlan = z.object({
   from: z.string(),
   is_folder: z.boolean(),
-  /** The original is gone, so the copy on this laptop was read. */
+  /** True if the original no longer exists and the local copy was read instead. */
   only_copy: z.boolean(),
   runbooks: z.array(
     z.object({
       file: z.string(),
       title: z.string().nullable(),
-      findings: z.array(LintFinding.extend({ text: z.string() })), // of the line
+      findings: z.array(LintFinding.extend({ text: z.string() })), // `text` is the source line
     }),
   ),
   errors: z.int(),
-  /** No signature covers `data`: backups change every night, and their checks prove them. */
+  /** Files marked `data` are not signed, because backups change nightly and are verified by their checks. */
   files: z.array(z.object({ path: z.string(), size: z.int(), data: z.boolean() })),
-  /** Why a copy would not work; null when it would. */
+  /** Reason why it must be linked instead of copied, or null if it can be copied. */
   link_only: z.string().nullable(),
-  /** Of everything that a signature would cover. */
+  /** Digest of everything that a signature would cover. */
   digest: z.string(),
   before: z.object({ linked: z.boolean(), changes: KitChanges }).nullable(),
 });
@@ -43,15 +43,15 @@ const AddRequest = z.strictObject({
   link: z.boolean(),
   sign: z.boolean(),
   by: z.string(),
-  digest: z.string(), // of the plan that the person saw
+  digest: z.string(), // digest of the plan that the user reviewed
 });
 export type AddRequest = z.infer<typeof AddRequest>;
 
 export const ADDED_RUNBOOK_METHODS = {
   'runbook.added': { params: none, result: z.object({ added: z.array(AddedRunbooks) }) },
-  /** Changes nothing. */
+  /** Read-only preview. */
   'runbook.look': { params: z.strictObject({ path: z.string() }), result: AddPlan },
-  /** The same path again replaces what was added from it. */
+  /** Adding the same path again replaces the runbooks previously added from it. */
   'runbook.add': { params: AddRequest, result: AddedRunbooks },
   'runbook.remove': { params: z.strictObject({ from: z.string(), by: z.string() }), result: none },
 } as const;

@@ -1,6 +1,6 @@
 /**
- * What a run leaves to be done: the debrief at its end, and action items that live on. Each is an event of its own, by somebody
- * named; a later one corrects an earlier one and erases nothing.
+ * Follow-up to a run: the debrief and the action items. Each change is a separate event with a named author. Later
+ * events correct earlier ones but never erase them.
  */
 import { z } from 'zod';
 import { compareCodeUnits } from './compare-code-units.ts';
@@ -15,7 +15,7 @@ const Words = z
   .max(20_000)
   .regex(/^(?:\P{Cc}|[\n\r\t])*$/u, 'text without control characters');
 
-/** What is said at the end of a run, while it is fresh. At least one part. */
+/** Debrief notes taken at the end of a run. At least one field is required. */
 export const HotWash = z.strictObject({
   planned: Words.optional(),
   happened: Words.optional(),
@@ -33,11 +33,11 @@ export const HOT_WASH_QUESTIONS: Readonly<Record<keyof HotWash, string>> = {
 };
 export const HOT_WASH_PARTS = HotWash.keyof().options;
 
-/** As it was said last, with how often before. */
+/** The latest version of the debrief. `earlier` is the number of previous versions. */
 export const RecordedHotWash = z.object({ said: HotWash, by: z.string(), at: z.string(), earlier: z.int() });
 export type RecordedHotWash = z.infer<typeof RecordedHotWash>;
 
-/** Fields that can be said of an action item and corrected; null says that it is not so any more. */
+/** Editable fields of an action item. Null clears a field. */
 const FIELDS = {
   title: ReportLine,
   description: ReportLine.nullable(),
@@ -47,15 +47,15 @@ const FIELDS = {
   owner: ReportLine.nullable(),
   due: Day.nullable(),
   status: ActionItemStatus,
-  retest_drill: ReportLine.nullable(), // title of the runbook's drill that will retest it
-  retest_run: z.string().nullable(), // the run that did
+  retest_drill: ReportLine.nullable(), // title of the exercise that will retest it
+  retest_run: z.string().nullable(), // id of the run that retested it
 };
 export const ActionItemPatch = z.strictObject(FIELDS).partial();
 export type ActionItemPatch = z.infer<typeof ActionItemPatch>;
 export type ActionItemField = keyof ActionItemPatch;
 export const ACTION_ITEM_FIELDS = ActionItemPatch.keyof().options;
 
-/** One word of somebody about an action item; the first is the one that raised it. */
+/** One update to an action item. The first update is the one that created it. */
 export const ActionItemChange = z.object({
   at: z.string(),
   by: z.string(),
@@ -65,7 +65,10 @@ export const ActionItemChange = z.object({
 });
 export type ActionItemChange = z.infer<typeof ActionItemChange>;
 
-/** An action item as it stands. `source`: raised by itself, said in a report, or a gap that the runbook itself names. */
+/**
+ * Current state of an action item. `source` is its origin: raised directly, entered in a report, or listed as a gap in
+ * the runbook.
+ */
 export const ActionItem = z.object({
   ...FIELDS,
   severity: Severity.nullable(),
@@ -76,12 +79,12 @@ export const ActionItem = z.object({
   raised_by: z.string().nullable(),
   raised_at: z.string().nullable(),
   closed: z.boolean(),
-  overdue_days: z.int(), // 0 when it is not late
+  overdue_days: z.int(), // 0 if not overdue
   history: z.array(ActionItemChange),
 });
 export type ActionItem = z.infer<typeof ActionItem>;
 
-/** By date, the most overdue first; what has no date after those that have one, what is closed at the end. */
+/** Action items sorted by due date, most overdue first. Items without a due date follow, and closed items come last. */
 export const ImprovementPlan = z.object({ findings: z.array(ActionItem), open: z.int(), overdue: z.int() });
 export type ImprovementPlan = z.infer<typeof ImprovementPlan>;
 
@@ -97,7 +100,7 @@ export const NewActionItem = ActionItemPatch.omit({ status: true, retest_run: tr
   .strict();
 export type NewActionItem = z.infer<typeof NewActionItem>;
 
-/** `id`: the action item's, or RUNBOOK/ID where two runbooks have one of that id. */
+/** `id` is the action item id, or RUNBOOK/ID if two runbooks use the same id. */
 export const ActionItemCorrection = z.strictObject({
   id: z.string(),
   by: z.string().min(1),
@@ -107,7 +110,7 @@ export const ActionItemCorrection = z.strictObject({
 });
 export type ActionItemCorrection = z.infer<typeof ActionItemCorrection>;
 
-/** Words of a status that was written freely, in a runbook or in a report. */
+/** Parses a free-text status from a runbook or report. Unrecognised text counts as `open`. */
 export function parseActionItemStatus(text: string | undefined): ActionItemStatus {
   const words = (text ?? '').trim().toLowerCase();
   if (/^(?:closed|done|fixed|resolved|verified)$/u.test(words)) return 'done';
@@ -123,12 +126,12 @@ export function compareByDueDate(a: ActionItem, b: ActionItem): number {
     compareCodeUnits(a.due ?? '9999', b.due ?? '9999') ||
     RANK.indexOf(a.severity) - RANK.indexOf(b.severity) ||
     compareCodeUnits(a.title.toLowerCase(), b.title.toLowerCase()) ||
-    // In the order of the keys RUNBOOK/ID, which is that of the files too: "a-b" stands before "a".
+    // Sort by the RUNBOOK/ID key to match the file order: "a-b" comes before "a".
     compareCodeUnits(`${a.runbook}/`, `${b.runbook}/`)
   );
 }
 
-/** As group 11 of a report holds it. */
+/** Converts an action item to the format used in section 11 of a report. */
 export function toReportActionItem(item: ActionItem): ReportActionItem {
   const { id, title, description, severity, root_cause, action, owner, due, status, retest_run, retest_drill } = item;
   const retest = retest_run !== null ? `run ${retest_run}` : retest_drill === null ? null : `planned: ${retest_drill}`;
@@ -146,7 +149,7 @@ export function toReportActionItem(item: ActionItem): ReportActionItem {
   };
 }
 
-/** `12 days overdue`, `due today`, `due 2026-12-01`, `no date`. */
+/** Returns text such as `12 days overdue`, `due 2026-12-01` or `no due date`. */
 export function describeDueDate({
   due,
   overdue_days,
@@ -157,7 +160,9 @@ export function describeDueDate({
   return `${overdue_days} ${overdue_days === 1 ? 'day' : 'days'} overdue`;
 }
 
-/** Named by the runbook itself, without a date, and nobody has spoken of it. No screen counts it as open. */
+/**
+ * Returns true for a gap that the runbook lists, with no due date and no updates. Screens do not count these as open.
+ */
 export function isKnownGap({ source, history, due, closed }: ActionItem): boolean {
   return source === 'runbook' && history.length === 0 && due === null && !closed;
 }

@@ -1,19 +1,21 @@
-/** In a system file: how to see that the system works, and how a rehearsal starts its application. */
+/** The parts of a system file that define the health check and how a rehearsal starts the application. */
 import { z } from 'zod';
 import { Argv } from './assertion.ts';
 import { Duration, Id } from './scalars.ts';
 import { EnvValue } from './step.ts';
 import { Expected } from './written-step.ts';
 
-/** What a `check` step names to ask the system. */
+/** The name that a `check` step uses to refer to the system's health check. */
 export const WORKS = 'works';
 
-/** What the steps that start and ask the application in a rehearsal have in `at.does`. */
+/** Values of `at.does` for the rehearsal steps that start the application and run its health check. */
 export const STARTS_APPLICATION = 'start-application';
 export const ASKS_APPLICATION = 'ask-application';
-/** The first word of the command that these steps run. People do not type it. */
+/** The internal subcommand that these steps run. Users do not invoke it directly. */
 export const ISOLATED = 'isolated';
-/** That command gets the variables of the application under this prefix, so that they do not act on the command itself. */
+/**
+ * The application's environment variables are passed with this prefix so that they do not affect the subcommand itself.
+ */
 export const VARIABLE_PREFIX = 'APPLICATION_';
 
 const asked = { on: Id.optional(), within: Duration.optional() };
@@ -33,12 +35,12 @@ export const Works = z.union([
 export type Works = z.infer<typeof Works>;
 
 const started = {
-  /** Where it answers `works`, if that is not the port of the live address. */
+  /** Port for the health check (`works`), if it differs from the port of the live URL. */
   port: z.int().min(1).max(65_535).optional(),
   env: z.record(z.string().regex(/^[A-Za-z_]\w*$/u, 'write letters, digits and "_"'), EnvValue).optional(),
-  /** The databases and folders that it needs; without it, all of the system. */
+  /** Databases and folders that the application needs. Defaults to all of the system's data. */
   data: z.array(Id).optional(),
-  /** `prove --all` starts it too. */
+  /** Whether `prove --all` also starts the application. */
   nightly: z.boolean().optional(),
 };
 
@@ -46,9 +48,9 @@ export const Application = z.union([
   z.strictObject({
     run: Argv,
     cwd: z.string().optional(),
-    /** The name of its account; without it, the owner of its folder. */
+    /** User account to run as. Defaults to the owner of the application's folder. */
     user: z.string().optional(),
-    /** Files and folders of this laptop that it may read, besides the installed programs. */
+    /** Local files and folders that the application may read, in addition to the installed programs. */
     reads: z.array(z.string()).optional(),
     ...started,
   }),

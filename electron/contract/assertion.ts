@@ -1,4 +1,4 @@
-/** What must hold after a step or in a check. Every item has one subject. */
+/** Assertions that are evaluated after a step or in a check. Each assertion has exactly one subject. */
 import { z } from 'zod';
 import { Duration, Name, Size } from './scalars.ts';
 
@@ -28,7 +28,7 @@ export const StdoutAssertion = z.strictObject({ stdout: TextTest, ...label });
 export const StderrAssertion = z.strictObject({ stderr: TextTest, ...label });
 export const JsonAssertion = z
   .strictObject({
-    json: z.string(), // RFC 6901 pointer, '' is the whole document
+    json: z.string(), // RFC 6901 pointer; '' is the whole document
     equals: Scalar.optional(),
     min: z.number().optional(),
     max: z.number().optional(),
@@ -40,7 +40,7 @@ export const JsonAssertion = z
     (test) => [test.equals, test.min, test.max, test.matches, test.exists].some((value) => value !== undefined),
     'say what the value must be: equals, min, max, matches or exists',
   );
-/** A number, or one value that is a number. */
+/** A number, or a single `{{name}}` reference that resolves to a number. */
 const Bound = z
   .union([z.number(), z.string().regex(/^\{\{[a-z][\w.]*\}\}$/u, 'write a number, or {{name}}')])
   .optional();
@@ -64,7 +64,7 @@ export const FileAssertion = z
     'say what the file must be: exists, sha256, min_size or max_age',
   );
 
-/** What can be expected of the output of one program. */
+/** An assertion on the output of one program. */
 export const OutputAssertion = z.union([
   StdoutAssertion,
   StderrAssertion,
@@ -88,17 +88,25 @@ export const Assertion = z.union([
 ]);
 export type Assertion = z.infer<typeof Assertion>;
 
-/** Whether it is judged on what the step's own program printed; where no program ran, it cannot be judged. */
+/**
+ * Returns true if the assertion reads the output of the step's own program. It cannot be evaluated if no program ran.
+ */
 export function needsStepOutput(assertion: Assertion): boolean {
   return !('run' in assertion || 'file' in assertion);
 }
 
-/** `query` of a database, with any expectation on its answer (rows LF, columns TAB, NULL `\N`). */
+/**
+ * A database query with optional assertions on its result. Rows are separated by LF and columns by TAB, and NULL is
+ * `\N`.
+ */
 export const QueryAssertion = z.strictObject({
   query: z.string(),
   stdout: TextTest.optional(),
   number: NumberTest.optional(),
-  /** The answer is a time, at most so long before the copy was made: so the same check serves older copies. */
+  /**
+   * Maximum age of the returned timestamp. It is relative to the backup time, so the same check works for older
+   * backups.
+   */
   max_age: Duration.optional(),
   capture: z.strictObject({ name: Name, type: z.enum(['string', 'int', 'number', 'bool', 'datetime']) }).optional(),
   ...label,
@@ -113,7 +121,7 @@ export const WaitUntil = z.strictObject({
 });
 export type WaitUntil = z.infer<typeof WaitUntil>;
 
-/** The judgement on one assertion; `expected` and `actual` are for people and masked. */
+/** Result of one assertion. `expected` and `actual` are display text with secrets masked. */
 export const AssertionResult = z.object({
   ok: z.boolean(),
   title: z.string().optional(),

@@ -1,19 +1,19 @@
-/** Runbooks that are being written: from five answers, from a page or script, in the editor. */
+/** Methods for writing runbooks: from the five questions, by importing a page or script, or in the editor. */
 import { z } from 'zod';
 import { SIZE_LIMITS } from './limits.ts';
 import { LintFinding, Runbook } from './runbook.ts';
 
-/** What an import could not carry over as it was. */
+/** Describes something that an import could not convert as written. */
 export const ImportNote = z.object({
   kind: z.enum(['secret', 'by-hand', 'changed', 'left-out']),
-  line: z.int().nullable(), // in the original
+  line: z.int().nullable(), // line number in the original
   message: z.string(),
 });
 export type ImportNote = z.infer<typeof ImportNote>;
 
 export const OpenedText = z.object({
   text: z.string(),
-  /** Null for a text that is in no file yet. */
+  /** Null if the text has not been saved to a file yet. */
   file: z.object({ path: z.string(), sha256: z.string() }).nullable(),
   imported: z.object({ format: z.string(), notes: z.array(ImportNote) }).nullable(),
 });
@@ -35,7 +35,7 @@ export const AUTHORING_METHODS = {
     result: CheckedText.extend({ text }),
   },
   'runbook.identify': { params: z.strictObject({ path }), result: z.object({ needs_import: z.boolean() }) },
-  /** A runbook as it is; anything else is imported. Writes nothing. */
+  /** Opens a runbook unchanged, or imports any other format. Does not write any files. */
   'runbook.open': { params: z.strictObject({ path }), result: OpenedText },
   'runbook.check': { params: z.strictObject({ text, path: path.nullable() }), result: CheckedText },
   'runbook.review': { params: z.strictObject({ text, step: z.string() }), result: z.object({ text }) },

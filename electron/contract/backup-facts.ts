@@ -9,7 +9,7 @@ import { ProofLevel } from './vocabulary.ts';
 const Text = z.string();
 const Count = z.number();
 
-/** `ok` is null if the level could not be verified here. `ms` counts from the previous level. */
+/** `ok` is null if the level could not be verified on this laptop. `ms` is the time since the previous level. */
 export const LevelRecord = z.object({
   level: Text,
   ok: z.boolean().nullable(),
@@ -32,12 +32,12 @@ const VERDICT = {
   databases_not_restored: Count,
   /** The number of unaccepted changes since the previous backup. */
   changes: Count,
-  /** The id that accepts these changes, and the verdict without them. */
+  /** The id used to accept these changes. `if_accepted` is the result that applies once they are accepted. */
   comparison: Text,
   if_accepted: z.object({ outcome: Text, rungs: z.array(LevelRecord), fault: BackupFault.exactOptional() }),
-  /** With signs of ransomware, the time of the last clean backup. */
+  /** Time of the last clean backup, if there are signs of ransomware. */
   last_clean_at: Text.nullable(),
-  /** Sentences on the limits of the test. They are not a warning. */
+  /** Notes on the limits of the test. They do not count as a warning. */
   note: Text,
   /** What was checked, if the backup was read but not restored. */
   judged: Text,
@@ -45,7 +45,7 @@ const VERDICT = {
 
 const LOCATION = {
   path: Text,
-  /** As stored, with compression and encryption. */
+  /** Stored size, after compression and encryption. */
   size: Count,
   sha256: Text.nullable(),
   /** Newer backups that are still being written. */
@@ -63,10 +63,10 @@ const LOCATION = {
 
 const TIME = {
   made_at: Text,
-  /** The source of `made_at`. */
+  /** Where `made_at` was read from. */
   dated_by: Text,
   age_s: Count,
-  /** With a WAL archive, the age of the latest recoverable moment. */
+  /** Age of the latest recoverable point, if there is a WAL archive. */
   newest_s: Count,
   schedule: Text,
   schedule_s: Count,
@@ -82,27 +82,27 @@ const RESTORE = {
   resumed_at: Count,
   /** The files were read and counted, but not written. The restore is not timed in that case. */
   streamed: z.boolean(),
-  /** Whether every temporary database server was cut off from the network. Absent if none was started. */
+  /** Whether all temporary database servers were isolated from the network. Absent if none was started. */
   server_isolated: z.boolean(),
   restored_bytes: Count,
-  /** The disk space of the restored files, in blocks of 4 KiB. */
+  /** Disk usage of the restored files, counted in 4 KiB blocks. */
   files_bytes: Count,
-  /** The disk space of a restored PostgreSQL or SQLite database. */
+  /** Disk usage of a restored PostgreSQL or SQLite database. */
   database_bytes: Count,
   restore_ms: Count,
   /** Bytes per second. */
   restore_rate: Count,
-  /** The size of the production backup: `full_size` of the check, or else `size`. */
+  /** Size of the production backup: the check's `full_size` if set, otherwise `size`. */
   full_size: Count,
   /** The time to fetch and restore `full_size` at the measured rates. */
   projected_ms: Count,
 };
 
 const CONTENT = {
-  /** The server and its version: "PostgreSQL 16". */
+  /** Server name and version, such as "PostgreSQL 16". */
   dumped_from: Text,
   databases: z.array(Text),
-  /** The top paths that can each have their own target. */
+  /** Top-level paths that can each be restored to a separate target. */
   roots: z.array(Text),
   /** The number of queries that passed. */
   asserted: Count,
@@ -111,7 +111,7 @@ const CONTENT = {
   key: z.object({ secret: Text, strength: Text, samples: Count, opened: Count }),
 };
 
-/** What this laptop lacks. */
+/** Prerequisites that are missing on this laptop. */
 const MISSING = {
   key_missing: Text,
   missing_secret: Text,
@@ -129,7 +129,7 @@ const MISSING = {
 const OF_FORMATS = {
   files: Count,
   is_increment: z.boolean(),
-  /** The paths or addresses of the earlier backups that an increment needs, the oldest first. */
+  /** Paths or URLs of the earlier backups that an incremental backup depends on, oldest first. */
   depends_on: z.array(Text),
   newest_file: Text,
   left_out: Count,
@@ -169,7 +169,7 @@ export type BackupFacts = { [Name in keyof typeof FIELDS]?: z.infer<(typeof FIEL
 
 const SCHEMAS = new Map<string, z.ZodType>(Object.entries(FIELDS));
 
-/** Reads recorded evidence. A field that has another type, for example because it was masked, is left out. */
+/** Parses recorded evidence. Fields with an unexpected type, for example because they were masked, are omitted. */
 export function factsOf(evidence: Evidence): BackupFacts {
   return Object.fromEntries(
     Object.entries(evidence).filter(([name, value]) => SCHEMAS.get(name)?.safeParse(value).success === true),

@@ -1,15 +1,17 @@
 /**
- * What the shell gives the page: `window.blackstart`, and nothing else. Frames pass through unread; the few shell calls
- * are those that need a window (choosing a path, printing).
+ * The API that the shell exposes to the renderer as `window.blackstart`. RPC frames are forwarded without being parsed.
+ * The shell only handles calls that need a window, such as file dialogs and printing.
  */
 import { z } from 'zod';
 import type { Theme } from './preferences.ts';
 
-/** Whether frames reach the engine just now. After `lost` or `starting` every call under way is void: ask again at `connected`. */
+/**
+ * State of the connection to the engine. `lost` and `starting` invalidate all pending calls; retry them on `connected`.
+ */
 export const ConnectionState = z.enum(['starting', 'connected', 'lost']);
 export type ConnectionState = z.infer<typeof ConnectionState>;
 
-/** One kind of file in an open or save dialog; extensions without the dot. */
+/** File type filter for an open or save dialog. Extensions have no leading dot. */
 const FileKind = z.strictObject({ name: z.string().max(200), extensions: z.array(z.string().max(20)).max(20) });
 
 export const OpenFileRequest = z.strictObject({
@@ -24,46 +26,52 @@ export const SaveFileRequest = z.strictObject({
   kinds: z.array(FileKind).max(10),
 });
 export type SaveFileRequest = z.infer<typeof SaveFileRequest>;
-/** A finished, self-contained HTML document; scripts in it do not run and nothing is fetched for it. */
+/** `html` must be self-contained. Scripts do not run, and external resources are not loaded. */
 export const PrintPdfRequest = z.strictObject({ html: z.string().max(64 * 1024 * 1024), name: z.string().max(200) });
 export type PrintPdfRequest = z.infer<typeof PrintPdfRequest>;
-/** An absolute path, or null when the person cancelled. */
+/** An absolute path, or null if the user cancelled. */
 export const ChosenPath = z.string().nullable();
 export type ChosenPath = z.infer<typeof ChosenPath>;
 
-/** The run that the participants' window shows; null while there is no such window. */
+/** The run shown in the participants' window, or null if that window is not open. */
 export const ParticipantsWindowState = z.strictObject({ run: z.string().nullable() });
 export type ParticipantsWindowState = z.infer<typeof ParticipantsWindowState>;
 export const OpenParticipantsRequest = z.strictObject({ run: z.string().max(200) });
 export type OpenParticipantsRequest = z.infer<typeof OpenParticipantsRequest>;
 
-/** What the participants' page is given: `window.blackstartWall`. Frames are `ParticipantsView`s, the newest counts. */
+/**
+ * The API exposed to the participants' page as `window.blackstartWall`. Each frame is a `ParticipantsView` that
+ * replaces the previous one.
+ */
 export interface ParticipantsBridge {
   onFrame(listener: (frame: unknown) => void): void;
   onEngine(listener: (state: ConnectionState) => void): void;
 }
 
 export interface ShellBridge {
-  /** Sends a frame of contract/rpc.ts to the engine; dropped while the state is not `connected`. */
+  /** Sends an RPC frame (see contract/rpc.ts) to the engine. The frame is dropped unless the state is `connected`. */
   post(frame: unknown): void;
-  /** One listener; a later one replaces it. */
+  /** Sets the listener, replacing any previous one. */
   onFrame(listener: (frame: unknown) => void): void;
-  /** One listener; called at once with the present state, then at every change. */
+  /** Sets the single listener. It is called immediately with the current state, then on every change. */
   onEngine(listener: (state: ConnectionState) => void): void;
   chooseOpen(question: OpenFileRequest): Promise<ChosenPath>;
   chooseSave(question: SaveFileRequest): Promise<ChosenPath>;
-  /** Of a `File` that a person dropped on the window; empty for one that is not on a disk. */
+  /** Returns the path of a `File` dropped on the window, or an empty string if the file is not on disk. */
   pathOfFile(file: object): string;
-  /** Remembers what the person chose; the next page comes in it. */
+  /** Saves the theme so that the next page loads with it. */
   keepTheme(theme: Theme): void;
-  /** Remembers what the person typed as their name, for the next form that asks. */
+  /** Saves the user's name to prefill later forms. */
   keepName(name: string): void;
-  /** Empty while there is none. */
+  /** Returns the saved name, or an empty string if none is saved. */
   keptName(): Promise<string>;
-  /** Asks where to, prints the document there as A4 and answers with the path. Rejects with a plain message when it could not be written. */
+  /**
+   * Shows a save dialog, writes the document as an A4 PDF and returns its path. Rejects with a readable message if the
+   * write fails.
+   */
   printPdf(document: PrintPdfRequest): Promise<ChosenPath>;
-  /** Opens the participants' window on a second screen where there is one, or brings it to the front. */
+  /** Opens the participants' window, on a second display if available. Brings it to the front if it is already open. */
   openParticipants(question: OpenParticipantsRequest): Promise<void>;
-  /** One listener; called at once with the present state, then at every change. */
+  /** Sets the single listener. It is called immediately with the current state, then on every change. */
   onParticipants(listener: (state: ParticipantsWindowState) => void): void;
 }

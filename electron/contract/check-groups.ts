@@ -1,7 +1,7 @@
-/** Under which heading each kind of check is listed. A new kind needs a line here to compile. */
+/** Maps each check kind to the heading that it is listed under. A new kind does not compile until it is added here. */
 import type { CheckKind } from './check.ts';
 
-/** Of the readiness screen, in the order in which a person thinks of them. */
+/** Headings of the readiness screen, in display order. */
 export const READINESS_GROUPS = [
   'Backups',
   'Keys',
@@ -10,7 +10,7 @@ export const READINESS_GROUPS = [
   'People',
   'Other checks',
 ] as const;
-/** Of the kit's overview; `Restores` is listed apart, runbook by runbook. */
+/** Headings of the kit overview. `Restores` is listed separately for each runbook. */
 export const KIT_GROUPS = [
   'Tools',
   'Container images',
@@ -54,7 +54,7 @@ const GROUPS: Readonly<Record<CheckKind, Groups>> = {
 
 const BY_KIND = new Map<string, Groups>(Object.entries(GROUPS));
 
-/** @param kind also one that only another version knows */
+/** @param kind may be a kind that only exists in another version */
 export function checkGroupsOf(kind: string): Groups {
   return BY_KIND.get(kind) ?? { readiness: 'Other checks', kit: null };
 }

@@ -1,4 +1,4 @@
-/** Readiness checks as a runbook writes them (block `yaml check`). */
+/** Readiness checks as written in a runbook's `yaml check` blocks. */
 import { z } from 'zod';
 import { Argv, Assertion, QueryAssertion } from './assertion.ts';
 import { KnownAnswer } from './known-answer.ts';
@@ -54,7 +54,10 @@ export const keeping = {
     .optional(),
 };
 
-/** A cipher around a whole backup file; the plain text is what the engine reads. A restic repository seals itself: there `secret` is its password, and `answer` is left out. */
+/**
+ * Encryption of the whole backup file, which the backup engine reads after decryption. restic has its own encryption,
+ * so for restic `secret` is the repository password and `answer` is omitted.
+ */
 export const BackupCipher = z.strictObject({ secret: Name, answer: KnownAnswer.optional() });
 
 const common = {
@@ -92,7 +95,7 @@ const commandKind = defineKind('command', {
 });
 export const CommandCheck = commandKind.check;
 
-/** A second place with copies of a backup. What it does not say, it has from the first. */
+/** A secondary location of the backup. Omitted fields are inherited from the primary location. */
 export const OtherSource = z.strictObject({
   at: z.string(),
   endpoint: z.string().optional(),
@@ -101,15 +104,15 @@ export const OtherSource = z.strictObject({
 });
 
 const backupKind = defineKind('backup', {
-  /** Without it, the content says what the backup is and how it is encrypted. */
+  /** If omitted, the format and the encryption are detected from the content. */
   engine: BackupEngine.optional(),
   at: z.string(),
   or_at: OtherSource.optional(),
-  /** The path of what is meant, inside an archive or a repository. */
+  /** Restricts the check to this path inside an archive or repository. */
   only: z.string().optional(),
-  /** The fewest rows of a table, also of a database inside the backup. */
+  /** Minimum row counts by table. These also apply to databases nested inside the backup. */
   rows: z.array(z.strictObject({ table: z.string(), min: RowCount })).optional(),
-  /** Files or folders that it must have. */
+  /** Files or folders that the backup must contain. */
   holds: z.array(z.string()).optional(),
   level: ProofLevel,
   assert: z.array(QueryAssertion).min(1).optional(),
@@ -119,14 +122,14 @@ const backupKind = defineKind('backup', {
   cipher: BackupCipher.optional(),
   rpo: Duration.optional(),
   max_age: BackupAge.optional(),
-  /** Size of the production backup, where the one that is examined is a smaller sample: the time of its restore is projected. */
+  /** Size of the production backup, if the tested backup is a smaller sample. Used to extrapolate the restore time. */
   full_size: Size.optional(),
   stanza: z.string().optional(),
   database: z.string().optional(),
   endpoint: z.string().optional(),
   region: z.string().optional(),
   credentials: z.string().optional(),
-  /** pgBackRest and Barman: options of the restore, for example `{target: '{{restore_to}}'}`. */
+  /** Restore options for pgBackRest and Barman, for example `{target: '{{restore_to}}'}`. */
   restore: z
     .strictObject({ target: z.string().optional(), config: z.string().optional(), set: z.string().optional() })
     .optional(),
@@ -134,7 +137,7 @@ const backupKind = defineKind('backup', {
 });
 export const BackupToProve = backupKind.probe;
 
-/** Every kind of check with its own fields. The first stands apart because zod wants a list that cannot be empty. */
+/** All check kinds with their fields. The first is split off because zod requires a non-empty tuple. */
 const [firstKind, ...otherKinds] = [
   defineKind('tool', {
     tool: z.string(),
@@ -216,11 +219,11 @@ const [firstKind, ...otherKinds] = [
   }),
 ] as const;
 
-/** A check of its own: `yaml check`. */
+/** A standalone `yaml check` block. */
 export const CheckBlock = z.discriminatedUnion('kind', [firstKind.check, ...otherKinds.map(({ check }) => check)]);
 export type CheckBlock = z.infer<typeof CheckBlock>;
 export const CheckKindName = z.enum(CheckBlock.options.map(({ shape }) => shape.kind.value));
-/** What a probe examines, without id, title, severity and expiry: also the mapping under a `check` step. */
+/** A check without its id, title, severity and expiry. This is also the inline form in a `check` step. */
 export const Probe = z.discriminatedUnion('kind', [firstKind.probe, ...otherKinds.map(({ probe }) => probe)]);
 export type Probe = z.infer<typeof Probe>;
 export type CheckKind = Probe['kind'];

@@ -1,4 +1,4 @@
-/** What a person says when they close an outage. */
+/** The operator's answers when closing an incident. */
 import { z } from 'zod';
 
 const Line = z.string().trim().max(300);
@@ -10,17 +10,17 @@ export const OpenWork = z.object({ title: Line.min(1), owner: Line.max(80), due:
 export type OpenWork = z.infer<typeof OpenWork>;
 
 export const ClosingAnswers = z.object({
-  /** By system. Nobody has said anything of one that is missing. */
+  /** Keyed by system. A system is absent if no answer was given for it. */
   works: z.record(z.string(), WorksAnswer),
-  /** Since when, where the runs do not know it or know it wrongly. */
+  /** When service was restored, if the runs did not record the time or recorded it incorrectly. */
   works_at: z.string().nullable(),
-  /** How the person saw that. */
+  /** How the operator confirmed this. */
   note: Line,
   what: Line,
   open: z.array(OpenWork).max(12),
-  /** What the runbook keeps for the next time, in sentences. */
+  /** Descriptions of the changes saved to the runbook for future runs. */
   kept: z.array(Line).max(12),
-  /** The corrected values that it does not keep. */
+  /** Parameter corrections that were not saved to the runbook. */
   unkept: z.array(Line).max(12).exactOptional(),
 });
 export type ClosingAnswers = z.infer<typeof ClosingAnswers>;

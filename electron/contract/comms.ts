@@ -1,9 +1,9 @@
-/** Contacts beside the runbooks, and what leaves the console for them. */
+/** Contacts that are stored next to the runbooks, and the messages drafted for them. */
 import { z } from 'zod';
 import { ChannelName } from './notification-channel.ts';
 import { Day, Id } from './scalars.ts';
 
-/** A person to be notified. In a tabletop the ways to reach them are hidden. */
+/** A person to notify. Contact details are hidden in a tabletop exercise. */
 export const ContactCard = z.object({
   name: z.string(),
   role: z.string().nullable(),
@@ -11,14 +11,14 @@ export const ContactCard = z.object({
   phone: z.string().nullable(),
   email: z.string().nullable(),
   sms: z.string().nullable(),
-  verified: Day.nullable(), // when somebody last rang or wrote and got them
-  age_days: z.int().nullable(), // since then; null when never
-  stale: z.boolean(), // never verified, or longer ago than the runbook allows
-  problem: z.string().nullable(), // why they cannot be reached as it stands
+  verified: Day.nullable(), // date of the last successful call or message
+  age_days: z.int().nullable(), // days since `verified`; null if never verified
+  stale: z.boolean(), // never verified, or not within the runbook's limit
+  problem: z.string().nullable(), // why the contact is currently unreachable
 });
 export type ContactCard = z.infer<typeof ContactCard>;
 
-/** Whom an audience consists of; `problem` in words where that cannot be read. */
+/** The members of an audience. `problem` explains why they could not be read. */
 export const AudienceContacts = z.object({
   people: z.array(ContactCard),
   max_age_days: z.int(),
@@ -26,7 +26,7 @@ export const AudienceContacts = z.object({
 });
 export type AudienceContacts = z.infer<typeof AudienceContacts>;
 
-/** One contacts file, with what the runbooks that use it say of its groups. */
+/** A contacts file, and how the runbooks use its groups. */
 export const ContactBook = z.object({
   path: z.string(),
   system: z.string(),
@@ -36,7 +36,7 @@ export const ContactBook = z.object({
   groups: z.array(
     z.object({
       id: Id,
-      /** Audiences that consist of this group, each once. */
+      /** The distinct audiences that refer to this group. */
       audiences: z.array(
         z.object({
           title: z.string(),
@@ -50,7 +50,7 @@ export const ContactBook = z.object({
 });
 export type ContactBook = z.infer<typeof ContactBook>;
 
-/** A message as it is taken elsewhere. */
+/** A message to export for sending with another program. */
 export const OutgoingMessage = z.strictObject({
   run: z.string(),
   audience: Id,
@@ -62,29 +62,31 @@ export const OutgoingMessage = z.strictObject({
 });
 export type OutgoingMessage = z.infer<typeof OutgoingMessage>;
 
-/** Digits that a telephone dials; null for what is none. Separators that people write are dropped. */
+/** Strips separators from a phone number. Returns null if the result is not dialable. */
 export function dialableNumber(number: string): string | null {
   const digits = number.replace(/[\s()./-]/gu, '').replace(/^00/u, '+');
   return /^\+?\d{3,15}$/u.test(digits) ? digits : null;
 }
 
-/** `tel:` by RFC 3966, or null. */
+/** Returns a `tel:` URI (RFC 3966), or null if the number is invalid. */
 export function telUri(number: string): string | null {
   const digits = dialableNumber(number);
   return digits === null ? null : `tel:${digits}`;
 }
 
-/** Longest text that goes into a QR code which telephones still read from a screen. */
+/** Longest text that fits in a QR code that phones can still scan from a screen. */
 const SMS_CHARACTERS = 500;
 
-/** `sms:` by RFC 5724. A text that is too long for a code is left out: the number alone opens the messenger. */
+/**
+ * Returns an `sms:` URI (RFC 5724). Text that is too long for a QR code is omitted, so the URI opens an empty message.
+ */
 export function smsUri(number: string, text: string): string | null {
   const digits = dialableNumber(number);
   if (digits === null) return null;
   return text.length > SMS_CHARACTERS ? `sms:${digits}` : `sms:${digits}?body=${encodeURIComponent(text)}`;
 }
 
-/** A draft whose subject stands on a line of its own before the text. */
+/** Splits a draft into its optional leading `Subject:` line and its body. */
 export function splitDraft(draft: string): { subject: string | null; text: string } {
   const [, subject, text] = /^Subject: ([^\n]*)\n\n([\s\S]*)$/u.exec(draft) ?? [];
   return subject === undefined || text === undefined ? { subject: null, text: draft } : { subject, text };

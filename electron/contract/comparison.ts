@@ -1,11 +1,14 @@
-/** A copy held against an earlier one. Names of tables, folders and settings files, and counts; never their content. */
+/**
+ * Comparison of a backup with an earlier one. It contains counts and the names of tables, folders and configuration
+ * files, but never their content.
+ */
 import { z } from 'zod';
 import { Timestamp } from './scalars.ts';
 import { formatBytes, formatUtcDateTime } from './wording.ts';
 
 const Count = z.int().nonnegative();
 
-/** "Rows of orders", in the earlier copy and in this one. */
+/** A count such as "Rows of orders", for both the earlier and the current backup. */
 export const ComparedCount = z.object({
   title: z.string(),
   before: Count,
@@ -17,32 +20,32 @@ export type ComparedCount = z.infer<typeof ComparedCount>;
 
 export const CopyChange = z.object({
   kind: z.enum(['gone', 'fewer', 'smaller', 'emptied', 'changed', 'noise', 'ransomware']),
-  /** The names in the proof's tree that lead to the part; none for the copy itself. */
+  /** Path to the nested part in the restore test's tree. Empty for the backup itself. */
   path: z.array(z.string()),
   text: z.string(),
 });
 export type CopyChange = z.infer<typeof CopyChange>;
 
-/** A table of sessions, caches, queues or logs, with its rows in both backups. */
+/** A session, cache, queue or log table, with its row count in both backups. */
 export const LeftOutTable = z.object({ name: z.string(), before: Count, now: Count });
 export type LeftOutTable = z.infer<typeof LeftOutTable>;
 
 export const Comparison = z.object({
-  /** What `prove --accept` takes. Null where two copies were compared on request. */
+  /** The id to pass to `prove --accept`. Null for an on-demand comparison of two backups. */
   id: z.string().nullable(),
-  /** Null for a first backup that is suspicious by itself. */
+  /** Null if a first backup looks suspicious and there is nothing to compare it with. */
   before: z.object({ name: z.string(), made_at: Timestamp }).nullable(),
-  /** Unless `is_accepted`, `ransomware` fails the test and every other kind is a warning. */
+  /** Unless `is_accepted` is set, `ransomware` fails the test and all other kinds are warnings. */
   changes: z.array(CopyChange),
   is_accepted: z.boolean(),
-  /** The counts that changed, then the totals. */
+  /** The counts that changed, followed by the totals. */
   counts: z.array(ComparedCount),
-  /** These are not judged one by one. They count in the total. */
+  /** Tables that count toward the total but are not compared individually. */
   left_out: z.array(LeftOutTable).optional(),
 });
 export type Comparison = z.infer<typeof Comparison>;
 
-/** In the summary of a proof. */
+/** Number of changes listed in the summary of a restore test. */
 export const CHANGES_SHOWN = 3;
 
 export function describeChange({ path, text }: CopyChange): string {
@@ -56,21 +59,21 @@ export const needsAccepting = ({ id, changes, is_accepted }: Comparison): boolea
 export const hasRansomware = ({ changes }: Pick<Comparison, 'changes'>): boolean =>
   changes.some(({ kind }) => kind === 'ransomware');
 
-/** The one name of this finding in the terminal, the window and the alerts. */
+/** Shared by the terminal, the window and the alerts so that they all use the same name. */
 export const RANSOMWARE = 'Signs of ransomware';
 
-/** `accept_id` is what `prove --accept` takes. */
+/** `accept_id` is the id to pass to `prove --accept`. */
 export const RansomwareAlarm = z.object({ last_clean_at: Timestamp.nullable(), accept_id: z.string().nullable() });
 export type RansomwareAlarm = z.infer<typeof RansomwareAlarm>;
 
-/** @param evidence of a restore test or a check */
+/** @param evidence the evidence of a restore test or check */
 export function findAlarm(evidence: Readonly<Record<string, unknown>>): RansomwareAlarm | undefined {
   if (evidence['fault'] !== 'ransomware') return undefined;
   const { last_clean_at = null, comparison: accept_id = null } = evidence;
   return RansomwareAlarm.safeParse({ last_clean_at, accept_id }).data ?? { last_clean_at: null, accept_id: null };
 }
 
-/** @returns a clause without a full stop */
+/** Returns a clause without a full stop. */
 export const describeLastClean = ({ last_clean_at: at }: Pick<RansomwareAlarm, 'last_clean_at'>): string =>
   at === null ? 'no clean backup is known' : `the last clean backup is from ${formatUtcDateTime(at)}`;
 
@@ -79,7 +82,7 @@ export const describeAlarm = (where: string, alarm: Pick<RansomwareAlarm, 'last_
 
 const MOST_LEFT_OUT = 10;
 
-/** @returns a sentence, or null for an empty list */
+/** Returns a sentence, or null if the list is empty. */
 export function describeLeftOut(tables: readonly LeftOutTable[] = []): string | null {
   if (tables.length === 0) return null;
   const named = tables
@@ -93,7 +96,7 @@ export function describeLeftOut(tables: readonly LeftOutTable[] = []): string | 
 export const howToAccept = ({ id }: Pick<Comparison, 'id'>): string =>
   `If that is intended, run: blackstart prove --accept ${id ?? ''}`;
 
-/** @returns the count before, the count now, and "−92 %" or "same" */
+/** Returns the previous count, the current count and the change, such as "−92 %" or "same". */
 export function formatCompared({ before, now, is_bytes }: ComparedCount): [string, string, string] {
   const format = (count: number): string => (is_bytes ? formatBytes(count) : count.toLocaleString('en-US'));
   const percent = (100 * Math.abs(now - before)) / before;

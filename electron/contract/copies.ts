@@ -1,66 +1,66 @@
-/** The copies from which a recovery can restore, and what is known of each. */
+/** The restore points available to a recovery, with their test status. */
 import { z } from 'zod';
 import { StepPath } from './run/step-path.ts';
 import { Id } from './scalars.ts';
 
-/** `outdated`: it was proven, but longer ago than its check allows. `none`: nobody has restored this very copy. */
+/** `outdated`: verified, but longer ago than its check allows. `none`: this restore point has never been tested. */
 export const CopyStanding = z.enum(['proven', 'outdated', 'failed', 'none']);
 export type CopyStanding = z.infer<typeof CopyStanding>;
 
 export const OfferedCopy = z.object({
   name: z.string(),
-  /** What the value of the run must be to take it. */
+  /** The parameter value that selects this restore point. */
   value: z.string(),
-  /** Its path or address; of a snapshot, that of its repository. */
+  /** Path or URL of the backup. For a snapshot, this is the repository. */
   source: z.string(),
   size: z.int(),
   made_at: z.string(),
   standing: CopyStanding,
-  /** What its proof found, or why it is doubtful. */
+  /** Result of its restore test, or the reason why it may be unreliable. */
   note: z.string(),
   proven_at: z.string().nullable(),
-  /** Of its latest row or its latest recoverable moment, where a test has read that. */
+  /** Time of the latest row or latest recoverable point, if a test has read it. */
   newest_at: z.string().nullable(),
-  /** A WAL archive continues it, so the data loss never counts from `made_at`. */
+  /** A WAL archive extends this backup, so data loss is never measured from `made_at`. */
   has_wal_archive: z.literal(true).exactOptional(),
-  /** The room that its files, or its database, took when it was proven, where the proof has measured that. */
+  /** Disk usage of the restored files or database, if the restore test measured it. */
   files_bytes: z.int().optional(),
   database_bytes: z.int().optional(),
 });
 export type OfferedCopy = z.infer<typeof OfferedCopy>;
 
-/** One backup that a runbook restores, with the value that chooses its copy. */
+/** A backup that a runbook restores, and the parameter that selects its restore point. */
 export const CopySlot = z.object({
-  /** Of a value of a called runbook: `CALL/NAME`. */
+  /** Parameter name, or `CALL/NAME` for a parameter of a called runbook. */
   name: z.string(),
   title: z.string(),
   /** The id of the called runbook that restores it. */
   called: z.string().optional(),
-  /** Its step takes only a copy from before this time, so no later one is listed. */
+  /** The step only accepts restore points from before this time, so later ones are not listed. */
   before: z.string().optional(),
-  /** The id of the check that speaks of this backup. */
+  /** The id of the check for this backup. */
   check: z.string().nullable(),
-  /** Newest first. */
+  /** Latest first. */
   copies: z.array(OfferedCopy),
-  /** The one that the run takes with its present values. Null where that is not known. */
+  /** The restore point that the current parameters select, or null if unknown. */
   chosen: OfferedCopy.nullable(),
-  /** Why no copies can be listed, or why the one that the value names is not taken. */
+  /** Why the restore points cannot be listed, or why the requested one is not used. */
   problem: z.string().nullable(),
 });
 export type CopySlot = z.infer<typeof CopySlot>;
 
-/** As the record has it. `newer`: how many copies are newer than this one. */
+/** A selected restore point as stored in the audit log. `newer` is the number of newer restore points. */
 export const ChosenCopy = OfferedCopy.omit({ value: true, files_bytes: true, database_bytes: true }).extend({
   slot: z.string(),
   title: z.string(),
   newer: z.int(),
-  /** How many of those had failed their proof, and how many were proven. */
+  /** How many of the newer restore points had failed their test, and how many were verified. */
   newer_failed: z.int().default(0),
   newer_proven: z.int().default(0),
 });
 export type ChosenCopy = z.infer<typeof ChosenCopy>;
 
-/** The copy that a step has put in place. `kept`: the name of what was there before. */
+/** The backup that a step restored. `kept` is the name under which the previous data was preserved. */
 export const RestoredCopy = z.object({
   step: StepPath,
   backup: Id,
@@ -73,16 +73,16 @@ export const RestoredCopy = z.object({
   kept: z.string().nullable(),
 });
 
-/** The newest proven copy. Without any, the newest that has not failed. */
+/** Returns the latest verified restore point, or else the latest one that has not failed. */
 export function recommendCopy({ copies }: Pick<CopySlot, 'copies'>): OfferedCopy | undefined {
   const first = (...standings: CopyStanding[]) => copies.find(({ standing }) => standings.includes(standing));
   return first('proven') ?? first('outdated', 'none') ?? copies[0];
 }
 
-/** Copies that were chosen, each with the `before` of the list that it was chosen from. */
+/** Selected restore points, each with the `before` limit that applied when it was selected. */
 export type HeldCopies = Readonly<Record<string, { value: string; before: string | undefined }>>;
 
-/** A choice holds until the time changes that the copy must be older than. Then the recommended one is taken again. */
+/** Keeps each selection until its `before` limit changes, then falls back to the recommended restore point. */
 export function holdCopies(held: HeldCopies, slots: readonly CopySlot[]): HeldCopies {
   return Object.fromEntries(
     slots.flatMap(({ name, before, copies }) => {
@@ -93,7 +93,7 @@ export function holdCopies(held: HeldCopies, slots: readonly CopySlot[]): HeldCo
   );
 }
 
-/** A copy from after the outage began may hold the damage, however new its rows are. */
+/** A backup taken after the incident started may contain the damage, even if its rows are recent. */
 export const isLateCopy = ({ made_at }: Pick<OfferedCopy, 'made_at'>, outage: number): boolean =>
   Date.parse(made_at) > outage;
 
@@ -103,7 +103,9 @@ export const LATE_COPY = {
   advice: 'If data was deleted or changed, take an older copy.',
 };
 
-/** Null for a late backup, and for a WAL archive that has not been tested. */
+/**
+ * Returns the data loss in seconds, or null for a backup taken after the incident started or an untested WAL archive.
+ */
 export function secondsLostWith(
   copy: Pick<OfferedCopy, 'made_at' | 'newest_at' | 'has_wal_archive'>,
   outage: number,
@@ -112,7 +114,7 @@ export function secondsLostWith(
   return Math.max(0, Math.round((outage - Date.parse(copy.newest_at ?? copy.made_at)) / 1000));
 }
 
-/** Why `secondsLostWith` has no figure. */
+/** Explains why `secondsLostWith` returned null. */
 export const whyLossUnknown = (
   copy: Pick<OfferedCopy, 'made_at'>,
   outage: number,

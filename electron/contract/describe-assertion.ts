@@ -1,4 +1,4 @@
-/** Assertions in plain words, before they are judged. */
+/** Builds readable descriptions of assertions without evaluating them. */
 import type { Assertion, NumberAssertion, QueryAssertion, TextTest } from './assertion.ts';
 import type { z } from 'zod';
 
@@ -8,12 +8,12 @@ export type JsonAssertion = Extract<Assertion, { json: string }>;
 export type FileAssertion = Extract<Assertion, { file: string }>;
 export type RunAssertion = Extract<Assertion, { run: string[] }>;
 
-/** As its runbook says it, else in our words. */
+/** Returns the title from the runbook, or a generated description if there is no title. */
 export function describeAssertion(assertion: Assertion): string {
   return assertion.title ?? describeExpectation(assertion);
 }
 
-/** `psql exits with 0, and its output as a number is at least 41` */
+/** Returns text such as `psql exits with 0, and the numeric output is at least 41`. */
 export function describeExpectation(assertion: Assertion): string {
   if ('stdout' in assertion) return describeText('the output', assertion.stdout);
   if ('stderr' in assertion) return describeText('the error output', assertion.stderr);
@@ -77,7 +77,7 @@ function describeRun(assertion: RunAssertion): string {
   ].join(', and ');
 }
 
-/** A command as words; an argument with blanks in quotes. */
+/** Formats argv for display, quoting arguments that contain spaces or special characters. */
 export function formatCommand(argv: readonly string[]): string {
   return argv.map((argument) => (/^[\w@%+=:,./-]+$/u.test(argument) ? argument : JSON.stringify(argument))).join(' ');
 }

@@ -1,30 +1,32 @@
-/** Drills as calendar and history: what is owed and when, and what earlier ones achieved against their targets. */
+/** The exercise schedule and history: what is due when, and how past exercises performed against their RTO and RPO. */
 import { z } from 'zod';
 import { DrillKind, Mode } from './vocabulary.ts';
 import { TabletopSummary } from './tabletop/result.ts';
 
-/** A person who does the First drill starts it with this wrong value, and learns to change one. */
+/** The interactive demo starts with this wrong value to teach the user how to change a parameter. */
 export const FIRST_DRILL_MISTAKE = { backup_folder: 'old-disk' } as const;
 
-/** The runbook to learn on, and the data folder of its own. */
+/** The id of the demo runbook, which is also the name of the demo's data folder. */
 export const FIRST_DRILL_ID = 'first-drill';
 
-/** What the calendar says, in the window, the terminal and the calendar file, of a drill that no rehearsal can count as. */
+/**
+ * Explains why a rehearsal does not count as this exercise. Shown in the window, the terminal and the calendar file.
+ */
 export function describeEmulation(emulated: string): string {
   return `A rehearsal does not count: it only emulates ${emulated}. Do this drill on the real systems, then add its result under “history:” in the runbook file. A live run counts too, but it carries out the whole runbook on production.`;
 }
 
-/** A drill with a period: when it is due next, and what holding it would prove. */
+/** A recurring exercise, with its next due date and what it would verify. */
 export const ScheduledDrill = z.object({
   runbook: z.string(),
   runbook_title: z.string(),
   system: z.string(),
   title: z.string(),
   kind: DrillKind,
-  every: z.string(), // as the runbook writes it: `90d`, `3mo`
+  every: z.string(), // as written in the runbook: `90d`, `3mo`
   at: z.string(),
   last: z.string().nullable(),
-  overdue_days: z.int(), // times RFC 3339 UTC; 0 when it is not late
+  overdue_days: z.int(), // 0 if not overdue; the times above are RFC 3339 UTC
   duration_s: z.number().nullable(),
   scope: z.string().nullable(),
   objective: z.string().nullable(),
@@ -33,7 +35,7 @@ export const ScheduledDrill = z.object({
 });
 export type ScheduledDrill = z.infer<typeof ScheduledDrill>;
 
-/** A drill that an event asks for, such as a rotation: it has no date of its own. */
+/** An exercise that is triggered by an event, such as a key rotation, and has no due date. */
 export const TriggeredDrill = z.object({
   runbook: z.string(),
   runbook_title: z.string(),
@@ -46,7 +48,9 @@ export const TriggeredDrill = z.object({
 });
 export type TriggeredDrill = z.infer<typeof TriggeredDrill>;
 
-/** What one drill, or one recovery, achieved. `run` is null for a result that the runbook's history tells of. Seconds. */
+/**
+ * Result of an exercise or recovery. Durations are in seconds. `run` is null for a result from the runbook's `history`.
+ */
 export const DrillResult = z.object({
   runbook: z.string(),
   runbook_title: z.string(),
@@ -58,16 +62,16 @@ export const DrillResult = z.object({
   rto_target_s: z.number().nullable(),
   rpo_s: z.number().nullable(),
   rpo_target_s: z.number().nullable(),
-  status: z.enum(['met', 'missed', 'unmeasured']), // against the targets that were measured
+  status: z.enum(['met', 'missed', 'unmeasured']), // considers only the objectives that were measured
   said: z.string().nullable(),
-  note: z.string().nullable(), // the history's own words
-  tabletop: TabletopSummary.optional(), // it has no times, and its status follows this
+  note: z.string().nullable(), // note from the runbook's history
+  tabletop: TabletopSummary.optional(), // a tabletop has no timings, so `status` derives from this
 });
 export type DrillResult = z.infer<typeof DrillResult>;
 
 export const DrillCalendar = z.object({
-  drills: z.array(ScheduledDrill), // the most overdue first
+  drills: z.array(ScheduledDrill), // most overdue first
   after_events: z.array(TriggeredDrill),
-  results: z.array(DrillResult), // newest first
+  results: z.array(DrillResult), // latest first
 });
 export type DrillCalendar = z.infer<typeof DrillCalendar>;

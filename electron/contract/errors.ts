@@ -1,33 +1,33 @@
 /**
- * The one shape of a user-facing error, on every boundary.
+ * The format of user-facing errors across all process boundaries.
  *
- * "No match" is a value and a broken invariant is an exception; what the operator or the input got wrong is an
- * `EngineError`. Codes map to exit codes in one place: `electron/contract/exit-codes.ts`.
+ * "No match" is a return value, and a broken invariant is an ordinary exception. User errors and invalid input throw
+ * `EngineError`. `electron/contract/exit-codes.ts` maps error codes to exit codes.
  */
 import { z } from 'zod';
 
 export const ErrorCode = z.enum([
-  'usage', // the command line or a call was wrong, or a required parameter is missing
+  'usage', // invalid command line or call, or a required parameter is missing
   'not-found', // a runbook, run, file or tool does not exist
-  'refused', // input that is not a valid runbook, share, bundle, …
-  'bad', // the answer is bad: lint errors, not ready, record altered, run failed
-  'waiting', // a person is needed and nobody can be asked here
-  'locked', // another Blackstart holds the data folder
-  'disk', // the disk failed or is full under us
-  'internal', // a fault of ours
+  'refused', // invalid input, such as a runbook, share or bundle
+  'bad', // negative result: lint errors, not ready, audit log altered, run failed
+  'waiting', // user input is required, but the session is not interactive
+  'locked', // another Blackstart process has locked the data folder
+  'disk', // disk error or disk full
+  'internal', // a bug in Blackstart
 ]);
 export type ErrorCode = z.infer<typeof ErrorCode>;
 
-/** Which error it is, where a caller does something else than show it. Nobody decides by a message. */
+/** Identifies errors that callers handle specially. Callers must never match on the message text. */
 export const ErrorReason = z.enum([
   'not-signed', // the folder has no manifest
-  'not-a-kit', // its manifest signs runbooks only
-  'unknown-signer', // no key that this laptop knows signed it
-  'password-needed', // the server of a restore asks for a password, or refuses the one that was given
+  'not-a-kit', // the manifest only covers runbooks
+  'unknown-signer', // signed by a key that this laptop does not know
+  'password-needed', // the target server requires a password or rejected the one given
 ]);
 export type ErrorReason = z.infer<typeof ErrorReason>;
 
-/** Where in an input the fault lies; line and column count from 1. */
+/** Location of an error in an input file. Line and column are 1-based. */
 export const SourceLocation = z.object({
   file: z.string().optional(),
   line: z.int().optional(),
@@ -35,7 +35,7 @@ export const SourceLocation = z.object({
 });
 export type SourceLocation = z.infer<typeof SourceLocation>;
 
-/** How an error crosses a boundary: error objects lose their class between processes. */
+/** Serialised form of an error. Error objects lose their class when they are sent between processes. */
 export const ErrorEnvelope = z.object({
   code: ErrorCode,
   reason: ErrorReason.optional(),
@@ -52,7 +52,7 @@ export class EngineError extends Error {
   readonly hint: string | undefined;
   readonly at: SourceLocation | undefined;
 
-  /** @param detail.hint what to do about it, one sentence */
+  /** @param detail.hint one sentence that tells the user what to do */
   constructor(
     code: ErrorCode,
     message: string,
@@ -76,14 +76,14 @@ export class EngineError extends Error {
   }
 }
 
-/** What any thrown value looks like to a person; the stack stays behind. */
+/** Converts any thrown value to a user-facing error, without the stack trace. */
 export function toEnvelope(thrown: unknown): ErrorEnvelope {
   if (thrown instanceof EngineError) return thrown.toEnvelope();
   const message = thrown instanceof z.ZodError ? describeInvalidValues(thrown) : messageOf(thrown);
   return { code: 'internal', message, hint: 'This is a fault in Blackstart; set BLACKSTART_DEBUG=1 to see where.' };
 }
 
-/** The error's own message is a page of JSON. */
+/** Builds a short message, because the message of a `ZodError` is a long JSON dump. */
 function describeInvalidValues({ issues }: z.ZodError): string {
   return issues
     .map(
@@ -93,7 +93,7 @@ function describeInvalidValues({ issues }: z.ZodError): string {
     .join(' ');
 }
 
-/** What any thrown value says to a person, with what to do where it knows; one line, for a reason or a notice. */
+/** Formats any thrown value as one line, including its hint if it has one. */
 export function describeError(thrown: unknown): string {
   if (thrown instanceof EngineError && thrown.hint !== undefined) return `${thrown.message} ${thrown.hint}`;
   return messageOf(thrown);
@@ -103,7 +103,10 @@ export function fromEnvelope(envelope: ErrorEnvelope): EngineError {
   return new EngineError(envelope.code, envelope.message, envelope);
 }
 
-/** For input that may be invalid or missing: null instead of an `EngineError`. Other faults are thrown. */
+/**
+ * Returns null if `attempt` throws an `EngineError`, for input that may be invalid or missing. Other errors are
+ * rethrown.
+ */
 export function nullIfRefused<T>(attempt: () => T): T | null {
   try {
     return attempt();

@@ -1,4 +1,4 @@
-/** What the window asks about escrowed keys, custodians and ceremonies. */
+/** RPC methods for escrowed keys, custodians and key ceremonies. */
 import { z } from 'zod';
 import { EscrowFormat } from './escrow.ts';
 import {
@@ -26,11 +26,11 @@ const setPlace = {
 
 export const ESCROW_METHODS = {
   'escrow.view': { params: none, result: EscrowView },
-  /** The whole record of a verification; `last` is the newest. */
+  /** Returns the full record of a verification. The id `last` selects the latest one. */
   'escrow.record': { params: id, result: VerificationRecord },
-  /** Looks at interfaces and routes; sends nothing. */
+  /** Inspects network interfaces and routes without sending any traffic. */
   'escrow.network': { params: none, result: NetworkStatus },
-  /** Enrols a key from its shares. The bytes are overwritten; only public commitments stay. */
+  /** Enrolls a key from its shares. The share bytes are overwritten afterwards, and only public hashes are stored. */
   'escrow.enroll': {
     params: z.strictObject({
       key: EscrowKeyId,
@@ -40,11 +40,11 @@ export const ESCROW_METHODS = {
       shares: z
         .array(z.object({ label: z.string().max(200), bytes: z.instanceof(Uint8Array), typed: z.boolean().optional() }))
         .max(255),
-      /** Of a paperkey printout. */
+      /** Public key, for a paperkey printout. */
       public_key: z.instanceof(Uint8Array).optional(),
-      /** Backups that the key is tried on at once. */
+      /** Backups to test the key against immediately. */
       backups: z.string().min(1).max(1000).optional(),
-      /** Who holds a share, by its label. */
+      /** The custodian of each share, by share label. */
       custodians: z.array(z.tuple([z.string(), z.string().min(1).max(200)])).optional(),
       as: z.enum(['new', 'rotate', 'reshare', 'correct']),
       by: z.string().min(1),
@@ -52,16 +52,16 @@ export const ESCROW_METHODS = {
       purpose: z.string().optional(),
       algorithm: z.string().optional(),
       witnesses: z.int().min(0).max(8).optional(),
-      /** ssss with -D. */ no_diffusion: z.boolean().optional(),
-      /** The secret is a generated key of 128 bits or more, so that a fast hash is safe. */ generated: z
+      /** The shares were created with ssss -D. */ no_diffusion: z.boolean().optional(),
+      /** The secret is a random key of at least 128 bits, so a fast hash is safe. */ generated: z
         .boolean()
         .optional(),
       passphrase: z.instanceof(Uint8Array).optional(),
     }),
-    /** `notes`: what the person who enrolled it has to know. */
+    /** `notes` contains notices for the user who enrolled the key. */
     result: EscrowView.extend({ notes: z.array(z.string()) }),
   },
-  /** What is left out stays as it was. */
+  /** Omitted fields keep their current values. */
   'escrow.custody': {
     params: z.strictObject({
       key: EscrowKeyId,
@@ -101,11 +101,14 @@ export const ESCROW_METHODS = {
     params: z.strictObject({ key: EscrowKeyId, version: z.int(), reason: z.string().min(1), by: z.string().min(1) }),
     result: EscrowView,
   },
-  /** Defines a set of backups, or changes it. `samples` is its place; `answer` is YAML, `file` where that was read from. */
+  /**
+   * Creates or updates a backup set. `samples` is its location, `answer` is the canary definition in YAML, and `file`
+   * is the file that it was read from.
+   */
   'escrow.set': {
     params: z.strictObject({
       key: EscrowKeyId,
-      /** Default: made from the name of the place. */
+      /** Defaults to a name derived from the location. */
       set: z.string().optional(),
       title: z.string().optional(),
       answer: z.string().max(1_000_000).optional(),
@@ -119,13 +122,17 @@ export const ESCROW_METHODS = {
     params: z.strictObject({ key: EscrowKeyId, set: z.string(), reason: z.string().min(1), by: z.string().min(1) }),
     result: EscrowView,
   },
-  /** The backups in the place of a set now; nothing is decrypted. With a known answer, all its files are copies of one backup. */
+  /**
+   * Lists the backups at a set's location without decrypting them. If a canary is defined, all files count as one
+   * backup series.
+   */
   'escrow.samples': { params: z.strictObject({ ...setPlace, has_answer: z.boolean() }), result: BackupsInSet },
-  /** The backups of this laptop's systems, to choose a set from. */
+  /** Lists the backups of this laptop's systems as candidates for a backup set. */
   'escrow.system-backups': { params: none, result: z.array(BackupSetView) },
   /**
-   * One ceremony at a time. `operator` and `witnesses`: ids of enrolled people; a key under dual control names how many witnesses
-   * it needs, none of whom is the operator or a custodian of its shares.
+   * Starts a key ceremony. Only one can be active at a time. `operator` and `witnesses` are ids of enrolled people. A
+   * key under dual control requires a set number of witnesses, and a witness cannot be the operator or a custodian of
+   * its shares.
    */
   'escrow.ceremony.start': {
     params: z.strictObject({
@@ -148,7 +155,10 @@ export const ESCROW_METHODS = {
     }),
     result: CeremonyView,
   },
-  /** The share's bytes as typed or as the file has them, over the port; they are overwritten, and no answer echoes any of them. */
+  /**
+   * Submits the raw bytes of a share, typed or read from a file. The bytes are overwritten after use and never appear
+   * in a response.
+   */
   'escrow.ceremony.share': {
     params: z.strictObject({
       ceremony: z.string(),
@@ -175,9 +185,15 @@ export const ESCROW_METHODS = {
     params: z.strictObject({ ceremony: z.string(), text: z.string().min(1).max(400) }),
     result: CeremonyView,
   },
-  /** L2 to L4 with the shares that were entered: the key is rebuilt in a child that ends with its verdict. */
+  /**
+   * Runs levels L2 to L4 on the entered shares. The key is reconstructed in a child process that exits after returning
+   * its result.
+   */
   'escrow.ceremony.prove': { params: z.strictObject({ ceremony: z.string() }), result: CeremonyView },
-  /** Looks at the network again and writes the record; then it is signed. The shares stay in memory until the last signature, or `abort`. */
+  /**
+   * Rechecks the network and writes the verification record for signing. The shares stay in memory until the last
+   * signature or `abort`.
+   */
   'escrow.ceremony.finish': { params: z.strictObject({ ceremony: z.string() }), result: CeremonyView },
   'escrow.ceremony.sign': {
     params: z.strictObject({
@@ -188,12 +204,15 @@ export const ESCROW_METHODS = {
     }),
     result: CeremonyView,
   },
-  /** Ends it and overwrites every share that was entered; also before it is finished. */
+  /** Ends the ceremony at any point and overwrites all entered shares. */
   'escrow.ceremony.abort': {
     params: z.strictObject({ ceremony: z.string(), reason: z.string().min(1).max(400) }),
     result: EscrowView,
   },
-  /** Gives the proven key to a step that waits for it, or to the checks of a runbook: into a memory handle of the engine, never to a page. */
+  /**
+   * Passes the verified key to a waiting step or to a runbook's checks. It goes into a memory handle in the engine and
+   * never reaches the renderer.
+   */
   'escrow.ceremony.deliver': {
     params: z.strictObject({
       ceremony: z.string(),
@@ -204,12 +223,15 @@ export const ESCROW_METHODS = {
     }),
     result: CeremonyView,
   },
-  /** Custodian cards to print: of one share, or of all. */
+  /** Returns printable custodian cards for one share or for all shares. */
   'escrow.card': {
     params: z.strictObject({ key: EscrowKeyId, version: z.int().optional(), x: z.int().optional() }),
     result: z.object({ html: z.string() }),
   },
-  /** Writes documents: cards, due verifications as .ics, public commitments as a signed note, a record as JSON or HTML. */
+  /**
+   * Exports custodian cards, due verifications (.ics), public hashes (signed note) or a verification record (JSON or
+   * HTML).
+   */
   'escrow.write': {
     params: z.strictObject({
       what: z.enum(['card', 'calendar', 'commitments', 'record', 'report']),
@@ -222,6 +244,6 @@ export const ESCROW_METHODS = {
     }),
     result: z.object({ path: z.string() }),
   },
-  /** The report of a verification, for a frame in which nothing runs. */
+  /** Returns the verification report as HTML, for display in a sandboxed frame. */
   'escrow.report': { params: id, result: z.object({ html: z.string() }) },
 } as const;

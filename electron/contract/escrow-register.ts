@@ -1,6 +1,6 @@
 /**
- * The register of escrowed keys as a page and the command line see it: who holds which share, what is proven with which key
- * on which backups, what is due, and the record of a verification. Nothing here is secret.
+ * The register of escrowed keys, as shown in the window and on the command line: custodians, which keys were verified
+ * against which backups, due dates and verification records. None of this is secret.
  */
 import { z } from 'zod';
 import { EscrowFormat, EscrowLevel, KmsKeyRecord } from './escrow.ts';
@@ -8,7 +8,7 @@ import { ProofStrength } from './known-answer.ts';
 import { Day } from './scalars.ts';
 import { SheetLayout, SheetProgress } from './escrow-sheets.ts';
 
-/** Of an escrowed key, as runbooks name it: `{ escrow: ID }`. */
+/** The id of an escrowed key, as used in runbooks: `{ escrow: ID }`. */
 export const EscrowKeyId = z
   .string()
   .regex(
@@ -23,15 +23,15 @@ const Blob = z.object({ sha256: z.string(), size: z.int() });
 export const VerificationPurpose = z.enum(['routine', 'drill', 'incident', 'transfer']);
 export type VerificationPurpose = z.infer<typeof VerificationPurpose>;
 
-/** As a seal was found. */
+/** The condition of a seal at inspection. */
 export const SealState = z.enum(['whole', 'broken', 'missing', 'not-looked']);
 export type SealState = z.infer<typeof SealState>;
 
-/** Who holds a share, and where. */
+/** The custodian and location of a share. */
 export const Custody = z.object({
   custodian: z.string().min(1).max(200),
   role: z.string().max(200).nullable(),
-  /** The day on which the custodian acknowledged the duty in writing. */
+  /** Date on which the custodian acknowledged their responsibility in writing. */
   acknowledged_on: Day.nullable(),
   deputy: z.string().max(200).nullable(),
   place: z.string().max(200).nullable(),
@@ -43,35 +43,35 @@ export type Custody = z.infer<typeof Custody>;
 /** Recorded as the purpose or the algorithm of a key when none was given. */
 export const NOT_STATED = 'not stated';
 
-/** One thing that has to be done again, and by when. */
+/** A recurring verification and its due date. */
 export const DueVerification = z.object({
   key: z.string(),
   version: z.int(),
-  /** A share's number for L1, null for what concerns the whole key. */
+  /** Share number for L1, or null if the verification applies to the whole key. */
   x: z.int().nullable(),
   level: EscrowLevel,
-  what: z.string(), // one sentence part: "Share 2, Mei Tanaka: check that it is unchanged"
+  what: z.string(), // short description that names the share, its custodian and the task
   at: Instant,
   overdue: z.boolean(),
-  days: z.int(), // until then; negative when it is late
+  days: z.int(), // days until due; negative if overdue
 });
 export type DueVerification = z.infer<typeof DueVerification>;
 
 export const ShareState = z.enum(['verified', 'overdue', 'failed', 'never', 'away', 'revoked', 'uncommitted']);
 export type ShareState = z.infer<typeof ShareState>;
 
-/** A share of the generation in force. */
+/** A share of the current generation. */
 export const ShareRow = z.object({
   x: z.int(),
-  slot: z.string(), // as people count: "share 2"; "group 1, share 2"
+  slot: z.string(), // display name, such as "share 2" or "group 1, share 2"
   file: z.string().optional(), // the name of the file that it was enrolled from
   generation: z.int(),
   custody: Custody.nullable(),
-  /** First 80 bits of its commitment as words; null for a share that was never seen here. */
+  /** First 80 bits of the public hash, encoded as words. Null if the share was never entered on this laptop. */
   words: z.string().nullable(),
   state: ShareState,
   last: z.object({ at: Instant, level: EscrowLevel, ok: z.boolean() }).nullable(),
-  /** Bag and seal as they were last found. */
+  /** Bag and seal at the last inspection. */
   seen: z.object({ at: Instant, seal: SealState, bag: z.string().nullable() }).nullable(),
   next_due: Instant.nullable(),
   away: z.boolean(),
@@ -79,44 +79,44 @@ export const ShareRow = z.object({
 });
 export type ShareRow = z.infer<typeof ShareRow>;
 
-/** Shares that were handed out at one time. A resharing makes a new one of the same key. */
+/** A set of shares that were issued together. Resharing a key creates a new generation. */
 export const GenerationRow = z.object({
   generation: z.int(),
   enrolled_at: Instant,
   superseded_at: Instant.nullable(),
   shares: z.int(),
   threshold: z.int(),
-  /** Numbers of shares that are recorded as destroyed, with who proved it. */
+  /** Shares that are recorded as destroyed, and who confirmed it. */
   destroyed: z.array(
     z.object({ x: z.int(), at: Instant, by: z.string(), witness: z.string().nullable(), how: z.string() }),
   ),
-  /** Superseded shares that nobody has proven destroyed. */
+  /** Superseded shares whose destruction has not been confirmed. */
   outstanding: z.array(z.int()),
 });
 export type GenerationRow = z.infer<typeof GenerationRow>;
 
-/** Whether the custodians that are available can rebuild the key. */
+/** Whether the available custodians can reconstruct the key. */
 export const QuorumView = z.object({
   threshold: z.int(),
   total: z.int(),
-  verified: z.array(z.int()), // shares whose last look is in date and matched
-  reachable: z.array(z.int()), // of those, whose custodian is neither away nor revoked
-  /** Available shares that nothing has checked since they were enrolled; only while that is so. */
+  verified: z.array(z.int()), // shares whose last check matched and has not expired
+  reachable: z.array(z.int()), // verified shares whose custodian is not away or revoked
+  /** Available shares that have not been checked since enrollment. Absent if there are none. */
   unchecked: z.array(z.int()).optional(),
-  quorums: z.int(), // how many different quorums those make; at most 2^53-1
-  state: z.enum(['good', 'warning', 'bad']), // exactly the threshold is a warning: one loss ends recovery
+  quorums: z.int(), // number of distinct quorums, capped at 2^53-1
+  state: z.enum(['good', 'warning', 'bad']), // warning at exactly the threshold: one more loss prevents recovery
   words: z.string(),
 });
 export type QuorumView = z.infer<typeof QuorumView>;
 
-/** What one key version was seen to do with the backups of one set. */
+/** Test result for one key version against one backup set. */
 export const CoverageCell = z.object({
   version: z.int(),
   set: z.string(),
-  level: EscrowLevel.nullable(), // null: nothing is proven
+  level: EscrowLevel.nullable(), // null if nothing is verified
   strength: ProofStrength.nullable(),
   at: Instant.nullable(),
-  /** Which samples of the set were tried last, and whether the key opened them. */
+  /** The samples that were tested most recently, and whether the key decrypted them. */
   samples: z.array(
     z.object({
       which: z.enum(['oldest', 'newest', 'given']),
@@ -130,18 +130,20 @@ export const CoverageCell = z.object({
 });
 export type CoverageCell = z.infer<typeof CoverageCell>;
 
-/** What leads to backups in an object store or on a remote, and the series in a repository. */
+/**
+ * Options for reaching backups in an object store or on a remote, and for selecting a backup series in a repository.
+ */
 export const PlaceOptions = z.object({
   endpoint: z.string().max(1000).optional(),
   region: z.string().max(100).optional(),
   credentials: z.string().max(1000).optional(),
   stanza: z.string().max(1000).optional(),
-  /** `RUNBOOK/CHECK` of a system's backup. While the system exists, it says where the backup is. */
+  /** `RUNBOOK/CHECK` of a system's backup. As long as the system exists, the backup location is taken from it. */
   system: z.string().max(200).optional(),
 });
 export type PlaceOptions = z.infer<typeof PlaceOptions>;
 
-/** How a set was defined, for a form. `samples` is its place; `answer` is a known answer as YAML, or empty. */
+/** A backup set as edited in a form. `samples` is its location. `answer` is the canary definition in YAML, or empty. */
 export const BackupSetDefinition = PlaceOptions.extend({
   answer: z.string(),
   samples: z.string().nullable(),
@@ -150,7 +152,10 @@ export const BackupSetDefinition = PlaceOptions.extend({
 });
 export type BackupSetDefinition = z.infer<typeof BackupSetDefinition>;
 
-/** `definition` null: it was only seen, in a run, a proof or with a single sample, or its system names the key. */
+/**
+ * `definition` is null for an implicit set: one that was only seen in a run, a restore test or a single sample, or
+ * whose system refers to the key.
+ */
 export const BackupSetView = z.object({
   id: z.string(),
   title: z.string(),
@@ -161,9 +166,12 @@ export const BackupSetView = z.object({
 export type BackupSetView = z.infer<typeof BackupSetView>;
 
 const SetCopy = z.object({ name: z.string(), at: z.string(), size: z.int(), made_at: Instant });
-/** One backup in the place of a set, as far as it shows without a key. A repository does not show its copies. */
+/**
+ * A backup at a set's location, with the details that are visible without the key. The restore points in a repository
+ * are not visible.
+ */
 export const BackupInSet = z.object({
-  /** "age", "restic repository"; null when no encryption was recognised. */
+  /** For example "age" or "restic repository". Null if no encryption was detected. */
   encryption: z.string().nullable(),
   is_repository: z.boolean(),
   copies: z.int(),
@@ -172,7 +180,7 @@ export const BackupInSet = z.object({
 });
 export type BackupInSet = z.infer<typeof BackupInSet>;
 
-/** What is in the place of a set now. `obstacles` are sentences. */
+/** The current contents of a set's location. Each entry in `obstacles` is a full sentence. */
 export const BackupsInSet = z.object({ backups: z.array(BackupInSet), obstacles: z.array(z.string()) });
 export type BackupsInSet = z.infer<typeof BackupsInSet>;
 
@@ -209,15 +217,15 @@ export const KeyVersionView = z.object({
   threshold: z.int(),
   total: z.int(),
   generation: z.int(),
-  /** First 80 bits of the key's commitment as words; null where there is none. */
+  /** First 80 bits of the key's public hash, encoded as words. Null if there is no public hash. */
   words: z.string().nullable(),
-  fingerprint: z.string().nullable(), // public: of a public key, or of a key manager's version
+  fingerprint: z.string().nullable(), // public fingerprint of the key or of its key manager version
   shares: z.array(ShareRow),
   generations: z.array(GenerationRow),
   quorum: QuorumView,
-  note: z.string().nullable(), // what cannot be proven offline
-  kms: KmsKeyRecord.nullable(), // of a key that a key service wrapped
-  sheets: SheetProgress.optional(), // of shares that Blackstart printed
+  note: z.string().nullable(), // what cannot be verified offline
+  kms: KmsKeyRecord.nullable(), // set for a KMS-wrapped key
+  sheets: SheetProgress.optional(), // set if Blackstart printed the shares
 });
 export type KeyVersionView = z.infer<typeof KeyVersionView>;
 
@@ -226,24 +234,24 @@ export const EscrowKeyView = z.object({
   title: z.string(),
   state: z.enum(['good', 'warning', 'bad']),
   why: z.string(), // one sentence
-  /** Witnesses that a verification of this key needs, besides the custodian. */
+  /** Number of witnesses required to verify this key, not counting the custodian. */
   witnesses: z.int(),
-  versions: z.array(KeyVersionView), // newest first
+  versions: z.array(KeyVersionView), // latest first
   sets: z.array(BackupSetView),
   matrix: z.array(CoverageCell),
   alarms: z.array(EscrowAlarm),
-  due: z.array(DueVerification), // the soonest first
+  due: z.array(DueVerification), // earliest first
 });
 export type EscrowKeyView = z.infer<typeof EscrowKeyView>;
 
-/** Whether this laptop could reach anything, and how that was found out. */
+/** Whether this laptop had network connectivity, and how that was determined. */
 export const NetworkStatus = z.object({
   at: Instant,
   off: z.boolean(),
-  /** Interfaces that are up with an address of their own, apart from loopback. */
+  /** Interfaces that are up and have an address, excluding loopback. */
   interfaces: z.array(z.object({ name: z.string(), addresses: z.array(z.string()), carrier: z.boolean().nullable() })),
-  routes: z.array(z.string()), // ways out, "default via 192.0.2.1 dev eth0"
-  how: z.string(), // what was looked at
+  routes: z.array(z.string()), // outbound routes, such as "default via 192.0.2.1 dev eth0"
+  how: z.string(), // what was inspected
   words: z.string(),
 });
 export type NetworkStatus = z.infer<typeof NetworkStatus>;
@@ -259,7 +267,10 @@ export const ShareResult = z.enum([
 ]);
 export type ShareResult = z.infer<typeof ShareResult>;
 
-/** L2, by the numbers of the shares. `certain` false: as many forged shares as were found could point at others. */
+/**
+ * The L2 result, by share number. If `certain` is false, the same number of forged shares could have implicated the
+ * wrong ones.
+ */
 export const ShareAgreementView = z.object({
   state: z.enum(['agree', 'disagree', 'cannot-tell']),
   bad: z.array(z.int()),
@@ -268,7 +279,7 @@ export const ShareAgreementView = z.object({
 });
 export type ShareAgreementView = z.infer<typeof ShareAgreementView>;
 
-/** L3. */
+/** The L3 result. */
 export const QuorumResult = z.object({
   state: z.enum(['match', 'mismatch', 'self-proven', 'unproven', 'none']),
   detail: z.string(),
@@ -276,11 +287,10 @@ export const QuorumResult = z.object({
 });
 export type QuorumResult = z.infer<typeof QuorumResult>;
 
-/** One share in a verification. */
 export const VerifiedShare = z.object({
-  x: z.int().nullable(), // null: it could not be told
+  x: z.int().nullable(), // null if it could not be determined
   slot: z.string().nullable(),
-  label: z.string(), // the file's name, or the custodian's
+  label: z.string(), // file name or custodian name
   generation: z.int().nullable(),
   commitment: z.string().nullable(),
   result: ShareResult,
@@ -293,11 +303,11 @@ export const VerifiedShare = z.object({
   new_bag: z.string().nullable(),
   new_seal: z.string().nullable(),
   out_at: Instant.nullable(),
-  in_at: Instant.nullable(), // of the share: out of its bag, back in one
+  in_at: Instant.nullable(), // when the share was removed from its bag and sealed again
 });
 export type VerifiedShare = z.infer<typeof VerifiedShare>;
 
-/** One sample or copy that the key was tried on, or a place where it could not be tried. */
+/** Result of testing the key on one sample or backup, or a location where the test was not possible. */
 export const SampleProof = z.object({
   set: z.string().nullable(),
   which: z.enum(['oldest', 'newest', 'given']),
@@ -312,7 +322,7 @@ export const SampleProof = z.object({
 });
 export type SampleProof = z.infer<typeof SampleProof>;
 
-/** Everything that an auditor asks of one verification (PCI DSS 3.7, NIST SP 800-57/800-130, the IANA KSK ceremony). */
+/** The audit evidence for one verification (PCI DSS 3.7, NIST SP 800-57/800-130, the IANA KSK ceremony). */
 export const VerificationRecord = z.object({
   blackstart_escrow_verification: z.literal(1),
   id: z.string(),
@@ -334,21 +344,21 @@ export const VerificationRecord = z.object({
   agreement: ShareAgreementView.nullable(),
   quorum: QuorumResult.nullable(),
   proofs: z.array(SampleProof),
-  level: EscrowLevel.nullable(), // the highest that was reached; null when nothing was
+  level: EscrowLevel.nullable(), // highest level reached, or null if none
   ok: z.boolean(),
   result: z.string(), // one sentence
   deviations: z.array(z.string()),
   network: NetworkStatus.nullable(),
   operator: z.string().nullable(),
   witnesses: z.array(z.object({ id: z.string(), name: z.string() })),
-  /** The journal as it stood before this record: what it builds on. */
+  /** State of the journal just before this verification was recorded. */
   journal: z.object({ size: z.int(), hash: z.string(), words: z.string().nullable() }),
   next_due: z.array(z.object({ what: z.string(), at: Instant })),
-  supersedes: z.string().nullable(), // id of the verification before
+  supersedes: z.string().nullable(), // id of the previous verification
 });
 export type VerificationRecord = z.infer<typeof VerificationRecord>;
 
-/** A verification in the history, with the signatures under its record. */
+/** A past verification and its signatures. */
 export const VerificationRow = z.object({
   id: z.string(),
   at: Instant,
@@ -371,12 +381,12 @@ export const VerificationRow = z.object({
 });
 export type VerificationRow = z.infer<typeof VerificationRow>;
 
-/** Where a ceremony stands for one share. */
+/** The progress of one share in a ceremony. */
 export const CeremonyShare = z.object({
   x: z.int(),
   slot: z.string(),
   custody: Custody.nullable(),
-  state: z.enum(['waiting', 'bag', 'share', 'verdict', 'sealed', 'left-out']), // bag: the seal was looked at
+  state: z.enum(['waiting', 'bag', 'share', 'verdict', 'sealed', 'left-out']), // bag: the seal has been inspected
   bag_found: z.string().nullable(),
   seal: SealState.nullable(),
   photo: Blob.nullable(),
@@ -399,18 +409,21 @@ export const CeremonyView = z.object({
   version: z.int(),
   generation: z.int(),
   purpose: VerificationPurpose,
-  /** L1: each share by itself, no key comes into being; L3: a quorum rebuilds it; L4: it is tried on the backups too. */
+  /**
+   * L1 checks each share without reconstructing the key. L3 reconstructs it from a quorum. L4 also tests it on the
+   * backups.
+   */
   goal: z.enum(['L1', 'L3', 'L4']),
   scheme: EscrowFormat,
   threshold: z.int(),
   total: z.int(),
-  /** What a share looks like, so that a field can be laid out: characters of its text form where that is fixed. */
+  /** Length of a share in text form, if it is fixed. Used to lay out the input field. */
   share_characters: z.int().nullable(),
-  /** Of those, how many may be left out: a token, or padding. */
+  /** How many of those characters are optional (a token or padding). */
   optional_characters: z.int().optional(),
   encodings: z.array(z.string()),
   began_at: Instant,
-  sheets: SheetLayout.optional(), // of shares that Blackstart printed
+  sheets: SheetLayout.optional(), // set if Blackstart printed the shares
   operator: z.string().nullable(),
   witnesses: z.array(z.object({ id: z.string(), name: z.string(), signed_at: Instant.nullable() })),
   witnesses_needed: z.int(),
@@ -422,14 +435,14 @@ export const CeremonyView = z.object({
   proofs: z.array(SampleProof),
   deviations: z.array(z.string()),
   state: z.enum(['open', 'proven', 'signing', 'finished', 'aborted']),
-  /** What may be done next, in words; null when it is over. */
+  /** Description of the next action, or null once the ceremony has ended. */
   next: z.string().nullable(),
-  verification: z.string().nullable(), // id of the record once it is finished
-  delivered: z.array(z.string()), // runs and checks that were given the key
+  verification: z.string().nullable(), // id of the verification record, once finished
+  delivered: z.array(z.string()), // runs and checks that received the key
 });
 export type CeremonyView = z.infer<typeof CeremonyView>;
 
-/** An emergency in which a key was written to a file. `unknown`: it was begun, and nothing says how it ended. */
+/** An emergency export of a key to a file. `unknown` means that it started but no result was recorded. */
 export const CombineRow = z.object({
   id: z.string(),
   at: Instant,
@@ -447,13 +460,13 @@ export const EscrowView = z.object({
   detail: z.string(),
   state: z.enum(['none', 'good', 'warning', 'bad']),
   keys: z.array(EscrowKeyView),
-  due: z.array(DueVerification), // of all keys, the soonest first
-  history: z.array(VerificationRow), // newest first
-  combines: z.array(CombineRow), // newest first
+  due: z.array(DueVerification), // all keys, earliest first
+  history: z.array(VerificationRow), // latest first
+  combines: z.array(CombineRow), // latest first
   away: z.array(z.object({ custodian: z.string(), by: z.string(), at: Instant, until: Day.nullable() })),
-  ceremony: CeremonyView.nullable(), // the one that is under way
+  ceremony: CeremonyView.nullable(), // the active ceremony
 });
 export type EscrowView = z.infer<typeof EscrowView>;
 
-/** How the deviation begins in which a person says why a ceremony is held online. */
+/** Prefix of the deviation that explains why a ceremony was held online. */
 export const ONLINE_BECAUSE = 'The network was on: ';

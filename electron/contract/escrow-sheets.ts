@@ -1,25 +1,25 @@
-/** The sheets that Blackstart prints for an escrow, as far as it is public. Their format: docs/spec/escrow.md. */
+/** Public metadata of the share sheets that Blackstart prints. The format is specified in docs/spec/escrow.md. */
 import { z } from 'zod';
 
 export const MOST_SHEETS = 16;
 
 export const SheetLayout = z.object({
-  /** Lines of the share; 0 for a sealed copy. */
+  /** Number of lines in the share, or 0 for a sealed copy. */
   share_lines: z.int().min(0),
-  /** Lines of the wrapped key, or of the key of a sealed copy. */
+  /** Number of lines in the wrapped key, or in the key of a sealed copy. */
   key_lines: z.int().min(0),
-  /** Of the age file that each sheet has beside its share; null if the key itself was split. */
+  /** SHA-256 of the age file that is printed with the share on each sheet. Null if the key itself was split. */
   wrapped_sha256: z.string().nullable(),
 });
 export type SheetLayout = z.infer<typeof SheetLayout>;
 
-/** How far the making of an escrow has come. */
+/** Progress of setting up a key escrow. */
 export const SheetProgress = z.object({
   layout: SheetLayout,
   printed_at: z.string(),
-  /** Numbers of the sheets that were not read back from paper yet. */
+  /** Numbers of the printed sheets that have not been read back yet. */
   unread: z.array(z.int()),
-  /** The key that these sheets make has opened a backup. */
+  /** True once the key reconstructed from these sheets has decrypted a backup. */
   is_proven: z.boolean(),
 });
 export type SheetProgress = z.infer<typeof SheetProgress>;

@@ -1,15 +1,18 @@
 /**
- * What is said about escrowed keys: schemes and formats, public commitments, and verdicts. Nothing here can hold a key or a
- * share. Byte encodings of commitments: docs/spec/escrow.md.
+ * Schemas for escrowed keys: sharing schemes, key formats, public hashes and verification results. None of them can
+ * contain a key or a share. The byte encoding of the public hashes is specified in docs/spec/escrow.md.
  */
 import { z } from 'zod';
 import { KeyProof } from './known-answer.ts';
 
-/** How a key was split. */
+/** The secret sharing scheme that was used to split a key. */
 export const ShareScheme = z.enum(['vault', 'ssss', 'slip39', 'horcrux', 'gfsplit']);
 export type ShareScheme = z.infer<typeof ShareScheme>;
 
-/** How a key is held whole. `age`: an identity file, also one that age sealed with a passphrase. `pkcs8`: any private key in PEM or DER. */
+/**
+ * Formats of a key that is not split. `age` is an identity file, which may be passphrase-encrypted. `pkcs8` is any
+ * private key in PEM or DER.
+ */
 export const KeyFormat = z.enum([
   'age',
   'openpgp',
@@ -30,85 +33,95 @@ export type EscrowFormat = z.infer<typeof EscrowFormat>;
 
 const Hex32 = z.string().regex(/^[0-9a-f]{64}$/u, '64 hex digits');
 
-/** Whose keys and shares have 128 bits or more of chance in them: SHA-256 is safe for those alone. */
+/** `sha256` is only safe for keys and shares with at least 128 bits of entropy. */
 export const CommitmentMethod = z.enum(['sha256', 'scrypt']);
 export type CommitmentMethod = z.infer<typeof CommitmentMethod>;
 
-/** Public: tells whether a share is the enrolled one (L1), and nothing else. */
+/** Public hash that verifies a share against the enrolled one (L1) without revealing anything else. */
 export const ShareCommitment = z.object({
   v: z.literal(1),
   scheme: ShareScheme,
-  /** The share's number within its set, as its bytes say; `slip39`: 16 × group + member, both from 0. */
+  /** Share number, as encoded in the share. For `slip39` it is 16 × group + member, both 0-based. */
   x: z.int().min(0).max(65_535),
   method: CommitmentMethod,
   salt: Hex32,
   digest: Hex32,
-  /** Which splitting of the key it is of, counted by the register; not part of the digest. Older ones are superseded. */
+  /** Generation of the share, assigned by the register and not part of the digest. Older generations are superseded. */
   generation: z.int().min(1).optional(),
 });
 export type ShareCommitment = z.infer<typeof ShareCommitment>;
 
-/** Public: tells whether a key is the enrolled one (L3). scrypt (N = 2^17, r = 8, p = 1), then HKDF-SHA-256. */
+/**
+ * Public hash that verifies a key against the enrolled one (L3). Uses scrypt (N = 2^17, r = 8, p = 1), then
+ * HKDF-SHA-256.
+ */
 export const KeyCommitment = z.object({ v: z.literal(1), salt: Hex32, digest: Hex32 });
 export type KeyCommitment = z.infer<typeof KeyCommitment>;
 
 export const ShareFaultCode = z.enum([
-  'too-large', // more bytes than any share of the scheme has
+  'too-large', // larger than any valid share of the scheme
   'empty',
-  'encoding', // no text, control characters, several shares in one file
+  'encoding', // not text, has control characters, or has several shares in one file
   'sealed', // still encrypted for its custodian
-  'alphabet', // a character or word that the scheme does not use
+  'alphabet', // contains a character or word that is invalid for the scheme
   'too-short',
   'index', // x = 0, or outside the scheme's range
-  'duplicate', // another share of the same number is there already
-  'length', // another length than the other shares
+  'duplicate', // a share with the same number was already given
+  'length', // the length differs from the other shares
   'checksum',
-  'structure', // header, padding or layout is not the scheme's
-  'mixed-set', // the share belongs to another splitting
+  'structure', // invalid header, padding or layout
+  'mixed-set', // the share belongs to a different split
 ]);
 export type ShareFaultCode = z.infer<typeof ShareFaultCode>;
 
-/** Why a share cannot be used, in words that hold nothing of it. */
+/** Why a share is invalid. `detail` never contains any part of the share. */
 export const ShareFault = z.object({ code: ShareFaultCode, detail: z.string() });
 export type ShareFault = z.infer<typeof ShareFault>;
 
 export const ShareVerdict = z.object({
-  /** Position in the list that was given. */
+  /** Index in the input list. */
   index: z.int(),
-  x: z.int().nullable(), // null when it could not be read
-  /** "share 3", "group 2, share 1": counted as people count; null when it could not be read. */
+  x: z.int().nullable(), // null if unreadable
+  /** Display name, such as "share 3" or "group 2, share 1". Null if the share is unreadable. */
   slot: z.string().nullable(),
   fault: ShareFault.nullable(),
-  /** L1; `not-enrolled`: no commitment has its number, so only the key that it helps to make can vouch for it; `unchecked`: no commitments were given, or the share has a fault. */
+  /**
+   * The L1 result. `not-enrolled`: there is no public hash for this share number, so only the reconstructed key can
+   * verify the share. `unchecked`: no public hashes were given, or the share is invalid.
+   */
   commitment: z.enum(['match', 'mismatch', 'not-enrolled', 'unchecked']),
-  /** Position of the commitment that matched, which tells the generation; else null. */
+  /** Index of the matching public hash, which identifies the generation. Null if none matched. */
   matched: z.int().nullable(),
 });
 export type ShareVerdict = z.infer<typeof ShareVerdict>;
 
-/** L2: what the shares say about each other, without any reference value. */
+/** The L2 result: whether the shares are consistent with each other. No reference value is used. */
 export const ShareAgreement = z.object({
   state: z.enum(['agree', 'disagree', 'cannot-tell']),
-  /** Positions of the shares that do not fit the others; empty when they cannot be told. */
+  /** Indexes of the inconsistent shares. Empty if they cannot be identified. */
   bad: z.array(z.int()),
-  /** Holds whenever at most half of the spare shares, ⌊(n − t) / 2⌋, are bad; false when more had to be assumed. */
+  /** True if at most half of the spare shares, ⌊(n − t) / 2⌋, are bad. False if more had to be assumed bad. */
   certain: z.boolean(),
   detail: z.string(),
 });
 export type ShareAgreement = z.infer<typeof ShareAgreement>;
 
 /**
- * L3. `match`, `mismatch`: against the key's commitment. `self-proven`: no commitment was given, but an authenticated sample
- * opened, or the format of a whole key authenticates itself. `unproven`: it was rebuilt, and nothing says that it is right; no
- * scheme of shares authenticates its secret (slip39's digest says nothing of the passphrase). `none`: nothing was rebuilt.
+ * The L3 result.
+ * - `match`, `mismatch`: the key was compared with its public hash.
+ * - `self-proven`: no public hash was given, but the key decrypted an authenticated sample, or it is an unsplit key in
+ * a self-authenticating format.
+ * - `unproven`: the key was reconstructed but not verified. No sharing scheme authenticates its secret (the slip39
+ * digest does not cover the passphrase).
+ * - `none`: no key was reconstructed.
  */
 const KeyState = z.enum(['match', 'mismatch', 'self-proven', 'unproven', 'none']);
 
-/** Public facts of a key; null where it has none. */
+/** Public properties of a key. A field is null if it does not apply. */
 export const KeyFacts = z.object({
-  bytes: z.int(), // of the secret itself
+  bytes: z.int(), // length of the secret
   algorithm: z.string().nullable(), // "RSA 3072", "X25519", "Ed25519", "OpenPGP"
-  /** `sha256:HEX` of the public key (SPKI), an age recipient, an OpenPGP fingerprint. Never a digest of a secret. */
+  /** `sha256:HEX` of the public key (SPKI), an age recipient or an OpenPGP fingerprint. Never a digest of a secret. */
   fingerprint: z.string().nullable(),
 });
 export type KeyFacts = z.infer<typeof KeyFacts>;
@@ -116,36 +129,39 @@ export type KeyFacts = z.infer<typeof KeyFacts>;
 export const KeyVerdict = z.object({ state: KeyState, detail: z.string(), facts: KeyFacts.nullable() });
 export type KeyVerdict = z.infer<typeof KeyVerdict>;
 
-/** L4 on one sample, or a set of them; `id` is the caller's. */
+/** The L4 result for one sample or a set of samples. The caller assigns `id`. */
 export const NamedProof = z.object({ id: z.string(), proof: KeyProof });
 export type NamedProof = z.infer<typeof NamedProof>;
 
 export const EscrowLevel = z.enum(['L0', 'L1', 'L2', 'L3', 'L4', 'L5']);
 export type EscrowLevel = z.infer<typeof EscrowLevel>;
 
-/** What one check of shares or of a whole key found. */
+/** Result of verifying a set of shares or an unsplit key. */
 export const EscrowVerdict = z.object({
-  /** Everything that was asked holds: no fault, no mismatch, key not refuted, every proof opens. */
+  /**
+   * True if all requested checks passed: no invalid share, no mismatch, no sign of a wrong key, and every sample
+   * decrypted.
+   */
   ok: z.boolean(),
-  /** The highest level that was proven; null when none was. */
+  /** Highest level that was verified, or null if none. */
   level: EscrowLevel.nullable(),
-  /** One sentence for people. */
+  /** One-sentence summary for display. */
   detail: z.string(),
   shares: z.array(ShareVerdict),
-  threshold: z.int().nullable(), // null for a whole key
+  threshold: z.int().nullable(), // null for an unsplit key
   agreement: ShareAgreement.nullable(),
-  /** Positions of the shares that the key was rebuilt from. */
+  /** Indexes of the shares that were used to reconstruct the key. */
   used: z.array(z.int()),
   key: KeyVerdict,
   proofs: z.array(NamedProof),
 });
 export type EscrowVerdict = z.infer<typeof EscrowVerdict>;
 
-/** Characters of an ssss share: of its token, and of the digits after its number. */
+/** Lengths of the token and of the digits after the share number in an ssss share. */
 export const ShareTextLengths = z.object({ token: z.int(), digits: z.int() });
 export type ShareTextLengths = z.infer<typeof ShareTextLengths>;
 
-/** What enrolling an existing set of shares gives: all public. */
+/** Result of enrolling an existing set of shares. All fields are public. */
 export const EnrolledShares = z.object({
   scheme: ShareScheme,
   threshold: z.int(),
@@ -161,12 +177,12 @@ export const EnrolledKey = z.object({
   key: KeyCommitment,
   facts: KeyFacts,
   note: z.string().optional(),
-  /** Of an OpenPGP key, in base64. */
+  /** The OpenPGP public key in base64. */
   public_key: z.string().optional(),
 });
 export type EnrolledKey = z.infer<typeof EnrolledKey>;
 
-/** A key that a cloud's key service wrapped: nothing about it can be proven offline, and the record says so. */
+/** A key wrapped by a cloud KMS. It cannot be verified offline, and its entry states that. */
 export const KmsKeyRecord = z.object({
   arn: z
     .string()
@@ -177,7 +193,7 @@ export const KmsKeyRecord = z.object({
   key_version: z.string().min(1).max(128),
   blob_sha256: z.string().regex(/^sha256:[0-9a-f]{64}$/u),
   blob_bytes: z.int(),
-  last_unwrapped_at: z.string().nullable(), // date of the last online unwrap; null: never
+  last_unwrapped_at: z.string().nullable(), // date of the last online unwrap, or null if never
   offline: z.literal('not-verifiable'),
   detail: z.string(),
 });
@@ -202,7 +218,7 @@ export const ESCROW_FORMAT_LABELS: Readonly<Record<EscrowFormat, string>> = {
   'kms-wrapped': 'encrypted by a key service (KMS)',
 };
 
-/** Each completes "It is proven that …". */
+/** Each value is a clause that can follow "verified that". */
 export const ESCROW_LEVEL_MEANINGS: Readonly<Record<EscrowLevel, string>> = {
   L0: 'the sealed bags are there',
   L1: 'the shares are unchanged',
@@ -212,10 +228,10 @@ export const ESCROW_LEVEL_MEANINGS: Readonly<Record<EscrowLevel, string>> = {
   L5: 'a recovery works with the key',
 };
 
-/** Held in one piece: anybody who has it has the key, and a look at it proves L3 at once. */
+/** Returns true if the key is not split. Anyone who has it has the key, and checking it verifies L3 directly. */
 export const isWholeKeyFormat = (scheme: EscrowFormat): boolean => !ShareScheme.safeParse(scheme).success;
 
-/** Formats whose file may be locked with a passphrase; of SLIP-39 it is over the shares. */
+/** Formats that can be protected with a passphrase. For SLIP-39, the passphrase applies to the shares. */
 export const FORMATS_WITH_PASSPHRASE: ReadonlySet<EscrowFormat> = new Set([
   'slip39',
   'age',
@@ -225,14 +241,17 @@ export const FORMATS_WITH_PASSPHRASE: ReadonlySet<EscrowFormat> = new Set([
   'borg',
 ]);
 
-/** Formats that nobody can type. */
+/** Formats that cannot be typed in and must be read from a file. */
 export const FILE_ONLY_FORMATS: ReadonlySet<EscrowFormat> = new Set(['horcrux', 'raw', 'pkcs12', 'kms-wrapped']);
-/** Printouts with numbered lines. */
+/** Formats that are printed with numbered lines. */
 export const FORMATS_IN_LINES: ReadonlySet<EscrowFormat> = new Set(['openpgp', 'borg']);
-/** Nothing in such a key shows a typo, so it is typed twice when it is enrolled. */
+/** These formats have no checksum to catch a typo, so the key is entered twice at enrollment. */
 export const FORMATS_TYPED_TWICE: ReadonlySet<EscrowFormat> = new Set(['passphrase', 'hex', 'base64']);
 
-/** Only a share more than the key needs shows a typo in another; words of SLIP-39 have checksums, and one share alone is a whole key. */
+/**
+ * Returns true if a typo in a share would go undetected, which is the case without at least one spare share. SLIP-39
+ * words have checksums, and with a threshold of 1 each share is the whole key.
+ */
 export function cannotCheckEachOther(scheme: EscrowFormat, threshold: number, shares: number): boolean {
   return !isWholeKeyFormat(scheme) && scheme !== 'slip39' && threshold > 1 && shares === threshold;
 }

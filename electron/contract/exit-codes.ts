@@ -1,15 +1,15 @@
-/** The one table of exit statuses. */
+/** Defines all exit codes of the command line. */
 import type { ErrorCode } from './errors.ts';
 
 export const EXIT = {
-  good: 0, // done, and the answer is good
-  bad: 1, // done, and the answer is bad
-  usage: 2, // the command line was wrong, or a required parameter is missing
-  notFound: 3, // something needed was not found
-  refused: 4, // input refused
-  waiting: 5, // waiting for a person and not interactive; resumable
-  locked: 6, // another Blackstart holds this data folder
-  fault: 7, // internal fault, or the disk failed under us
+  good: 0, // success
+  bad: 1, // completed, but the check or run failed
+  usage: 2, // invalid command line, or a required parameter is missing
+  notFound: 3, // a required resource was not found
+  refused: 4, // invalid input
+  waiting: 5, // user input is required in a non-interactive session; can be resumed
+  locked: 6, // another Blackstart process has locked the data folder
+  fault: 7, // internal error or disk failure
 } as const;
 export type ExitStatus = (typeof EXIT)[keyof typeof EXIT];
 
@@ -28,7 +28,7 @@ export function exitStatusOf(code: ErrorCode): ExitStatus {
   return BY_CODE[code];
 }
 
-/** EXIT STATUS section of every help text. */
+/** The EXIT STATUS section that is appended to every help text. */
 export const EXIT_HELP = `
 EXIT STATUS
   0  done, and the result is good        4  input refused

@@ -1,4 +1,6 @@
-/** A backup whose check is only a warning does not block a recovery, but nothing says "Ready" while it has failed. */
+/**
+ * A failed backup check with warning severity does not block a recovery, but this label is shown instead of "Ready".
+ */
 import type { CheckResult } from './readiness.ts';
 
 export const FAILED_BACKUP = 'A backup has failed';

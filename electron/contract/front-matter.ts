@@ -1,4 +1,4 @@
-/** The front matter of a runbook. */
+/** The YAML front matter of a runbook. */
 import { z } from 'zod';
 import { Day, Duration, Id, Name, Period } from './scalars.ts';
 import { DrillKind } from './vocabulary.ts';
@@ -6,7 +6,7 @@ import { DrillKind } from './vocabulary.ts';
 const TargetValues = { rto: Duration.optional(), rpo: Duration.optional() };
 export const Targets = z.strictObject({
   ...TargetValues,
-  /** The capture (type datetime) that holds the newest recovered row. */
+  /** Name of the `datetime` capture that holds the timestamp of the latest recovered row. */
   rpo_from: Name.optional(),
   mtd: Duration.optional(),
   data_loss: z.string().optional(),
@@ -60,13 +60,13 @@ export const Param = z.discriminatedUnion('type', [
 ]);
 export type Param = z.infer<typeof Param>;
 
-/** Where a secret can come from, in order of preference. */
+/** A source for a secret. Sources are tried in order. */
 export const SecretSource = z.union([
   z.literal('prompt'),
   z.strictObject({ escrow: z.string(), needs_alive: z.array(Id).optional() }),
   z.strictObject({
     file: z.string(),
-    /** The file is a `.env`, and the secret is the value of this variable. */
+    /** Treats the file as a `.env` file and reads the secret from this variable. */
     variable: z
       .string()
       .regex(/^[A-Za-z_]\w*$/u, 'the name of a variable is letters, digits and "_"')
@@ -80,7 +80,7 @@ export type SecretSource = z.infer<typeof SecretSource>;
 
 export const SecretSpec = z.strictObject({
   sources: z.array(SecretSource).min(1),
-  /** `sha256:…` of the right value, only for generated keys. */
+  /** `sha256:…` of the correct value. Use only for randomly generated keys. */
   fingerprint: z.string().optional(),
   binary: z.boolean().optional(),
   prompt: z.string().optional(),
@@ -91,13 +91,13 @@ export const ScratchSpec = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('postgres'),
     database: z.string().optional(),
-    /** By default the server has no network, where the system allows that. */
+    /** By default the server has no network access, if the operating system supports isolation. */
     offline: z.boolean().optional(),
   }),
   z.strictObject({ kind: z.literal('mariadb') }),
   z.strictObject({
     kind: z.literal('directory'),
-    /** It holds real data, so it is not kept for a rehearsal that is left or cut off. */
+    /** It contains real data, so it is deleted even if the rehearsal is left unfinished or interrupted. */
     temporary: z.boolean().optional(),
   }),
 ]);
@@ -113,9 +113,14 @@ export const FrontMatter = z.strictObject({
   review_every: Period.optional(),
   severity: z.enum(['critical', 'high', 'medium', 'low']),
   scenario: z.string(),
-  /** Not finished: targets and people may be missing. It is shown as a draft, and runs like any other. */
+  /**
+   * Marks an unfinished runbook, whose objectives and people may be missing. It is labelled as a draft but runs
+   * normally.
+   */
   draft: z.boolean().optional(),
-  /** `lines`: Enter starts a phase, whose steps then run until a person is needed. Without it, Enter starts one step. */
+  /**
+   * With `lines`, Enter starts a stage, which runs until it needs user input. By default, Enter starts a single step.
+   */
   pace: z.enum(['lines', 'steps']).optional(),
   lost: z.array(Id).optional(),
   targets: Targets.optional(),
@@ -132,7 +137,7 @@ export const FrontMatter = z.strictObject({
   params: z.record(Name, Param).optional(),
   secrets: z.record(Name, SecretSpec).optional(),
   scratch: z.record(Name, ScratchSpec).optional(),
-  /** What a rehearsal only emulates, such as `AWS`. Such a rehearsal is practice: it counts as none of the drills. */
+  /** What a rehearsal only emulates, such as `AWS`. Such a rehearsal does not count as a scheduled exercise. */
   rehearsal_emulates: z.string().min(1).max(200).optional(),
   drills: z
     .array(

@@ -1,13 +1,16 @@
-/** gfsplit keeps the number of a share only in the name of its file. The code that reads such a file puts the number before the bytes. */
+/**
+ * gfsplit stores the share number only in the file name, so the code that reads a share file prepends the number to its
+ * bytes.
+ */
 
 export const GFSPLIT_MARK = 'gfsplit.';
 
-/** "032" of `age.key.032`; null for a name that gfsplit does not give. */
+/** Returns "032" for `age.key.032`, or null if the name is not a gfsplit file name. */
 export function gfsplitNumberOf(name: string): string | null {
   return /\.([0-2]\d\d)$/u.exec(name)?.[1] ?? null;
 }
 
-/** @param bytes are overwritten if others are returned */
+/** @param bytes overwritten if a new array is returned */
 export function withGfsplitNumber<B extends Uint8Array>(name: string, bytes: B): B | Uint8Array<ArrayBuffer> {
   const number = gfsplitNumberOf(name);
   if (number === null) return bytes;

@@ -1,4 +1,4 @@
-/** What Home says of all systems. */
+/** The overview of all systems that the Home screen shows. */
 import { z } from 'zod';
 import { IncidentView } from './incident-view.ts';
 import { RunSummary } from './run/summary.ts';
@@ -16,40 +16,46 @@ const DrillResult = z.object({
   rpo_target_s: z.number().nullable(),
   status: z.string(),
 });
-/** Could it be recovered now? `probably`: its backups are proven, and its runbook was never tried. */
+/**
+ * Whether a system could be recovered now. `probably` means that its backups are verified but its runbook has never
+ * been run.
+ */
 export const Recoverable = z.enum(['down', 'no', 'unknown', 'probably', 'yes']);
 export type Recoverable = z.infer<typeof Recoverable>;
 
 export const SystemRow = z.object({
   system: z.string(),
-  /** Its system file's, else the title of its first runbook. */
+  /** Title from the system file, or else the title of the system's first runbook. */
   title: z.string(),
   recoverable: Recoverable,
-  /** In a few words, and why in a sentence or two. */
+  /** Short status text. `because` gives the reason in one or two sentences. */
   answer: z.string(),
   because: z.string(),
-  /** It is down, and its incident is closed. It stays down until it is recovered or marked as up. */
+  /** The system is down although its incident is closed. It stays down until it is recovered or marked as up. */
   is_left_down: z.literal(true).optional(),
   /** The latest test of one of its backups found signs of ransomware. */
   ransomware: RansomwareAlarm.optional(),
-  /** As it was last measured, in a rehearsal or for real. */
+  /** Last measured recovery time, from a rehearsal or a live recovery. */
   takes_s: z.number().nullable(),
   rto_s: z.number().nullable(),
-  /** The age of the latest verified recoverable moment; of several backups, the oldest of those. */
+  /** Age of the latest verified recovery point. With several backups, the oldest of these is used. */
   lost_s: z.number().nullable(),
   rpo_s: z.number().nullable(),
   runbooks: z.array(z.string()),
   state: ReadinessState,
   why: z.string(), // one sentence
-  checked: z.boolean(), // whether any of its checks ever ran
+  checked: z.boolean(), // whether any of its checks has ever run
   backup: z.object({ level: ProofLevel.nullable(), at: z.string().nullable(), summary: z.string() }).nullable(),
   key: z.object({ level: z.string(), at: z.string().nullable() }).nullable(),
-  last_drill: DrillResult.nullable(), // the newest measured recovery: never a tabletop
+  last_drill: DrillResult.nullable(), // latest measured recovery; never a tabletop exercise
   next_due: z.object({ title: z.string(), at: z.string(), overdue_days: z.int(), runbook: z.string() }).nullable(),
 });
 export type SystemRow = z.infer<typeof SystemRow>;
 
-/** Whether it was brought back on this laptop, in a rehearsal or for real; what its runbook tells of the past does not count. */
+/**
+ * Returns true if the system was recovered on this laptop, in a rehearsal or live. Results from the runbook's `history`
+ * do not count.
+ */
 export function isRehearsed({ last_drill }: SystemRow): boolean {
   return last_drill?.run != null;
 }
@@ -57,18 +63,18 @@ export function isRehearsed({ last_drill }: SystemRow): boolean {
 export const HomeView = z.object({
   headline: z.string(),
   detail: z.string(),
-  /** When a backup of one's own systems last passed or failed here; missing if none ever did. */
+  /** When a backup of the user's own systems last passed or failed a test on this laptop. Absent if none has. */
   last_tested: z.object({ at: z.string(), has_timer: z.boolean() }).optional(),
-  /** How far the first things to do have come; the rest of that is in `systems`. */
+  /** Progress of the initial setup tasks. The remaining ones are derived from `systems`. */
   setup: z.object({
     first_drill_at: z.string().nullable(),
     people: z.array(z.string()),
     has_proven_backup: z.boolean().optional(),
   }),
-  systems: z.array(SystemRow), // one's own
-  /** `systems` is empty while they are hidden. */
+  systems: z.array(SystemRow), // the user's own systems, without the examples
+  /** `systems` is empty while the examples are hidden. */
   examples: z.object({ hidden: z.boolean(), names: z.array(z.string()), systems: z.array(SystemRow) }),
-  dead: z.array(z.string()), // what is marked as down
+  dead: z.array(z.string()), // services marked as down
   kit: z.array(z.object({ title: z.string(), value: z.string(), state: z.enum(['good', 'due', 'bad', 'unknown']) })),
   drills: z.array(
     z.object({
@@ -89,13 +95,16 @@ export const HomeView = z.object({
       status: ActionItemStatus,
       overdue_days: z.int(),
     }),
-  ), // open ones, by date
-  open_runs: z.array(RunSummary), // live ones first, then the newest
-  incidents: z.array(IncidentView).optional(), // the open ones, live ones first, then the newest
+  ), // open items, sorted by date
+  open_runs: z.array(RunSummary), // live runs first, then latest first
+  incidents: z.array(IncidentView).optional(), // open incidents: live ones first, then latest first
 });
 export type HomeView = z.infer<typeof HomeView>;
 
-/** What Home speaks of first, and opens: an incident before a run, but never a drill before what is live. */
+/**
+ * Returns the item that Home shows and opens first. Incidents take priority over runs, but live work always comes
+ * before an exercise.
+ */
 export function mostUrgentWork<I extends { mode: string }, R extends { mode: string }>(
   incident: I | undefined,
   run: R | undefined,
@@ -104,6 +113,9 @@ export function mostUrgentWork<I extends { mode: string }, R extends { mode: str
   return run === undefined ? null : { run };
 }
 
-/** First of all, unasked: what every page wants to know. Null: it could not be said; `home.view` says why. */
+/**
+ * The first event that the engine pushes to every page. `home` is null if it could not be built; call `home.view` for
+ * the error.
+ */
 export const Greeting = z.object({ event: z.literal('greeting'), home: HomeView.nullable() });
 export type Greeting = z.infer<typeof Greeting>;

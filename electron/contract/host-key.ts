@@ -1,4 +1,4 @@
-/** The key with which a host proves over SSH who it is, and which a person has to accept when it is new or has changed. */
+/** SSH host keys. The user must accept a key that is new or has changed. */
 import { z } from 'zod';
 
 export const Fingerprint = z
@@ -6,12 +6,12 @@ export const Fingerprint = z
   .regex(/^SHA256:[A-Za-z0-9+/]{43}$/u, 'Give the whole fingerprint: SHA256: and 43 characters.');
 
 export const HostKey = z.object({
-  /** As in `known_hosts`: `[HOST]:PORT` where the port is not 22. */
+  /** Same format as in `known_hosts`: `[HOST]:PORT` if the port is not 22. */
   host: z.string().regex(/^[\w.:%@+[\]-]{1,300}$/u),
   type: z.string().regex(/^[\w.@-]{1,100}$/u),
   key: z.base64().max(4000),
   fingerprint: Fingerprint,
-  /** The fingerprint that this host was known by; null when the host is new. */
+  /** The previously known fingerprint, or null for a new host. */
   former: z.string().nullable(),
 });
 export type HostKey = z.infer<typeof HostKey>;
@@ -22,7 +22,7 @@ export function describeHostKey({ host, type, fingerprint, former }: HostKey): s
     : `The host key of ${host} has changed: it is now ${fingerprint} (${type}), and it was ${former}.`;
 }
 
-/** What a person should know and do before accepting it. */
+/** Returns instructions for verifying a host key before accepting it. */
 export function hostKeyAdvice({ type, former }: HostKey): string {
   const file = `/etc/ssh/ssh_host_${/ed25519|ecdsa|rsa/u.exec(type)?.[0] ?? 'TYPE'}_key.pub`;
   const warning = former === null ? '' : 'A rebuilt server has a new key, but so has one that only pretends to be it. ';

@@ -1,4 +1,7 @@
-/** An incident: several systems lost at once, under one outage time. Its runs belong to it by their `run.created`. */
+/**
+ * An incident groups systems that went down together and share one start time. A run joins an incident through its
+ * `run.created` event.
+ */
 import { z } from 'zod';
 import { defineEvent } from './run/define-event.ts';
 import { Id, Sha256, Timestamp } from './scalars.ts';
@@ -8,7 +11,7 @@ import { WorksAnswer } from './closing.ts';
 
 const of = { incident: z.string(), by: z.string() };
 
-/** As the journal holds them in `type` and `data`; they are of no run. */
+/** Incident events as stored in the journal's `type` and `data`. They do not belong to a run. */
 export const IncidentEvent = z.discriminatedUnion('type', [
   defineEvent('incident.opened', {
     ...of,
@@ -16,10 +19,10 @@ export const IncidentEvent = z.discriminatedUnion('type', [
     mode: IncidentMode,
     outage_at: Timestamp,
     declared_at: Timestamp,
-    /** The run whose start opened it. */
+    /** The run that opened the incident when it started. */
     run: z.string().optional(),
   }),
-  /** Said again of a runbook that is in already: its dependencies and its place are others from now on. `place` counts from 0. */
+  /** Adding a runbook again updates its dependencies and its position. `place` is the 0-based position. */
   defineEvent('incident.added', {
     ...of,
     runbook: z.object({ id: Id, sha256: Sha256 }),
@@ -28,14 +31,17 @@ export const IncidentEvent = z.discriminatedUnion('type', [
     after: z.array(Id),
     place: z.int(),
     target_s: z.int().nullable(),
-    /** From the start of a run to the service restored, as the critical path over budgets and measured times has it; null when nothing says. */
+    /**
+     * Expected time from run start to service restored, from the critical path over budgets and measured times. Null if
+     * unknown.
+     */
     expected_ms: z.int().nullable(),
-    /** A runbook of the same system whose attempt was given up for this one. */
+    /** The abandoned runbook of the same system that this one replaces. */
     replaces: Id.optional(),
   }),
   defineEvent('incident.outage-corrected', { ...of, ...OutageTimeChange.shape }),
   defineEvent('incident.removed', { ...of, runbook: Id, reason: z.string() }),
-  /** `open`: runs that were not over, `lost`: runbooks whose system was not back. */
+  /** `open` lists the unfinished runs, and `lost` the runbooks whose system was not recovered. */
   defineEvent('incident.closed', {
     ...of,
     reason: z.string().nullable(),
@@ -44,12 +50,12 @@ export const IncidentEvent = z.discriminatedUnion('type', [
     /** The operator's answer for each system. */
     works: z.record(z.string(), WorksAnswer).optional(),
   }),
-  /** A system that was still down when the incident was closed works again. */
+  /** A system that was still down when the incident was closed is up again. */
   defineEvent('incident.marked-up', { ...of, system: z.string() }),
 ]);
 export type IncidentEvent = z.infer<typeof IncidentEvent>;
 
-/** What remains of an incident: its view as it stands, and who made it. */
+/** The incident report: a snapshot of the incident view, and who generated it. */
 export const IncidentReport = z.object({
   blackstart_incident: z.literal(1),
   generated_at: z.string(),

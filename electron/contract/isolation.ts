@@ -1,4 +1,4 @@
-/** What results say when this laptop cannot isolate a temporary database server. */
+/** Messages for when this laptop cannot isolate a temporary database server. */
 
 export const NOT_ISOLATED = {
   restoreTest:

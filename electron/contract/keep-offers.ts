@@ -1,18 +1,24 @@
-/** What of a night a runbook could keep for the next time: changed values, and commands that worked. Pure. */
+/**
+ * Finds the changes from an incident that can be saved to the runbook: changed parameters and successful ad-hoc
+ * commands.
+ */
 import type { RunView } from './run.ts';
 import type { ChangedValue, UnplannedCommand } from './run/unplanned.ts';
 
-/** `cautions`: a sentence for each earlier command that the step may need, and that cannot be kept. */
+/** `cautions` has one sentence for each earlier command that the step may depend on but that cannot be saved. */
 export type KeepOffer = { id: string; runbook: string; words: string; cautions: string[] } & (
   { value: ChangedValue } | { command: UnplannedCommand }
 );
 
-/** The changed values that hold for another run of the same runbook: no chosen copy, and none of a called runbook. */
+/**
+ * Returns the parameter changes that also apply to future runs. Restore point selections and parameters of called
+ * runbooks are excluded.
+ */
 export function lastingChanges({ changed_values, copies }: RunView): ChangedValue[] {
   return changed_values.filter(({ name }) => !/^copy_of_|\//u.test(name) && !copies.some(({ slot }) => slot === name));
 }
 
-/** A password is not in the record, and a masked secret cannot be run again. */
+/** Such a command cannot be replayed, because passwords are not recorded and secrets are masked. */
 const hadSecret = ({ with_password, text }: UnplannedCommand): boolean => with_password || text.includes('‹');
 
 const oneLine = (text: string): string => text.replace(/\s+/gu, ' ');
@@ -23,12 +29,12 @@ function describeNotKept({ text }: UnplannedCommand): string {
   return `The earlier command “${shown}” had a secret, so it cannot be kept. If the new step needs it, add it to the runbook yourself, or the step fails next time.`;
 }
 
-/** The sentences for the report. */
+/** Returns the sentences that describe the saved changes in the report. */
 export function describeKept(offers: readonly KeepOffer[]): string[] {
   return [...offers.map(({ words }) => words), ...new Set(offers.flatMap(({ cautions }) => cautions))];
 }
 
-/** The next recovery would meet these values again. */
+/** Lists the parameter corrections that were not saved, because the next recovery would hit the same wrong values. */
 export function describeUnkept(all: readonly KeepOffer[], keep: readonly string[]): { unkept?: string[] } {
   const unkept = all
     .filter((offer) => 'value' in offer && !keep.includes(offer.id))

@@ -1,8 +1,11 @@
-/** The kit board: everything that this laptop brings to a recovery, when it was proven and until when that holds. */
+/**
+ * The recovery kit overview: everything that this laptop has for a recovery, when it was verified and when that
+ * expires.
+ */
 import { z } from 'zod';
 import { Sha256 } from './scalars.ts';
 
-/** `said`: a person's word, nothing was measured. */
+/** `said` means that a person attested it and nothing was measured. */
 export const KitRowState = z.enum(['measured', 'said', 'overridden', 'expired', 'failed', 'unknown']);
 export type KitRowState = z.infer<typeof KitRowState>;
 
@@ -11,18 +14,21 @@ export const KitRow = z.object({
   state: KitRowState,
   found: z.string(), // one sentence
   verified_at: z.string().nullable(),
-  good_until: z.string().nullable(), // null: nobody can say
+  good_until: z.string().nullable(), // null if unknown
 });
 export type KitRow = z.infer<typeof KitRow>;
 
 export const PinnedTool = z.object({ tool: z.string(), path: z.string(), sha256: Sha256, at: z.string() });
 export type PinnedTool = z.infer<typeof PinnedTool>;
 
-/** What a file of a kit is for. Files of the kind `tool` may be run, no others. */
+/** The purpose of a file in a kit. Only files of kind `tool` may be executed. */
 export const KitKind = z.enum(['runbook', 'tool', 'backup', 'image', 'contacts', 'manifest', 'file']);
 export type KitKind = z.infer<typeof KitKind>;
 
-/** One file of a signed kit; `size` in bytes, `modified` in seconds since 1970 (the age of a backup), `path` below the kit with `/`. */
+/**
+ * A file in a signed kit. `size` is in bytes. `modified` is Unix time in seconds and gives the age of a backup. `path`
+ * is relative to the kit and uses `/`.
+ */
 export const KitFile = z.object({
   sha256: z.string(),
   size: z.int(),
@@ -32,12 +38,12 @@ export const KitFile = z.object({
 });
 export type KitFile = z.infer<typeof KitFile>;
 
-/** What a kit says of itself. `root`: SHA-256 of the signed text, which names every file. */
+/** Kit metadata. `root` is the SHA-256 of the signed manifest, which lists every file. */
 export const KitSummary = z.object({
   number: z.int().positive(),
   made_at: z.string(),
-  made_with: z.string(), // version of Blackstart
-  runbooks: z.int().nullable(), // version of the signed runbooks within, where they are signed on their own
+  made_with: z.string(), // Blackstart version
+  runbooks: z.int().nullable(), // version of the included runbooks, if they are signed separately
   signers: z.array(z.string()),
   root: Sha256,
   files: z.int(),
@@ -45,7 +51,7 @@ export const KitSummary = z.object({
 });
 export type KitSummary = z.infer<typeof KitSummary>;
 
-/** Paths, sorted. */
+/** Each list contains sorted paths. */
 export const KitChanges = z.object({
   added: z.array(z.string()),
   changed: z.array(z.string()),
@@ -53,38 +59,38 @@ export const KitChanges = z.object({
 });
 export type KitChanges = z.infer<typeof KitChanges>;
 
-/** Something that a check names and that is not there. */
+/** A program or path that a check requires but that was not found. */
 export const MissingItem = z.object({
-  kind: z.string(), // of the check; `tool` for every program
-  what: z.string(), // a program's name, or a path
+  kind: z.string(), // the check kind; `tool` for any program
+  what: z.string(), // program name or path
   severity: z.enum(['blocker', 'warning']),
   needed_by: z.array(z.object({ runbook: z.string(), check: z.string() })),
-  /** Only systems need it that the kit has nothing to do with. */
+  /** Only required by systems that the kit does not cover. */
   other_system: z.literal(true).optional(),
 });
 export type MissingItem = z.infer<typeof MissingItem>;
 
-/** The kit that was imported last and is in place. */
+/** The most recently imported kit, which is the active one. */
 export const InstalledKit = z.object({
   sheet: KitSummary,
   imported_at: z.string(),
   by: z.string(),
-  from: z.string(), // the folder that it came from
-  /** Null: newer than what was in place before. */
+  from: z.string(), // the folder that it was imported from
+  /** Reason given for installing an older kit, or null if it was newer than the previous one. */
   older_because: z.string().nullable(),
-  /** Why it cannot be relied on any more; null while it stands as it was imported. */
+  /** Why the kit can no longer be trusted, or null if it is unchanged since the import. */
   problem: z.string().nullable(),
   lacks: z.array(MissingItem),
-  /** Files of the kit before that this one has not. */
+  /** Files that were in the previous kit but are not in this one. */
   gone: z.array(KitFile),
 });
 export type InstalledKit = z.infer<typeof InstalledKit>;
 
-/** What an import would do; nothing but the runbooks has been read yet. */
+/** Preview of a kit import. Only the runbooks have been read at this point. */
 export const KitImportPlan = z.object({
   sheet: KitSummary,
   in_place: KitSummary.nullable(),
-  /** Why it is refused unless somebody gives a reason; null: it is newer. */
+  /** Why the import is rejected unless the user gives a reason, or null if the kit is newer. */
   older: z.string().nullable(),
   changes: KitChanges,
   lacks: z.array(MissingItem),
@@ -93,7 +99,7 @@ export const KitImportPlan = z.object({
 });
 export type KitImportPlan = z.infer<typeof KitImportPlan>;
 
-/** Bytes; `eta_s` null until the pace is known. */
+/** Progress in bytes. `eta_s` is null until the transfer rate is known. */
 export const KitImportProgress = z.object({
   doing: z.string(),
   done: z.int(),
@@ -105,14 +111,14 @@ export type KitImportProgress = z.infer<typeof KitImportProgress>;
 export const KitOverview = z.object({
   laptop: z.string(),
   at: z.string(),
-  /** The first day on which something is not proven any more; null while something is not proven now. */
+  /** The first day on which a verification expires, or null if something is currently not verified. */
   good_until: z.string().nullable(),
   itself: z.array(KitRow),
   brings_back: z.array(KitRow),
   pins: z.array(PinnedTool),
-  /** Null: none was ever imported. */
+  /** Null if no kit has been imported. */
   imported: InstalledKit.nullable(),
-  /** The record's newest root in words, to compare with paper; null while the record is empty. */
+  /** Latest root hash of the audit log, encoded as words for comparison with a printout. Null if the log is empty. */
   words: z.string().nullable(),
 });
 export type KitOverview = z.infer<typeof KitOverview>;

@@ -1,4 +1,7 @@
-/** `answer:` of a known-answer check: how a sample is sealed, so that a candidate key can be tried on it. */
+/**
+ * The `answer:` field of a `known-answer` check. It describes how the canary is encrypted, so that a candidate key can
+ * be tested on it.
+ */
 import { z } from 'zod';
 
 export const KeyDerivation = z.strictObject({
@@ -15,10 +18,10 @@ export const KeyDerivation = z.strictObject({
 });
 
 const sample = {
-  /** A file that holds the sample; the `backup` check's `key.query` supplies the sample instead. */
+  /** File that contains the sample. In a `backup` check, `key.query` supplies the sample instead. */
   file: z.string().optional(),
   encoding: z.enum(['raw', 'hex', 'base64', 'base64url', 'utf8']).optional(),
-  /** Digest of the right plain text, when it is known. */
+  /** Digest of the expected plaintext, if known. */
   plain_sha256: z.string().optional(),
 };
 
@@ -29,7 +32,7 @@ export const KnownAnswer = z.discriminatedUnion('kind', [
     alg: z.enum(['aes-128-gcm', 'aes-192-gcm', 'aes-256-gcm', 'chacha20-poly1305']),
     key: KeyDerivation.prefault({}),
     prefix: z.string().optional(),
-    /** e.g. `nonce:12,ct,tag:16` */
+    /** Byte layout, for example `nonce:12,ct,tag:16`. */
     layout: z.string().default('nonce:12,ct,tag:16'),
     aad: z.string().optional(),
   }),
@@ -41,7 +44,7 @@ export const KnownAnswer = z.discriminatedUnion('kind', [
     kdf: z.enum(['pbkdf2', 'bytes-to-key']).default('pbkdf2'),
     digest: z.string().default('sha256'),
     iterations: z.int().min(1).max(10_000_000).optional(),
-    /** Bytes that the plain text begins with (name or hex): padding alone lets 1 in 200 wrong passphrases pass. */
+    /** Magic bytes of the plaintext, as a name or in hex. A padding check alone accepts 1 in 200 wrong passphrases. */
     magic: z
       .enum(['gzip', 'zstd', 'PGDMP', 'ustar', 'sqlite', 'bzip2', 'xz'])
       .or(z.string().regex(/^hex:(?:[0-9a-f]{2})+$/u))
@@ -58,7 +61,10 @@ export const KnownAnswer = z.discriminatedUnion('kind', [
     stdin: z.literal('secret').optional(),
     ok_exit_codes: z.array(z.int()).default([0]),
   }),
-  /** Default layout `iv:16,ct,mac:32`; the code covers what stands before it. A key of 48 bytes or more is two, the code's first. */
+  /**
+   * The default layout is `iv:16,ct,mac:32`, and the MAC covers everything before it. A key of 48 bytes or more is
+   * split in two, with the MAC key first.
+   */
   z.strictObject({
     kind: z.literal('cbc-hmac'),
     ...sample,
@@ -79,24 +85,29 @@ export const KnownAnswer = z.discriminatedUnion('kind', [
 export type KnownAnswer = z.infer<typeof KnownAnswer>;
 
 /**
- * What a proof is worth: `authenticated` – only the right key gives this answer; `structural` – another key would have to
- * hit the same bytes by chance (at least 24 bits); `none` – it proves nothing.
+ * Strength of a key verification.
+ * - `authenticated`: only the correct key produces this result.
+ * - `structural`: a wrong key would have to match at least 24 bits by chance.
+ * - `none`: the result verifies nothing.
  */
 export const ProofStrength = z.enum(['authenticated', 'structural', 'none']);
 export type ProofStrength = z.infer<typeof ProofStrength>;
 
-/** What trying one key on the samples showed. `opens` needs at least one sample, and every one of them opened. */
+/** Result of testing one key on the samples. `opens` requires at least one sample, and all samples must decrypt. */
 export const KeyProof = z.object({
   verdict: z.enum(['opens', 'refused', 'cannot-tell']),
   strength: ProofStrength,
   detail: z.string(),
   samples: z.int(),
   opened: z.int(),
-  sample_sha256: z.string().nullable(), // of the first sample, as stored
+  sample_sha256: z.string().nullable(), // digest of the first sample, as stored
 });
 export type KeyProof = z.infer<typeof KeyProof>;
 
-/** A public key may stand in the answer itself. Null for a command, and for an answer that names no sample. */
+/**
+ * Returns the sample's file, or its inline content for a public key. Returns null for a command or if no sample is
+ * specified.
+ */
 export function sampleOf(answer: KnownAnswer): { file: string } | { inline: string } | null {
   if (answer.kind === 'command') return null;
   if (answer.file !== undefined) return { file: answer.file };

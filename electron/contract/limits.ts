@@ -1,32 +1,38 @@
 /**
- * How large and how deep what people bring may be. Each limit stands above what a sound file needs, and counts wherever such a
- * file is read: in the linter, in readiness and in the run. The table in docs/command-line.md says the same.
+ * Size and nesting limits for user input. Each limit is above what a valid file needs, and applies wherever such a file
+ * is read: in the linter, in readiness checks and in a run. Keep the table in docs/command-line.md in sync.
  */
 const KIB = 1024;
 const MIB = 1024 * KIB;
 
-/** Bytes, by kind of file. */
+/** Maximum size in bytes, by file type. */
 export const SIZE_LIMITS = {
-  /** With its includes. A step with its prose takes 1.3 KiB in the shipped runbooks. */
+  /** Counts included files too. In the built-in runbooks, a step with its prose takes 1.3 KiB. */
   runbook: 2 * MIB,
   /** One YAML block of a runbook. */
   block: 256 * KIB,
-  /** One value in YAML that people write for Blackstart. */
+  /** A single value in user-written YAML. */
   value: 16 * KIB,
   message: 256 * KIB,
-  /** Answers, facts of a report, commitments, certificates, logins: every text without a line of its own here. */
+  /**
+   * Default for text files with no limit of their own, such as answers, report details, public hashes, certificates and
+   * logins.
+   */
   text: 4 * MIB,
-  /** 45,000 people with every field. YAML takes a hundred times its size in memory, so this is not higher. */
+  /**
+   * Enough for 45,000 complete contacts. Parsing YAML takes 100 times the file size in memory, so the limit is not
+   * higher.
+   */
   contacts: 8 * MIB,
-  /** The people of another laptop, a page to import, a Compose file or a manifest. */
+  /** People exported from another laptop, a page to import, a Compose file or a manifest. */
   document: 16 * MIB,
-  /** A key or a password in a file. */
+  /** A key file or password file. */
   secret: MIB,
-  /** A passphrase, a verifier key, a checkpoint as text, a known answer. */
+  /** A passphrase, a verifier key, a checkpoint in text form or a canary definition. */
   short: 64 * KIB,
   picture: 64 * MIB,
   report: 128 * MIB,
-  /** A million files with long paths. */
+  /** Enough for a million files with long paths. */
   checksums: 256 * MIB,
   attachment: 512 * MIB,
 } as const;
@@ -34,23 +40,23 @@ export const SIZE_LIMITS = {
 export const COUNT_LIMITS = {
   steps: 500,
   lines: 50_000,
-  /** Markdown parsers take quadratic time over one long paragraph in a quote. */
+  /** Markdown parsers take quadratic time on a long paragraph inside a block quote. */
   paragraphLines: 2_000,
-  /** Of the text that an import keeps. */
+  /** Maximum length of the text that an import keeps. */
   importedCharacters: 200_000,
 } as const;
 
-/** Levels inside each other. */
+/** Maximum nesting depths. */
 export const DEPTH_LIMITS = {
-  /** In what people write for Blackstart: YAML, conditions, the lists and quotes of Markdown. */
+  /** User-written YAML, conditions, and Markdown lists and block quotes. */
   written: 32,
-  /** Emphasis and brackets in Markdown. A title between two rows of stars has half as many levels as stars. */
+  /** Markdown emphasis and brackets. A title between two runs of asterisks counts as one level per two asterisks. */
   markup: 100,
-  /** JSON, YAML and HTML of other programs. Browsers stop at the same depth. */
+  /** JSON, YAML and HTML from other programs. Browsers use the same limit. */
   foreign: 512,
 } as const;
 
-/** "4 MiB" */
+/** Formats a limit as text, such as "4 MiB". */
 export function formatSizeLimit(bytes: number): string {
   return bytes >= MIB ? `${bytes / MIB} MiB` : `${bytes / KIB} KiB`;
 }

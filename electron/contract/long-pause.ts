@@ -1,11 +1,11 @@
-/** What a laptop says first when it has tested no backup for long. */
+/** The warning that is shown first when no backup has been tested for a long time. */
 import type { HomeView } from './home.ts';
 import { NIGHT_OVERDUE_MS } from './nightly.ts';
 import { DAY_MS } from './wording.ts';
 
 const LONG_WITHOUT_TIMER_MS = 28 * DAY_MS;
 
-/** Null during an outage or a live recovery, which come before everything else. */
+/** Returns the warning, or null if none is due. A live incident or recovery takes priority and suppresses it. */
 export function describeLongPause(
   { last_tested: last, incidents = [], open_runs: runs }: HomeView,
   now: number,

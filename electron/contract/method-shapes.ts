@@ -1,9 +1,9 @@
-/** Parameters and answers that several methods share. */
+/** Parameter and result schemas that several RPC methods share. */
 import { z } from 'zod';
 
-/** Typed into a field, sent as bytes, never sent back. */
+/** A secret typed by the user. It is sent as bytes and never returned. */
 export const Typed = z.instanceof(Uint8Array);
 export const none = z.strictObject({});
 export const id = z.strictObject({ id: z.string() });
-/** Names of the secrets that a person gave for checks and that are in memory. */
+/** Names of the secrets that the user entered for checks and that are held in memory. */
 export const held = z.object({ held: z.array(z.string()) });

@@ -1,4 +1,6 @@
-/** Every call that a page can make, with its parameters and its result; and every event that it can receive. */
+/**
+ * All RPC methods that the renderer can call, with their parameters and results, and all events that it can receive.
+ */
 import { z } from 'zod';
 import { ADDED_RUNBOOK_METHODS } from './added-runbooks.ts';
 import { AUTHORING_METHODS } from './authoring.ts';
@@ -34,13 +36,13 @@ const RunbookRow = z.object({
   severity: z.string(),
   scenario: z.string().optional(),
   draft: z.boolean().optional(),
-  example: z.boolean().optional(), // it came with Blackstart
-  hidden: z.boolean().optional(), // an example, while the examples are hidden
+  example: z.boolean().optional(), // a built-in example
+  hidden: z.boolean().optional(), // set for an example while examples are hidden
   path: z.string(),
   rto: z.string().nullable(),
   steps: z.int(),
   signature: SignatureState,
-  error: z.string().nullable(), // a broken runbook is listed with its error
+  error: z.string().nullable(), // an invalid runbook is still listed, with its error
 });
 export type RunbookRow = z.infer<typeof RunbookRow>;
 
@@ -55,7 +57,7 @@ export const METHODS = {
   'finding.raise': { params: NewActionItem, result: ActionItem },
   'finding.change': { params: ActionItemCorrection, result: ActionItem },
   'runbook.list': { params: none, result: z.object({ runbooks: z.array(RunbookRow) }) },
-  /** `called`: the runbooks that it calls, at any depth, as far as they are there. */
+  /** `called` lists the runbooks that it calls, at any depth. Missing ones are omitted. */
   'runbook.get': {
     params: id,
     result: z.object({
@@ -67,7 +69,10 @@ export const METHODS = {
   },
   'runbook.lint': { params: id, result: LintReport },
   'readiness.view': { params: z.strictObject({ id: z.string(), params: givenValues }), result: ReadinessReport },
-  /** Starts the checks and returns at once; progress and results come as events. `prove`: backups are restored and asked, also where their check wants less. */
+  /**
+   * Starts the checks and returns immediately. Progress and results arrive as events. With `prove`, backups are
+   * restored and queried even if their check requires a lower level.
+   */
   'readiness.start': {
     params: z.strictObject({
       id: z.string(),
@@ -98,7 +103,9 @@ export const METHODS = {
     }),
     result: ReadinessReport,
   },
-  /** A secret that checks of this runbook may use until it is forgotten; held in memory only, and no longer than a window is there. */
+  /**
+   * Provides a secret to this runbook's checks. It is held in memory only, until it is forgotten or the window closes.
+   */
   'readiness.secret': {
     params: z.strictObject({
       id: z.string(),
@@ -108,12 +115,18 @@ export const METHODS = {
     result: held,
   },
   'readiness.secrets': { params: id, result: held },
-  /** One of them, or all of this runbook. */
+  /** Forgets one secret, or all secrets of this runbook. */
   'readiness.forget': { params: z.strictObject({ id: z.string(), secret: z.string().optional() }), result: held },
   'kit.view': { params: none, result: KitOverview },
-  /** Reads a kit's signed list and says what its import would do; changes nothing. `trust`: a verifier key that a person vouches for. */
+  /**
+   * Reads a kit's signed manifest and previews the import without changing anything. `trust` is a verifier key that the
+   * user trusts.
+   */
   'kit.look': { params: z.strictObject({ folder: z.string(), trust: z.string().optional() }), result: KitImportPlan },
-  /** Answers when the kit is in place; progress comes as events. `older`: the reason for going back to an older kit. */
+  /**
+   * Resolves when the kit is installed. Progress arrives as events. `older` is the reason for downgrading to an older
+   * kit.
+   */
   'kit.import': {
     params: z.strictObject({
       folder: z.string(),
@@ -123,17 +136,20 @@ export const METHODS = {
     }),
     result: InstalledKit,
   },
-  /** Makes a folder a kit with the next number, by this laptop's key. */
+  /** Signs a folder as a kit with the device key and assigns it the next kit number. */
   'kit.sign': { params: z.strictObject({ folder: z.string(), by: z.string().trim().min(1) }), result: none },
   'kit.cancel': { params: none, result: none },
   'outage.view': { params: none, result: OutageView },
-  /** The whole set of what is down; an empty one says that everything is up. */
+  /** Replaces the full set of services that are down. An empty list marks everything as up. */
   'outage.mark': { params: z.strictObject({ dead: z.array(z.string()), by: z.string() }), result: OutageView },
-  /** What guards the key that signs the record, and whether it is open. */
+  /** Returns how the device key is protected and whether it is unlocked. */
   'device.view': { params: none, result: DeviceKeyView },
-  /** Tries the keyring, and the passphrase where one is given; what stays locked says why. */
+  /** Tries the keyring, and the passphrase if given. If the key stays locked, the result includes the reason. */
   'device.unlock': { params: z.strictObject({ passphrase: Typed.optional() }), result: DeviceKeyView },
-  /** Other guards for it; with neither it is a file that its owner can read. `current`: the passphrase that opens it now. */
+  /**
+   * Changes how the device key is protected. Without a keyring or passphrase, only file permissions protect it.
+   * `current` is the current passphrase.
+   */
   'device.protect': {
     params: z.strictObject({
       keyring: z.boolean(),
@@ -144,7 +160,7 @@ export const METHODS = {
     result: DeviceKeyView,
   },
   'credentials.view': { params: none, result: CredentialsView },
-  /** Opens the credential file; where there is none, the new one will have this passphrase. */
+  /** Unlocks the credential file. If the file does not exist yet, it will be created with this passphrase. */
   'credentials.unlock': { params: z.strictObject({ passphrase: Typed }), result: CredentialsView },
   'credentials.set': {
     params: z.strictObject({
@@ -159,23 +175,29 @@ export const METHODS = {
     params: z.strictObject({ name: CredentialName, by: z.string().optional() }),
     result: CredentialsView,
   },
-  /** Whom an audience of a run consists of; in a tabletop without a way to reach them. `step`: of the runbook that the step is from. */
+  /**
+   * Lists the members of an audience, without contact details in a tabletop exercise. `step` selects the runbook that
+   * the step belongs to.
+   */
   'comms.contacts': {
     params: z.strictObject({ run: z.string(), audience: z.string(), step: z.string().optional() }),
     result: AudienceContacts,
   },
-  /** Writes a message as a file that a mail program or an editor opens; `left`: people whom a mail cannot address. Sends nothing. */
+  /**
+   * Writes a message to a file for a mail client or editor, without sending it. `left` lists the people who cannot be
+   * reached by email.
+   */
   'comms.write': { params: OutgoingMessage, result: z.object({ path: z.string(), left: z.array(z.string()) }) },
-  /** Every contacts file of the runbooks, with its cards. */
+  /** Returns all contacts files that the runbooks use, with their contacts. */
   'contacts.view': { params: none, result: z.object({ books: z.array(ContactBook) }) },
-  /** All of them on paper: who is notified by whom, how often, by which channels in which order. */
+  /** Returns the printable call tree: who notifies whom, how often, and through which channels in which order. */
   'contacts.tree': { params: z.strictObject({ path: z.string().optional() }), result: z.object({ html: z.string() }) },
-  /** The people of this laptop, or those of a run: the First drill has its own. */
+  /** Lists the people enrolled on this laptop, or those of a run, because the demo has its own people. */
   'people.list': {
     params: z.strictObject({ run: z.string().optional() }),
     result: z.object({ people: z.array(Person) }),
   },
-  /** Those that runbooks and reports ask for. */
+  /** Lists the roles that runbooks and reports require. */
   'people.roles': {
     params: none,
     result: z.object({ roles: z.array(z.object({ role: z.string(), systems: z.array(z.string()) })) }),
@@ -184,7 +206,7 @@ export const METHODS = {
     params: z.strictObject({ name: z.string(), roles: z.array(z.string()), passphrase: z.string() }),
     result: Person,
   },
-  /** Somebody enrolled earlier signs for a newcomer, who may approve from then on. */
+  /** An already enrolled person endorses a new one, who can then give approvals. */
   'people.endorse': {
     params: z.strictObject({ id: z.string(), by: z.string(), passphrase: z.string() }),
     result: none,
@@ -219,7 +241,7 @@ export const EngineEvent = z.discriminatedUnion('event', [
   z.object({ event: z.literal('prove.changed') }),
   z.object({ event: z.literal('home.changed') }),
   z.object({ event: z.literal('runbooks.changed') }),
-  /** A command or the timer has changed the data folder. */
+  /** A command or the nightly run has modified the data folder. */
   z.object({ event: z.literal('folder.changed') }),
   /** The register or the ceremony changed. */
   z.object({ event: z.literal('escrow.changed'), view: EscrowView }),

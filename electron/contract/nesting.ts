@@ -1,11 +1,14 @@
-/** Finds what is nested too deeply, without recursion: parsers and printers call themselves for each level, until the stack ends. */
+/**
+ * Detects excessive nesting without recursion. Parsers and serialisers recurse once per level and would overflow the
+ * stack.
+ */
 import { DEPTH_LIMITS } from './limits.ts';
 
 function membersOf(value: unknown): unknown[] | null {
   return typeof value === 'object' && value !== null ? Object.values(value) : null;
 }
 
-/** @param childrenOf null for what is no level; by default lists and objects are levels */
+/** @param childrenOf returns null for a leaf; by default, arrays and objects count as levels */
 export function isNestedTooDeeply(
   root: unknown,
   childrenOf: (value: unknown) => readonly unknown[] | null = membersOf,
@@ -18,7 +21,7 @@ export function isNestedTooDeeply(
 
 export const NESTED_TOO_DEEPLY = `nested more than ${DEPTH_LIMITS.foreign} levels deep`;
 
-/** For parsers of others that have no limit of their own. Null when `parse` ran out of stack. */
+/** Returns null if `parse` overflows the stack. Use it for third-party parsers that have no depth limit. */
 export function nullIfTooDeep<T>(parse: () => T): T | null {
   try {
     return parse();
@@ -28,7 +31,7 @@ export function nullIfTooDeep<T>(parse: () => T): T | null {
   }
 }
 
-/** Some parsers wrap it in an error of their own. */
+/** Also checks `cause`, because some parsers wrap the overflow in their own error. */
 export function isStackOverflow(thrown: unknown): boolean {
   return thrown instanceof Error && (thrown.message.startsWith('Maximum call stack') || isStackOverflow(thrown.cause));
 }
@@ -39,13 +42,15 @@ export interface DeepMarkdown {
 }
 
 const LIST_MARK = String.raw`(?:[-+*]|\d{1,9}[.)])`;
-/** Block quotes and list items opened on one line, or a list item indented beyond any nesting that is read. */
+/**
+ * Matches too many block quotes and list items opened on one line, or a list item indented beyond the supported depth.
+ */
 const CONTAINERS = new RegExp(
   String.raw`^[ \t]*(?:>[ \t]*|${LIST_MARK}[ \t]+){${DEPTH_LIMITS.written + 1}}|^ {100,}${LIST_MARK} `,
   'mu',
 );
 
-/** Asked before a parser sees the text: it takes seconds over a few thousand levels, and then runs out of stack. */
+/** Call this before parsing. With a few thousand levels, the parser runs for seconds and then overflows the stack. */
 export function findDeepMarkdown(text: string): DeepMarkdown | null {
   const line = CONTAINERS.exec(text);
   if (line !== null)
@@ -57,10 +62,13 @@ export function findDeepMarkdown(text: string): DeepMarkdown | null {
 }
 
 const FENCED_CODE = /^[ \t>]*(`{3,}(?=[^`\n]*$)|~{3,}(?!~))[^]*?(?:^[ \t>]*\1|(?![^]))/u;
-/** Code, in which no sign counts; a row of one sign of emphasis; a bracket; the end of a paragraph. */
+/** Matches fenced code (which is skipped), a run of one emphasis delimiter, a bracket, or the end of a paragraph. */
 const MARKUP = new RegExp(String.raw`${FENCED_CODE.source}|\*+|_+|~+|[[\]]|\n[ \t]*(?=\n)`, 'gmu');
 
-/** Only pairs count: signs that are never closed stay text. It takes more for a pair than Markdown does. */
+/**
+ * Counts only matched pairs, because unclosed delimiters are plain text. It pairs delimiters more liberally than
+ * Markdown does.
+ */
 function findDeepMarkup(text: string): number | null {
   let open = new OpenMarkup();
   for (const { 0: row, 1: fence, index } of text.matchAll(MARKUP)) {
@@ -79,9 +87,9 @@ function findDeepMarkup(text: string): number | null {
 
 class OpenMarkup {
   deepest = 0;
-  /** `inside`: levels of the deepest pair that was closed since. */
+  /** `inside` is the depth of the deepest pair that was closed after this delimiter run opened. */
   readonly #rows: { sign: string; length: number; inside: number }[] = [];
-  /** Open signs of each kind, so that one that closes nothing costs no search. */
+  /** Count of open delimiters by character, which avoids a search when a closing delimiter has no match. */
   readonly #counts = new Map<string, number>();
 
   push(sign: string, length: number): void {
@@ -89,12 +97,12 @@ class OpenMarkup {
     this.#count(sign, length);
   }
 
-  /** @returns how many of the signs closed nothing */
+  /** Returns the number of delimiters that did not close anything. */
   close(sign: string, length: number): number {
     let left = length;
     for (let row = this.#rows.at(-1); row !== undefined; row = this.#rows.at(-1)) {
       if (left === 0 || (this.#counts.get(sign) ?? 0) === 0) break;
-      // A row of another sign that is still open inside this pair stays text.
+      // A run of a different delimiter that is still open inside this pair is plain text.
       const used = row.sign === sign ? Math.min(left, row.length) : row.length;
       if (row.sign === sign) {
         left -= used;

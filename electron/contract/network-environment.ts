@@ -1,15 +1,15 @@
 /**
- * The variables by which a program finds its way to a network: proxies, and the authorities that a company signs with. Every
- * environment that Blackstart makes for another program keeps them; without them that program fails on a sound server.
+ * Environment variables for network access: proxies and corporate CA certificates. Blackstart passes them to every
+ * child process, which could otherwise fail to reach a healthy server.
  */
 
-/** Programs read them in capitals or not; curl reads `http_proxy` in small letters alone. */
+/** Programs read these in upper or lower case. curl only reads `http_proxy` in lower case. */
 const PROXIES = ['HTTP_PROXY', 'HTTPS_PROXY', 'FTP_PROXY', 'ALL_PROXY', 'NO_PROXY'];
 const AUTHORITIES = [
   'SSL_CERT_FILE',
   'SSL_CERT_DIR',
   'NIX_SSL_CERT_FILE', // OpenSSL, Go, Python
-  'NODE_EXTRA_CA_CERTS', // the only one of Node's: it adds certificates, the others can load code or turn checks off
+  'NODE_EXTRA_CA_CERTS', // the only Node variable allowed, because others can load code or disable verification
   'CURL_CA_BUNDLE',
   'REQUESTS_CA_BUNDLE',
   'HTTPLIB2_CA_CERTS',
@@ -27,14 +27,14 @@ export function isNetworkVariable(name: string): boolean {
   return NAMES.has(name);
 }
 
-/** Those of an environment that are set. */
+/** Returns the network variables that are set in `env`. */
 export function networkVariablesOf(env: Readonly<Record<string, string | undefined>>): Record<string, string> {
   return Object.fromEntries(
     Object.entries(env).filter((entry): entry is [string, string] => entry[1] !== undefined && NAMES.has(entry[0])),
   );
 }
 
-/** The values that name a proxy; such an address may hold a name and a password. */
+/** Returns the configured proxy URLs. They may contain a user name and password. */
 export function proxyAddresses(env: Readonly<Record<string, string | undefined>>): string[] {
   return Object.entries(env).flatMap(([name, value]) =>
     value !== undefined && /^(?:https?|ftp|all)_proxy$/iu.test(name) ? [value] : [],

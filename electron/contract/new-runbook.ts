@@ -1,4 +1,4 @@
-/** The five questions that make a first runbook, in the same words at the terminal and in the window. */
+/** The five questions for creating a first runbook, shared by the terminal and the window. */
 export const NEW_RUNBOOK_QUESTIONS = [
   { name: 'what', question: 'What do you want to bring back?', example: 'the wiki' },
   { name: 'backup', question: 'Where is its backup?', example: '/mnt/nas/wiki' },

@@ -1,4 +1,4 @@
-/** Proving again and again: the result of a night, and the search for the first broken copy. */
+/** Schemas for the result of a nightly run and for the search for the first bad backup. */
 import { z } from 'zod';
 import { DatedCopy } from './prove.ts';
 import { ProbeResult } from './readiness.ts';
@@ -11,18 +11,18 @@ export const NIGHT_OVERDUE_MS = 2 * DAY_MS;
 const Outcome = ProbeResult.shape.outcome;
 
 export const NightlyItem = z.object({
-  /** Its id, or the path of one that cannot be read. */
+  /** Runbook id, or its path if the runbook cannot be read. */
   runbook: z.string(),
   check: z.string().nullable(),
   copy: z.enum(['newest', 'older']),
-  /** It is about the application of the system, which was started on the newest copies. */
+  /** The result is for the system's application, which was started on the latest backups. */
   is_application: z.literal(true).optional(),
   outcome: Outcome,
   summary: z.string(),
-  /** The same for what leaves the laptop: it quotes nothing from the backup. */
+  /** Summary for external notifications. It contains no data from the backup. */
   brief: z.string(),
   made_at: Timestamp.nullable(),
-  /** With a WAL archive, the latest recoverable moment. */
+  /** Latest recoverable point, if there is a WAL archive. */
   recoverable_at: Timestamp.optional(),
   ransomware: RansomwareAlarm.optional(),
   duration_ms: z.int().nullable(),
@@ -35,14 +35,14 @@ export const NightlyResult = z.object({
   host: z.string(),
   ended_at: Timestamp,
   backups: z.array(NightlyItem),
-  /** Each with its reason: skipped, or proven here once and checked by no runbook. */
+  /** Backups that were not tested, each with the reason: skipped, or tested once here but not covered by a runbook. */
   not_included: z.array(z.string()),
 });
 export type NightlyResult = z.infer<typeof NightlyResult>;
 
 export const ResultDelivery = z.object({
   channel: z.enum(['prometheus', 'mail', 'webhook']),
-  /** Null when it was delivered. */
+  /** Null if the delivery succeeded. */
   problem: z.string().nullable(),
 });
 export type ResultDelivery = z.infer<typeof ResultDelivery>;
@@ -74,14 +74,14 @@ export const SearchedCopy = z.object({
 export type SearchedCopy = z.infer<typeof SearchedCopy>;
 
 export const CopySearch = z.object({
-  /** Whether it is broken now. */
+  /** Whether the backup is currently broken. */
   answer: z.enum(['broken', 'not-broken', 'unknown']),
   summary: z.string(),
   last_good: DatedCopy.nullable(),
   first_bad: DatedCopy.nullable(),
-  /** False when a copy fails that is older than a good one. True says nothing about copies that were not checked. */
+  /** False if a failed backup is older than a good one. True does not imply anything about untested backups. */
   is_monotonic: z.boolean(),
-  /** In the order of the restores. */
+  /** In the order in which they were restored. */
   checked: z.array(SearchedCopy),
   /** Oldest first. */
   not_checked: z.array(z.object({ from: z.string(), to: z.string(), count: z.int() })),

@@ -1,6 +1,7 @@
 /**
- * Imported before any schema is made. zod would write code for each schema at its first use. The page may not run such code,
- * and a command uses most schemas a few times only: writing it took a sixth of `status`.
+ * Disables zod's code generation, and must be imported before any schema is created. The renderer is not allowed to run
+ * generated code, and a command uses most schemas only a few times: generating the code took a sixth of the run time of
+ * `status`.
  */
 import { config } from 'zod';
 

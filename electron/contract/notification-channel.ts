@@ -1,4 +1,4 @@
-/** The ways in which people are notified. */
+/** The supported notification channels. */
 import { z } from 'zod';
 
 export const ChannelName = z.enum(['phone', 'email', 'sms', 'chat', 'status-page']);

@@ -1,4 +1,4 @@
-/** One outage in the few facts that its first page tells: how long, what is lost, what is open. Pure. */
+/** Summarises an incident for the first page of its report: downtime, data loss and open items. */
 import { z } from 'zod';
 import { Closing, WorksAnswer } from './closing.ts';
 import { compareCodeUnits } from './compare-code-units.ts';
@@ -12,20 +12,20 @@ const Seconds = z.number().nullable();
 
 const OutageSystem = z.object({
   system: z.string(),
-  /** `restored`: its run has succeeded, and neither a step nor a person has said that it works. */
+  /** `restored` means that the run succeeded, but neither a step nor a person has confirmed that the system works. */
   state: z.enum(['back', 'partly', 'restored', 'down']),
   said: WorksAnswer.nullable(),
   back_at: z.string().nullable(),
-  /** The title of the step that stopped the clock. */
+  /** Title of the step that stopped the RTO clock. */
   back_by: z.string().nullable(),
   down_s: Seconds,
   rto_s: Seconds,
   lost_s: Seconds,
   rpo_s: Seconds,
   newest_at: z.string().nullable(),
-  /** The loss is counted from the time of a copy, because its newest row is not known. */
+  /** Data loss is measured from the backup time, because the time of the latest row is unknown. */
   is_by_copy: z.boolean(),
-  /** A restored copy was made after the outage began. */
+  /** A restored backup was taken after the incident started. */
   has_late_copy: z.literal(true).optional(),
   copies: z.array(ChosenCopy),
 });
@@ -40,7 +40,7 @@ const Attempt = z.object({
   finished_at: z.string().nullable(),
   operators: z.array(z.string()),
   aborted: z.string().nullable(),
-  /** Steps that did not succeed at once. */
+  /** Steps that did not succeed on the first attempt. */
   troubles: z.array(
     z.object({ number: z.int(), title: z.string(), end: z.enum(['mended', 'by-hand', 'left', 'failed']) }),
   ),
@@ -58,14 +58,17 @@ export const OutageSummary = z.object({
   /** Oldest first. */
   attempts: z.array(Attempt),
   closing: Closing.nullable(),
-  /** Created by a restore of any attempt. Left out where there are none. */
+  /** Roles that a restore created in any attempt. Omitted if there are none. */
   roles_to_mend: z.array(CreatedRole).optional(),
-  /** Where the restores have kept what they replaced. Left out where they replaced nothing. */
+  /** Where the restores preserved the data that they replaced. Omitted if nothing was replaced. */
   replaced: z.array(z.string()).optional(),
 });
 export type OutageSummary = z.infer<typeof OutageSummary>;
 
-/** @param runs all of one outage @param unstarted its systems for which no run began */
+/**
+ * @param runs all runs of one incident
+ * @param unstarted the incident's systems that have no run
+ */
 export function summariseOutage(
   runs: readonly RunView[],
   closing: Closing | null,
@@ -104,7 +107,10 @@ export function listRolesToMend(runs: readonly RunView[]): CreatedRole[] {
   return runs.flatMap(({ created_roles = [] }) => created_roles).filter((role) => !isMended(role, commands));
 }
 
-/** A system may need several runbooks. It is back when the last attempt of each says so, unless another runbook took over. */
+/**
+ * A system may need several runbooks. It is recovered when the last attempt of each one reports so, except for runbooks
+ * that another one replaced.
+ */
 function summariseSystem(
   system: string,
   runs: readonly RunView[],
@@ -130,7 +136,7 @@ function summariseSystem(
         ? (last?.steps.find(({ restores_service, state: step }) => restores_service === true && step === 'succeeded')
             ?.title ?? null)
         : null,
-    // The run's own figure is the longer one where the clock was set back meanwhile.
+    // The run's own measurement is longer if the system clock was set back during the run.
     down_s:
       byClock === null ? null : Math.round(Math.max(byClock, back_at === byStep ? (last?.rto.achieved_s ?? 0) : 0)),
     rto_s: last?.rto.target_s ?? null,
@@ -142,7 +148,10 @@ function summariseSystem(
   };
 }
 
-/** What a person says counts before what a step has found. @param byStep when a step stopped the clock */
+/**
+ * The operator's answer takes precedence over a step's result.
+ * @param byStep the time at which a step stopped the RTO clock
+ */
 function judgeReturn(
   system: string,
   closing: Closing | null,
@@ -157,7 +166,9 @@ function judgeReturn(
   return { state, said, back_at };
 }
 
-/** A loss that a late copy leaves open is worse than any that is within its target. */
+/**
+ * A loss that is unknown because of a backup taken after the incident started ranks worse than any loss within the RPO.
+ */
 function worstLoss(
   runs: readonly RunView[],
 ): Pick<OutageSystem, 'lost_s' | 'newest_at' | 'is_by_copy' | 'has_late_copy'> {
@@ -174,7 +185,7 @@ function worstLoss(
   };
 }
 
-/** Null for a step that only Blackstart's own interruption held up. */
+/** Returns null if the step was only delayed because Blackstart itself was interrupted. */
 function endOfTrouble({ state, attempts, by_hand }: StepView): Attempt['troubles'][number]['end'] | null {
   if (state !== 'succeeded') return state === 'failed' || state === 'unknown' ? 'failed' : 'left';
   if (by_hand === true) return 'by-hand';

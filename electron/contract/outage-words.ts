@@ -1,4 +1,4 @@
-/** The first page of an outage in plain sentences, for somebody who was asleep. The report and the closing screen both show it. Pure. */
+/** Builds the incident summary for readers who were not involved. The report and the closing screen both show it. */
 import { type ChosenCopy, LATE_COPY } from './copies.ts';
 import { type Attempt, metRpo, metRto, type OutageSummary, type OutageSystem } from './outage-summary.ts';
 import { describeCreatedRole } from './run/created-roles.ts';
@@ -17,13 +17,16 @@ export interface OutagePage {
   sections: { title: string; paragraphs: string[]; isList?: true }[];
 }
 
-/** With its day where that is not the day on which the outage began. */
+/** Formats a time, and includes the date if it differs from the date of the incident start. */
 export function timeInOutage(instant: string, since: string): string {
   const text = formatUtcDateTime(instant);
   return instant.slice(0, 10) === since.slice(0, 10) ? text.slice(11, 16) : text.slice(0, 16);
 }
 
-/** Seconds say nothing to this reader. A nightly backup loses about a day, so up to two days keep their minutes. */
+/**
+ * Rounds to minutes for the summary. Durations under two days keep their minutes, because a nightly backup loses about
+ * a day.
+ */
 export function roundedDuration(seconds: number): string {
   if (seconds < 90) return formatDuration(seconds);
   const minutes = Math.round(seconds / 60);
@@ -133,7 +136,7 @@ const TROUBLE_WORDS = {
 };
 const FEW = 3;
 
-/** The steps that worked in the end share one sentence. */
+/** Steps that eventually succeeded are combined into one sentence. */
 function describeTroubles(troubles: Attempt['troubles']): string[] {
   const mended = troubles.filter(({ end }) => end === 'mended').map(({ title }) => `“${title}”`);
   return [

@@ -1,20 +1,23 @@
-/** The outage status: what is down, and what of the runbooks depends on it. */
+/** Service status: which services are down, and which parts of the runbooks depend on them. */
 import { z } from 'zod';
 import { Id } from './scalars.ts';
 
-/** A part of a runbook that needs a service to be up. */
+/** A part of a runbook that depends on a service. */
 export const Dependent = z.object({
   kind: z.enum(['step', 'check', 'secret', 'audience']),
   id: z.string(),
   title: z.string(),
-  /** How it goes all the same, in words; null when there is no alternative. */
+  /** Description of the fallback, or null if there is no fallback. */
   otherwise: z.string().nullable(),
-  /** Whether the recovery cannot do without it: a step, a secret, a check that blocks. */
+  /** Whether the recovery requires it. True for steps, secrets and blocking checks. */
   vital: z.boolean(),
 });
 export type Dependent = z.infer<typeof Dependent>;
 
-/** A service that is down and that a runbook depends on. `scenario`: the runbook itself says that it is lost, so needing it is a circle. */
+/**
+ * A service that is down and that a runbook depends on. `scenario` means that the runbook itself assumes the service is
+ * lost, which is a circular dependency.
+ */
 export const UnavailableDependency = z.object({
   on: Id,
   because: z.enum(['marked', 'scenario']),
@@ -22,7 +25,7 @@ export const UnavailableDependency = z.object({
 });
 export type UnavailableDependency = z.infer<typeof UnavailableDependency>;
 
-/** One thing that can go down, and every runbook that depends on it or has another way. */
+/** A service, with all runbooks that depend on it or have a fallback for it. */
 export const ServiceDependency = z.object({
   id: Id,
   dead: z.boolean(),
@@ -33,8 +36,8 @@ export const ServiceDependency = z.object({
 export type ServiceDependency = z.infer<typeof ServiceDependency>;
 
 export const OutageView = z.object({
-  /** Who said last what is down, and when; null when nobody ever did. */
+  /** Who last updated the service status and when, or null if it was never set. */
   marked: z.object({ by: z.string(), at: z.string() }).nullable(),
-  lifelines: z.array(ServiceDependency), // those that are down first, then those that most depends on
+  lifelines: z.array(ServiceDependency), // down services first, then by number of dependents
 });
 export type OutageView = z.infer<typeof OutageView>;

@@ -1,7 +1,12 @@
-/** With this laptop and the paper alone: can every key of a recovery be had, and whose loss would stop it? */
+/**
+ * Reports whether all recovery keys are available with only this laptop and the printed shares, and finds single points
+ * of failure.
+ */
 import { z } from 'zod';
 
-/** `system`: one of this laptop's, or any other service, such as a password manager. */
+/**
+ * Where a secret is kept. `system` is one of this laptop's systems or any other service, such as a password manager.
+ */
 export const Keeper = z.object({
   kind: z.enum(['system', 'person', 'place']),
   name: z.string().trim().min(1).max(200),
@@ -10,18 +15,19 @@ export type Keeper = z.infer<typeof Keeper>;
 
 export const PaperWarning = z.object({
   /**
-   * `circle`: what a recovery needs comes only out of that recovery. `out-of-reach`: or out of something that does not come back.
-   * `unproven`: or from paper that is not known to give the right key.
+   * - `circle`: the recovery needs a secret that is only available after that same recovery.
+   * - `out-of-reach`: the secret is only available from something that cannot be recovered.
+   * - `unproven`: the secret is only available from printed shares that have not been verified.
    */
   kind: z.enum(['circle', 'out-of-reach', 'unproven', 'single-person', 'single-place']),
-  /** Those that it stops; none for a key that no system names. */
+  /** The systems whose recovery is blocked. Empty for a key that no system uses. */
   systems: z.array(z.string()),
   keys: z.array(z.string()),
   words: z.string(),
 });
 export type PaperWarning = z.infer<typeof PaperWarning>;
 
-/** A secret of which only a person can say where it is kept. `kept` is empty until somebody has. */
+/** A secret whose location must be entered by the user. `kept` is empty until then. */
 export const SecretWhereabouts = z.object({
   system: z.string(),
   secret: z.string(),
@@ -34,7 +40,7 @@ export const PaperAnswer = z.enum(['yes', 'no', 'unknown']);
 export type PaperAnswer = z.infer<typeof PaperAnswer>;
 
 export const PaperAlone = z.object({
-  /** Only those that need a secret, or a service for their backup. */
+  /** Only systems that need a secret, or whose backup depends on a service. */
   systems: z.array(z.object({ system: z.string(), answer: PaperAnswer })),
   warnings: z.array(PaperWarning),
   secrets: z.array(SecretWhereabouts),

@@ -1,4 +1,4 @@
-/** What a look at the places of a recovery has found, before the run depends on them. */
+/** Results of the preflight tests of a recovery's targets. */
 import { z } from 'zod';
 import type { CopySlot } from './copies.ts';
 import { formatBytes } from './wording.ts';
@@ -10,12 +10,18 @@ export const PlaceFinding = z.object({
 });
 export type PlaceFinding = z.infer<typeof PlaceFinding>;
 
-/** It is judged where the chosen copies are known, so that another copy needs no other test. */
+/**
+ * Free space at a target. It is evaluated by the caller that knows the selected restore points, so changing the
+ * selection needs no retest.
+ */
 export const PlaceRoom = z.object({
-  /** The same for places that share a disk. */
+  /** Identifies the disk. Targets on the same disk have the same value. */
   disk: z.string(),
   free_bytes: z.number(),
-  /** For each step that restores there, the value that chooses its copy. Null where a proof does not say what the step needs. */
+  /**
+   * For each step that restores to this target, the parameter that selects its restore point. Null if a restore test
+   * cannot provide the required size.
+   */
   needs: z.array(z.object({ slot: z.string(), as: z.enum(['files_bytes', 'database_bytes']) }).nullable()),
 });
 export type PlaceRoom = z.infer<typeof PlaceRoom>;
@@ -27,7 +33,7 @@ export function findFailure(tests: readonly PlaceTest[]): PlaceFinding['about'] 
   return tests.flatMap(({ findings }) => findings).find(({ outcome }) => outcome === 'fail')?.about ?? null;
 }
 
-/** With the room of each place held against all the copies that go onto its disk. */
+/** Lists the test results, and compares each target's free space with all backups that will be restored to its disk. */
 export function listFindings(
   tests: readonly PlaceTest[],
   slots: readonly CopySlot[],
@@ -41,7 +47,7 @@ export function listFindings(
   });
 }
 
-/** A load takes more room than its result, as for the log of a database. So only twice as much counts as enough. */
+/** Requires twice the restored size, because a restore needs extra space, for example for the database log. */
 function judgeRoom(free: number, needed: number, isShared: boolean): PlaceFinding {
   const about = 'room';
   if (Number.isNaN(needed))

@@ -1,4 +1,4 @@
-/** A proof is a tree: the copy, and the dumps, databases and archives that were found inside it. */
+/** The result of a restore test is a tree: the backup, and the dumps, databases and archives nested inside it. */
 import { z } from 'zod';
 import { BackupEngine } from './check.ts';
 
@@ -8,15 +8,17 @@ export type ProofOutcome = z.infer<typeof ProofOutcome>;
 export const WORST_FIRST = ['fail', 'unknown', 'warn', 'pass'] as const;
 
 export interface ProofNode {
-  /** Of a part: its path inside the node above it. */
+  /** For a nested part, its path inside the parent node. */
   name: string;
-  /** "PostgreSQL 16 dump" */
+  /** For example "PostgreSQL 16 dump". */
   title: string;
-  /** Of a part that was opened. Proofs of older versions have none. */
+  /** Set for a part that was opened. Absent in results from older versions. */
   engine?: BackupEngine | undefined;
-  /** `unknown`: it was not opened. The worst of its own and what its parts mean for it. */
+  /**
+   * The worse of the node's own outcome and the outcome implied by its parts. `unknown` means that it was not opened.
+   */
   outcome: ProofOutcome;
-  /** What came back, what is wrong, or why it was not opened. */
+  /** What was restored, what is wrong, or why the node was not opened. */
   summary: string;
   parts: ProofNode[];
 }
@@ -32,7 +34,7 @@ export const ProofNode: z.ZodType<ProofNode, ProofNode> = z.object({
   },
 });
 
-/** The nodes from the top down, as they are shown. */
+/** Returns the nodes in display order (depth first). */
 export function flattenTree(node: ProofNode, depth = 0): (ProofNode & { depth: number })[] {
   return [{ ...node, depth }, ...node.parts.flatMap((part) => flattenTree(part, depth + 1))];
 }
@@ -43,5 +45,5 @@ export function describeNodeOutcome({ outcome, parts }: ProofNode): string {
   return outcome === 'pass' ? 'Proven' : 'Warning';
 }
 
-/** Of a part or a folder. */
+/** Returns the display name of a part or folder. */
 export const nameForPeople = (name: string): string => (name === '.' ? '(top folder)' : name);

@@ -1,4 +1,4 @@
-/** What is kept of a proof: the checks that were proposed from its numbers, and the runbook that holds them. */
+/** What is saved from a restore test: the checks proposed from its counts, and the runbook that contains them. */
 import { z } from 'zod';
 import { BackupProof } from './prove.ts';
 import { Timestamp } from './scalars.ts';
@@ -6,25 +6,28 @@ import { pluralize } from './wording.ts';
 
 export const ProposedCheck = z.object({
   id: z.string(),
-  /** `rows`, `tables`: at least `limit`. `entry-age` (when the copy was made), `copy-age`: at most `limit` hours. */
+  /**
+   * For `rows` and `tables`, `limit` is a minimum count. For `entry-age` (relative to the backup time) and `copy-age`,
+   * it is a maximum in hours.
+   */
   kind: z.enum(['rows', 'tables', 'entry-age', 'copy-age']),
   table: z.string().nullable(),
   unit: z.string(),
-  /** A person may change this and `ticked`. */
+  /** The user can edit `limit` and `ticked`. */
   limit: z.int().min(1),
   ticked: z.boolean(),
-  /** In the copy that was proven, in the same unit. */
+  /** The value found in the tested backup, in the same unit. */
   found: z.number(),
 });
 export type ProposedCheck = z.infer<typeof ProposedCheck>;
 
-/** Without `key_file` it is a planted row: `value` stands in the data as it is, and is written into the runbook. */
+/** Without `key_file` this is a canary row: `value` appears verbatim in the data and is written to the runbook. */
 export const KnownSecret = z.object({
   /** `TABLE.COLUMN`, or the path of a file in an archive. */
   place: z.string().min(1),
-  /** The application's key, which must open what is stored there: `FILE`, or `FILE#VARIABLE` of a `.env`. */
+  /** The application key that must decrypt the stored value: `FILE`, or `FILE#VARIABLE` for a `.env` file. */
   key_file: z.string().min(1).optional(),
-  /** With a key: what a stored value must open to. It is compared once and never written. */
+  /** With `key_file`, the expected plaintext of a stored value. It is compared once and never saved. */
   value: z.string().min(1).optional(),
 });
 export type KnownSecret = z.infer<typeof KnownSecret>;
@@ -32,9 +35,9 @@ export type KnownSecret = z.infer<typeof KnownSecret>;
 export const KeptStep = z.object({
   id: z.string(),
   title: z.string(),
-  /** With the runbook's `{{templates}}`. */
+  /** Contains the runbook's unresolved `{{templates}}`. */
   command: z.string(),
-  /** Whether it has worked in a rehearsal. */
+  /** Whether the step has succeeded in a rehearsal. */
   tried: z.boolean(),
   took_ms: z.number().nullable(),
 });
@@ -44,39 +47,39 @@ export const KeptRunbook = z.object({
   id: z.string(),
   title: z.string(),
   path: z.string(),
-  /** The system file and the runbook, as they were saved. */
+  /** The saved system file and runbook. */
   files: z.array(z.object({ path: z.string(), text: z.string() })),
-  /** What `runbook add` takes to sign them: the runbook, or the folder that was added with it. */
+  /** The path to pass to `runbook add` to sign the files: the runbook, or the folder that was added with it. */
   sign_path: z.string(),
   steps: z.array(KeptStep),
-  /** Why some steps are untried; null when all have worked. */
+  /** Why some steps are untested, or null if all succeeded. */
   untried: z.string().nullable(),
-  /** Null when no rehearsal began. */
+  /** Null if no rehearsal was started. */
   rehearsal: z.object({ run: z.string(), ok: z.boolean(), server_isolated: z.boolean().optional() }).nullable(),
-  /** The proof with the kept checks; the first one when they were not tried. */
+  /** The restore test that ran the saved checks, or the original test if they were not run. */
   proof: BackupProof,
-  /** The same of the system's further backups. */
+  /** The restore tests of the system's other backups. */
   other_proofs: z.array(BackupProof),
-  /** When the result of the checks expires; null when one has not passed. */
+  /** When the check results expire, or null if any check did not pass. */
   good_until: Timestamp.nullable(),
 });
 export type KeptRunbook = z.infer<typeof KeptRunbook>;
 
-/** Where the rehearsal has succeeded. */
+/** Describes what a successful rehearsal covered. */
 export function describeTried({ steps }: KeptRunbook): string {
   return steps.every(({ tried }) => tried)
     ? 'The commands of these steps have just worked on this laptop.'
     : 'The data came back in temporary places on this laptop. The other steps act on the live system, which a rehearsal never reaches.';
 }
 
-/** "1,200 rows", "2 days" */
+/** Returns text such as "1,200 rows" or "2 days". */
 export function formatAmount(amount: number, unit: ProposedCheck['unit']): string {
   const whole = Math.round(amount);
   if (unit === 'hour' && whole > 0 && whole % 24 === 0) return pluralize(whole / 24, 'day', 'days');
   return `${whole.toLocaleString('en-US')} ${unit}${whole === 1 ? '' : 's'}`;
 }
 
-/** The words around the limit, for a form that puts a field between them. */
+/** Returns the label text before and after the limit, so that a form can put an input field between them. */
 export function wordsAroundLimit({ kind, table }: ProposedCheck): [before: string, after: string] {
   if (kind === 'copy-age') return ['Newest copy younger than', ''];
   if (kind === 'entry-age') return [`Newest entry in ${table ?? ''} at most`, 'older than the copy'];

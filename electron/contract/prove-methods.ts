@@ -1,4 +1,7 @@
-/** What the window asks to prove a backup. Long work answers at once; `prove.changed` says when to ask for its state. */
+/**
+ * RPC methods for restore tests. Long-running calls return immediately, and `prove.changed` signals when to fetch the
+ * new state.
+ */
 import { z } from 'zod';
 import { ErrorEnvelope } from './errors.ts';
 import { Typed, id, none } from './method-shapes.ts';
@@ -8,17 +11,17 @@ import { BackupProof, BackupSource, ProofProgress, RecognisedBackup } from './pr
 import { Size } from './scalars.ts';
 import { OwnSystem, SystemAnswers, SystemPart } from './system-answers.ts';
 
-/** The one piece of long work of a window. It stays after its end, until a page has shown how it ended. */
+/** The window's single long-running task. It is kept after it ends, until a page has shown the result. */
 export const ProveActivity = z.object({
   task: z.enum(['restore', 'keep', 'search']),
   name: z.string(),
   source: BackupSource,
   state: z.enum(['running', 'stopping', 'ended']),
   started_at: z.number(),
-  /** Which part of the task this is, where it has several. */
+  /** Current stage, if the task has several. */
   stage: z.string().nullable(),
   progress: ProofProgress.nullable(),
-  /** The proof that it works on, or has made. */
+  /** The id of the restore test that the task is using or has produced. */
   proof: z.string().nullable(),
   was_stopped: z.boolean(),
   error: ErrorEnvelope.nullable(),
@@ -29,20 +32,20 @@ const ProofView = z.object({
   proof: BackupProof,
   proposed: z.array(ProposedCheck),
   parts: z.array(SystemPart),
-  /** Whether its rehearsal would run a database server outside a sandbox. */
+  /** Whether the rehearsal would run a database server outside a sandbox. */
   is_unisolated: z.boolean(),
-  /** Those that its parts could be added to. */
+  /** Existing systems that the backup's parts can be added to. */
   systems: z.array(OwnSystem),
-  /** Where a runbook is saved unless the person chooses another folder. */
+  /** Default folder for saving a runbook. */
   folder: z.string(),
-  /** The runbook that was written from it since the window opened. */
+  /** The runbook generated from this test since the window was opened. */
   kept: KeptRunbook.nullable(),
-  /** The runbook with its checks, while that is on this laptop. */
+  /** The runbook that contains its checks, if that runbook is still on this laptop. */
   runbook: z.string().nullable(),
   search: CopySearch.extend({ table: z.string().nullable() }).nullable(),
-  /** Production data that an auditor's words chose: in memory only. */
+  /** Production rows selected by the auditor's seed words. They are held in memory only. */
   picked_rows: z.array(z.object({ title: z.string(), text: z.string() })),
-  /** Who said that the changes of its comparison are intended. */
+  /** Who accepted the changes that the comparison found. */
   accepted_by: z.string().nullable(),
   starter: z.object({ name: z.string(), title: z.string() }).nullable(),
 });
@@ -62,14 +65,14 @@ const Optional = z.string().trim();
 const Filled = z.string().trim().min(1);
 
 export const PROVE_METHODS = {
-  /** Whether what was dropped is a written procedure, or a folder with runbooks, and so no backup. */
+  /** Returns true if the dropped path is a written procedure or a folder of runbooks rather than a backup. */
   'prove.is-runbook': { params: z.strictObject({ path: z.string() }), result: z.boolean() },
-  /** A passphrase that opens it stays in memory for the calls that follow. `by`: the name of this account. */
+  /** A correct passphrase stays in memory for later calls. `by` is the name of the current user account. */
   'prove.recognise': {
     params: z.strictObject({ source: BackupSource, passphrase: Typed.optional() }),
     result: z.object({ backup: RecognisedBackup, by: z.string() }),
   },
-  /** Of the newest copy, unless `copy` names one or the auditor's `words` choose one. */
+  /** Tests the latest backup, unless `copy` names one or the auditor's `words` select one. */
   'prove.start': {
     params: z.strictObject({
       source: BackupSource,
@@ -95,7 +98,7 @@ export const PROVE_METHODS = {
   'prove.activity': { params: none, result: z.object({ activity: ProveActivity.nullable() }) },
   'prove.stop': { params: none, result: none },
   'prove.dismiss': { params: none, result: none },
-  /** Newest first. */
+  /** Latest first. */
   'prove.list': {
     params: none,
     result: z.object({
@@ -105,15 +108,15 @@ export const PROVE_METHODS = {
     }),
   },
   'prove.get': { params: id, result: ProofView },
-  /** Since when it fails, or since when `table` is empty. */
+  /** Searches for the first backup that fails, or the first in which `table` is empty. */
   'prove.search': { params: id.extend({ table: z.string().nullable() }), result: none },
-  /** `id` is that of a comparison. */
+  /** `id` is a comparison id. */
   'prove.accept': { params: id.extend({ by: Filled }), result: none },
   'prove.page': { params: id, result: z.object({ copy: z.string(), html: z.string() }) },
   'prove.write': { params: id.extend({ path: z.string() }), result: Written },
-  /** Writes a ready recovery into a folder; never over a file. */
+  /** Writes a template to a folder. Existing files are never overwritten. */
   'prove.starter': { params: id.extend({ name: z.string(), into: Filled }), result: Written },
-  /** Null unless the system says that it is active. */
+  /** Returns null unless the operating system reports the schedule as active. */
   'timer.view': { params: none, result: TimerView.nullable() },
   'timer.set': {
     params: z.strictObject({

@@ -1,4 +1,7 @@
-/** Proving a backup that has no runbook yet: what is there, what came back, and what is kept of it. Counts and dates, never rows. */
+/**
+ * Schemas for testing a backup that has no runbook yet: what was found, what was restored and what is saved. They
+ * contain counts and dates, never rows.
+ */
 import { z } from 'zod';
 import { BackupEngine } from './check.ts';
 import { KnownAnswer } from './known-answer.ts';
@@ -11,13 +14,13 @@ import { Comparison } from './comparison.ts';
 
 const Count = z.int().nonnegative();
 
-/** What a content calls its things: `tables` are its groups, and their `rows` its items. */
+/** The format's own terms for `tables` (`group`) and for their `rows` (`item`). */
 export const Units = z.object({ group: z.string(), item: z.string() });
 export type Units = z.infer<typeof Units>;
 
-/** Where a backup is, and where what opens it is found. It holds no secret, so it can be recorded. */
+/** The location of a backup and of its credentials. It contains no secrets, so it is safe to record. */
 export const BackupSource = z.object({
-  /** An absolute path, a pattern or an `s3://` address. */
+  /** An absolute path, a glob pattern or an `s3://` URL. */
   at: z.string(),
   endpoint: z.string().optional(),
   region: z.string().optional(),
@@ -30,17 +33,17 @@ export const BackupSource = z.object({
 });
 export type BackupSource = z.infer<typeof BackupSource>;
 
-/** A file, a snapshot or a backup set. */
+/** A restore point: a file, a snapshot or a backup set. */
 export const DatedCopy = z.object({
   name: z.string(),
   size: Count,
   made_at: Timestamp,
-  /** Its whole path or address; a snapshot or a backup set has none. */
+  /** Full path or URL. Absent for a snapshot or a backup set. */
   at: z.string().optional(),
 });
 export type DatedCopy = z.infer<typeof DatedCopy>;
 
-/** What lies in the named place and is not proven, for one reason. `names` are the first few of `count`. */
+/** Files at the given location that were skipped for the same reason. `names` lists the first few of `count`. */
 export const PassedOver = z.object({
   reason: z.enum(['unfinished', 'unreadable', 'too-many', 'unknown-kind', 'too-deep', 'note']),
   names: z.array(z.string()),
@@ -50,48 +53,57 @@ export type PassedOver = z.infer<typeof PassedOver>;
 
 export const RecognisedBackup = z.object({
   source: BackupSource,
-  /** What people would call it: "shop". */
+  /** Display name, such as "shop". */
   name: z.string(),
-  /** "PostgreSQL 16 dump, 1.2 GB, made 9 h ago; 41 older copies" */
+  /** For example "PostgreSQL 16 dump, 1.2 GB, created 9 h ago; 41 older backups". */
   summary: z.string(),
-  /** Null while it is encrypted and nothing opens it. */
+  /** Null if the backup is encrypted and no key is available. */
   engine: BackupEngine.nullable(),
-  /** Of the server that it was made from: "16.4". */
+  /** Version of the source server, such as "16.4". */
   version: z.string().nullable(),
-  /** Encryption and compression, from the outside in: `['age', 'gzip']`. */
+  /** Encryption and compression layers, outermost first, such as `['age', 'gzip']`. */
   layers: z.array(z.string()),
-  /** How it is encrypted, as `cipher.answer` of a check takes it. */
+  /** The encryption, in the format of a check's `cipher.answer`. */
   cipher: KnownAnswer.optional(),
-  /** What its format says, so that no screen asks for the kind. Proofs of older versions have none of these three. */
+  /**
+   * These three fields come from the format, so that screens need not branch on the kind. Absent in results from older
+   * versions.
+   */
   units: Units.optional(),
   is_encrypted: z.boolean().optional(),
   may_hold_databases: z.boolean().optional(),
-  /** Finds these copies and tomorrow's, and no other backup of the same folder. */
+  /** Matches current and future backups of this series, but no other backup in the same folder. */
   pattern: z.string(),
-  /** Newest first. */
+  /** Latest first. */
   copies: z.array(DatedCopy),
-  /** Patterns of the other backups in the same place. */
+  /** Patterns for the other backup series at the same location. */
   others: z.array(z.string()),
-  /** Folders of plain files in the same place. They do not make the address ambiguous. */
+  /** Folders of plain files at the same location. They do not make the path ambiguous. */
   other_folders: z.array(z.string()).optional(),
-  /** Signs in the place that a newer copy is missing, or that a backup is not proven. The proof of the newest copy is at best a warning then. */
+  /**
+   * Signs that a newer backup is missing or that a backup at this location is not verified. With any of these, the best
+   * result for the latest backup is a warning.
+   */
   warnings: z.array(z.string()).optional(),
   passed_over: z.array(PassedOver).optional(),
-  /** The other backups in the same repository, each as `source.stanza` takes it. */
+  /** The other backup series in the same repository, as values for `source.stanza`. */
   other_stanzas: z.array(z.string()).optional(),
-  /** Also when the one that was given does not open it; `summary` says so then. */
+  /** Also set if the given credential is wrong, in which case `summary` says so. */
   needs: z.enum(['passphrase', 'key', 'store-keys']).nullable(),
 });
 export type RecognisedBackup = z.infer<typeof RecognisedBackup>;
 
-/** A table, a collection, or a folder of an archive, whose rows are its files. */
+/** A table, a collection, or a folder in an archive (where files count as rows). */
 export const CountedTable = z.object({
   name: z.string(),
   rows: Count,
-  /** The query that counted, as the `assert` of a check takes it. */
+  /** The count query, in the format of a check's `assert`. */
   query: z.string(),
   newest: z.object({ at: Timestamp, column: z.string(), query: z.string() }).nullable(),
-  /** Of a table of an inner database or archive: its path in the copy, and what it counts. `query` is one of that part. */
+  /**
+   * For a table in a nested database or archive, the path of that part in the backup. `units` and `query` then refer to
+   * that part.
+   */
   part: z.string().optional(),
   units: Units.optional(),
 });
@@ -108,13 +120,16 @@ export const ProofProgress = z.object({
 });
 export type ProofProgress = z.infer<typeof ProofProgress>;
 
-/** Why this copy was taken. It is recorded before the restore begins. */
+/** Why this restore point was selected. It is recorded before the restore starts. */
 export const CopyChoice = z.object({
   by: z.enum(['newest', 'person', 'chance', 'search', 'auditor']),
-  /** What the auditor brought. */
+  /** The seed words that the auditor supplied. */
   words: z.string().optional(),
   among: Count,
-  /** Of the auditor's pick: the copy's place in `list` (a blob of names, oldest first), and which try this is for the backup. */
+  /**
+   * For an auditor's selection: the position in `list` (a blob of names, oldest first) and the attempt number for this
+   * backup.
+   */
   draw: z.object({ position: Count, attempt: Count, list: z.object({ sha256: z.string(), size: Count }) }).optional(),
 });
 export type CopyChoice = z.infer<typeof CopyChoice>;
@@ -137,19 +152,22 @@ export const BackupProof = z.object({
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
   summary: z.string(),
   level: ProofLevel.nullable(),
-  /** As of a backup check: proof levels, times, the projection to full size, the reason of `unknown`. */
+  /**
+   * Same format as for a backup check: verification levels, timings, the full-size estimate and the reason for
+   * `unknown`.
+   */
   evidence: Evidence,
-  /** Those of the copy itself, the largest first, then those of its parts. */
+  /** The backup's own tables, largest first, followed by those of its nested parts. */
   tables: z.array(CountedTable),
-  /** Proofs of older versions have none. */
+  /** Absent in results from older versions. */
   tree: ProofNode.optional(),
-  /** With the copy before; none when no earlier copy was proven on this laptop. */
+  /** Comparison with the previous backup. Absent if no earlier backup was verified on this laptop. */
   comparison: Comparison.optional(),
-  /** `is_sample`: a row that was read for an auditor; nothing was expected of it. */
+  /** `is_sample` marks a row that was read for an auditor and has no expected value. */
   checks: z.array(
     z.object({ title: z.string(), ok: z.boolean(), found: z.string(), is_sample: z.boolean().optional() }),
   ),
-  /** The runbook whose checks were asked. */
+  /** The runbook whose checks were run. */
   runbook: z.string().nullable(),
 });
 export type BackupProof = z.infer<typeof BackupProof>;
@@ -163,7 +181,7 @@ const WHY_PASSED_OVER: Readonly<Record<PassedOver['reason'], string>> = {
   note: 'checksums, logs or notes',
 };
 
-/** One line, or null when nothing was passed over. */
+/** Returns a one-line summary of the skipped files, or null if there are none. */
 export function describePassedOver({ passed_over: all = [] }: Pick<RecognisedBackup, 'passed_over'>): string | null {
   const groups = all.map(({ reason, names, count }) => {
     const more = count > names.length ? ` and ${count - names.length} more` : '';
@@ -172,7 +190,7 @@ export function describePassedOver({ passed_over: all = [] }: Pick<RecognisedBac
   return groups.length === 0 ? null : `Passed over: ${groups.join('; ')}.`;
 }
 
-/** Files in the place that the proof says nothing about; checksums, logs and notes are no data. */
+/** Counts the files at the location that the test does not cover. Checksums, logs and notes are not counted. */
 export function countUncovered({ passed_over: all = [] }: Pick<RecognisedBackup, 'passed_over'>): number {
   return all.reduce((sum, { reason, count }) => sum + (reason === 'note' ? 0 : count), 0);
 }
@@ -184,33 +202,33 @@ export function unitsOf({ units, engine }: Pick<RecognisedBackup, 'units' | 'eng
   return engine === 'mongodump' ? { group: 'collection', item: 'document' } : { group: 'table', item: 'row' };
 }
 
-/** "Table", or "Tables of db/shop.sql": the heading of the column of names. */
+/** Returns the heading of the name column, such as "Table" or "Tables in db/shop.sql". */
 export function titleOfGroup({ part, units: { group } }: TableGroup): string {
   return part === null ? capitalize(group) : `${capitalize(group)}s of ${part}`;
 }
 
-/** The newest entry of a database says more than the time of a file, which may be that of the dump. */
+/** Prefers the latest database entry over a file timestamp, which may only be the time of the dump. */
 export function findNewestEntry(proof: Pick<BackupProof, 'tables' | 'backup' | 'ended_at'>) {
   const dated = groupTables(proof).flatMap(({ units, tables }) =>
     tables.flatMap(({ name, newest }) => (newest === null ? [] : [{ name, isFile: units.item === 'file', ...newest }])),
   );
-  // A date in the future, such as an expiry, says nothing about how fresh the data is.
+  // Ignore future dates, such as expiry dates, because they do not show how fresh the data is.
   const past = dated.filter(({ at }) => Date.parse(at) <= Date.parse(proof.ended_at));
   return past.toSorted((a, b) => Number(a.isFile) - Number(b.isFile) || Date.parse(b.at) - Date.parse(a.at)).at(0);
 }
 
-/** The tables that a runbook's queries can reach. */
+/** Returns the tables that a runbook's queries can access, which excludes those in nested parts. */
 export const ownTables = ({ tables }: Pick<BackupProof, 'tables'>): CountedTable[] =>
   tables.filter(({ part }) => part === undefined);
 
 export interface TableGroup {
-  /** Null for the copy itself. */
+  /** Null for the top-level backup. */
   part: string | null;
   units: Units;
   tables: CountedTable[];
 }
 
-/** By the part that they came from. Databases stand before files, since they are what people look for. */
+/** Groups tables by the part that they came from. Databases come before files, because users look for them first. */
 export function groupTables({ tables, backup }: Pick<BackupProof, 'tables' | 'backup'>): TableGroup[] {
   const groups = new Map<string | null, TableGroup>();
   for (const table of tables) {

@@ -1,28 +1,30 @@
-/** `{{name|sh}}`: a value that stands between quotes of another language stays text there. */
+/**
+ * Escaping filters such as `{{name|sh}}`. They keep a value literal when it appears inside quotes in another language.
+ */
 const QUOTINGS = {
-  /** Between single quotes of a POSIX shell. */
+  /** For a single-quoted POSIX shell string. */
   sh: (text: string) => text.replaceAll("'", String.raw`'\''`),
-  /** Between the single quotes of SQL, and between its double quotes. */
+  /** `sql` is for a single-quoted SQL string, and `sqlname` for a double-quoted identifier. */
   sql: (text: string) => text.replaceAll("'", "''"),
   sqlname: (text: string) => text.replaceAll('"', '""'),
-  /** The same for MySQL, whose names stand between backticks. */
+  /** The MySQL equivalents. MySQL quotes identifiers with backticks. */
   mysql: (text: string) => text.replaceAll('\\', '\\\\').replaceAll("'", "''"),
   mysqlname: (text: string) => text.replaceAll('`', '``'),
-  /** Changes no text. An argument in which such a value is empty is left out. */
+  /** Does not change the text. If the value is empty, the argument that contains it is omitted. */
   optional: (text: string) => text,
 } as const;
 export type Quoting = keyof typeof QUOTINGS;
 
 export const isQuoting = (word: string): word is Quoting => Object.hasOwn(QUOTINGS, word);
 
-/** The name of a table, a database or a role, with its quotes. */
+/** Quotes a table, database or role name as an SQL identifier. */
 export const sqlName = (name: string): string => `"${QUOTINGS.sqlname(name)}"`;
 export const mysqlName = (name: string): string => `\`${QUOTINGS.mysqlname(name)}\``;
 
-/** A text in SQL, with its quotes. */
+/** Quotes text as an SQL string literal. */
 export const sqlText = (text: string): string => `'${QUOTINGS.sql(text)}'`;
 
-/** @param marks as they follow the name, such as `|sql|sh` */
+/** @param marks the filters that follow the name, such as `|sql|sh` */
 export function quoteValue(value: string, marks: string): string {
   return marks
     .split('|')
@@ -30,7 +32,10 @@ export function quoteValue(value: string, marks: string): string {
     .reduce((text, quoting) => QUOTINGS[quoting](text), value);
 }
 
-/** A text with templates as it has to stand between those quotes: its own characters now, its values when they are filled in. */
+/**
+ * Escapes a template for use inside quotes. Literal text is escaped now, and values are escaped when they are
+ * substituted.
+ */
 export function quoteTemplate(text: string, marks: string): string {
   return text.replace(/\{\{\{\{|\{\{([^{}]+)\}\}|[^{]+/gu, (whole, name: string | undefined) => {
     if (name === undefined) return quoteValue(whole, marks);
@@ -38,7 +43,7 @@ export function quoteTemplate(text: string, marks: string): string {
   });
 }
 
-/** For people who read a command before it has values. */
+/** Removes the escaping filters from an unresolved command for display. */
 export function withoutQuotingMarks(text: string): string {
   return text.replace(/(\{\{[\w.-]+)(?:\|[a-z]+)+\}\}/gu, '$1}}');
 }

@@ -1,20 +1,23 @@
-/** What readiness says: the outcome of each check and the state of a runbook. */
+/** Readiness results: the outcome of each check and the overall state of a runbook. */
 import { z } from 'zod';
 import { UnavailableDependency } from './outage.ts';
 import { Id } from './scalars.ts';
 import { ReadinessState } from './vocabulary.ts';
 
-/** The id of a check; of a called runbook's check, `CALL/CHECK`. */
+/** A check id, or `CALL/CHECK` for a check of a called runbook. */
 const CheckPath = z.string();
 
 export const CheckOutcome = z.enum(['pass', 'warn', 'fail', 'unknown', 'overridden']);
 export type CheckOutcome = z.infer<typeof CheckOutcome>;
 
-/** Machine-readable proof behind an outcome. Numbers are integers; for a backup: level, path, sha256, size, age_s, … */
+/**
+ * Machine-readable evidence for an outcome. Numbers are integers. Backup checks record level, path, sha256, size, age_s
+ * and more.
+ */
 export const Evidence = z.record(z.string(), z.json());
 export type Evidence = z.infer<typeof Evidence>;
 
-/** What a backup suffers from, in one word. */
+/** Classifies what is wrong with a backup. */
 export const BackupFault = z.enum([
   'missing',
   'deleted',
@@ -26,11 +29,11 @@ export const BackupFault = z.enum([
   'ransomware',
   'too-old',
   'archived',
-  'unproven', // nothing was found wrong with it, but what would prove the level is not there, such as its checksum
+  'unproven', // no problem found, but something needed to verify the level is missing, such as a checksum
 ]);
 export type BackupFault = z.infer<typeof BackupFault>;
 
-/** What one probe found; a check adds its identity and its age. */
+/** Result of one probe. A check result adds the check's identity and age. */
 export const ProbeResult = z.object({
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
   summary: z.string(),
@@ -38,10 +41,10 @@ export const ProbeResult = z.object({
 });
 export type ProbeResult = z.infer<typeof ProbeResult>;
 
-/** One check with its last result; `checked_at` is null when what it looks at was never checked. */
+/** A check with its latest result. `checked_at` is null if its subject has never been checked. */
 export const CheckResult = z.object({
   id: CheckPath,
-  /** Of a called runbook's check: the id of that runbook. */
+  /** For a check of a called runbook, the id of that runbook. */
   runbook: Id.optional(),
   title: z.string(),
   kind: z.string(),
@@ -54,34 +57,34 @@ export const CheckResult = z.object({
   expires_at: z.string().nullable(),
   duration_ms: z.int().nullable(),
   remedy: z.string().nullable(),
-  suspects: z.array(Id), // of a failed check the most likely first, else as the author has them
+  suspects: z.array(Id), // most likely first if the check failed, otherwise in runbook order
   override: z.object({ by: z.string(), reason: z.string(), at: z.string() }).nullable(),
 });
 export type CheckResult = z.infer<typeof CheckResult>;
 
-/** A program that steps of a live run start, and that is not on this laptop. */
+/** A program that a live run needs but that is not installed on this laptop. */
 export const MissingProgram = z.object({ program: z.string(), steps: z.array(z.string()) });
 export type MissingProgram = z.infer<typeof MissingProgram>;
 
 export const ReadinessReport = z.object({
   runbook: z.object({ id: z.string(), sha256: z.string() }),
-  /** The values that it was judged with, where any were given. */
+  /** The parameters that the checks ran with, if any were given. */
   params: z.record(z.string(), z.string()).optional(),
   state: ReadinessState,
   checks: z.array(CheckResult),
-  dependencies: z.array(UnavailableDependency), // what it depends on and is down
-  missing_runbooks: z.array(Id).optional(), // it calls them, and they are not there or have errors
-  missing_programs: z.array(MissingProgram).optional(), // where they were looked for: by the command "ready"
-  warnings: z.array(z.string()), // stale review, missing RTO, untested drill …
+  dependencies: z.array(UnavailableDependency), // dependencies that are down
+  missing_runbooks: z.array(Id).optional(), // called runbooks that are missing or invalid
+  missing_programs: z.array(MissingProgram).optional(), // only the `ready` command looks for these
+  warnings: z.array(z.string()), // such as a stale review, a missing RTO or an untested exercise
 });
 export type ReadinessReport = z.infer<typeof ReadinessReport>;
 
-/** What a running check says while it works. */
+/** Progress report from a running check. */
 export const CheckProgress = z.object({
   runbook: z.string(),
   check: CheckPath,
-  doing: z.string(), // "reading ampora.dump"
-  done: z.number().optional(), // in `unit`
+  doing: z.string(), // for example "reading ampora.dump"
+  done: z.number().optional(), // measured in `unit`
   total: z.number().optional(),
   unit: z.enum(['bytes', 'items']).optional(),
   eta_s: z.number().optional(),

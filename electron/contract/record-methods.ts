@@ -1,4 +1,4 @@
-/** What the window asks about the record and its reports. */
+/** RPC methods for the audit log and reports. */
 import { z } from 'zod';
 import { Checkpoint, ImportedRun, RecordMatch, RecordVerification } from './record.ts';
 import { Replication, ReplicationRequest } from './replication.ts';
@@ -7,7 +7,7 @@ import { ReportStatus, ReportVerification } from './report-signature.ts';
 import { none } from './method-shapes.ts';
 
 export const RECORD_METHODS = {
-  /** The record of this laptop, or the one that holds a run: the First drill has its own. */
+  /** Verifies this laptop's audit log, or the log that contains `run`, because the demo has its own log. */
   'record.verify': {
     params: z.strictObject({ anchors: z.array(z.string()).optional(), run: z.string().optional() }),
     result: RecordVerification,
@@ -17,24 +17,30 @@ export const RECORD_METHODS = {
     params: z.strictObject({ run: z.string(), path: z.string() }),
     result: z.object({ path: z.string(), sha256: z.string() }),
   },
-  /** Does this paper match? `text`: the words, a note, or what a QR code held; `path`: a file with any of them. */
+  /**
+   * Compares a printed checkpoint with the audit log. `text` is the hash words, a signed note or the content of a QR
+   * code. `path` is a file that contains any of these.
+   */
   'record.match': {
     params: z.strictObject({ text: z.string().optional(), path: z.string().optional() }),
     result: RecordMatch,
   },
-  /** Copies of this laptop's record in a bucket with Object Lock, newest first; `running`: the one that is under way here. */
+  /**
+   * Lists copies of the audit log in an Object Lock bucket, latest first. `running` is the one in progress in this
+   * process.
+   */
   'record.replications': {
     params: none,
     result: z.object({ replications: z.array(Replication), running: z.boolean() }),
   },
-  /** Answers when the copy was read back; progress comes as events. */
+  /** Resolves after the copy has been read back. Progress arrives as events. */
   'record.replicate': { params: ReplicationRequest, result: Replication },
   'record.replicate.stop': { params: none, result: none },
-  /** Imports the evidence bundle of another laptop, to read only. */
+  /** Imports an evidence bundle from another laptop as read-only. */
   'record.import': { params: z.strictObject({ path: z.string() }), result: ImportedRun },
-  /** Each is verified at every call. */
+  /** Lists the imported runs. Each one is verified again on every call. */
   'record.imported': { params: none, result: z.object({ runs: z.array(ImportedRun) }) },
-  /** Of a run of this laptop; those of others are signed where they were held. */
+  /** Only for runs on this laptop. Reports of other runs are signed on the laptop that ran them. */
   'report.status': { params: z.strictObject({ run: z.string() }), result: ReportStatus },
   'report.complete': {
     params: z.strictObject({ run: z.string(), by: z.string(), facts: ReportFacts, reason: z.string().optional() }),

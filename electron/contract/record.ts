@@ -1,4 +1,4 @@
-/** What the record says about itself. */
+/** Schemas for verifying the audit log. */
 import { z } from 'zod';
 import { RunSummary } from './run/summary.ts';
 
@@ -12,10 +12,13 @@ export const RecordVerification = z.object({
 });
 export type RecordVerification = z.infer<typeof RecordVerification>;
 
-/** An evidence bundle: the same, and whose it is. `known` when this data folder or its trust folder holds the signer's key. */
+/**
+ * Verification result for an evidence bundle, with its signer. `known` is true if the signer's key is in this data
+ * folder or its trust folder.
+ */
 export const BundleVerification = RecordVerification.extend({
   run: z.string().nullable(),
-  shown: z.int(), // entries given in full; the others by their hash alone
+  shown: z.int(), // entries included in full; the rest are included by hash only
   files: z.int(),
   signer: z.object({ name: z.string(), vkey: z.string(), known: z.boolean() }).nullable(),
 });
@@ -40,16 +43,16 @@ export const Person = z.object({
 });
 export type Person = z.infer<typeof Person>;
 
-/** What a paper, a note or a picture of a code says about a record, held against the record. */
+/** Result of comparing a printed checkpoint, a signed note or a QR code image with the audit log. */
 export const RecordMatch = z.object({
-  /** `newer`: it speaks of more entries than there are. `other-record`: it is about another laptop's. */
+  /** `newer`: it covers more entries than the log contains. `other-record`: it belongs to another laptop's log. */
   answer: z.enum(['matches', 'differs', 'newer', 'other-record']),
   kind: z.enum(['words', 'note']),
-  /** Entries that it speaks of; null when only words were given and none of the record's sizes has them. */
+  /** Number of entries that it covers. Null if only hash words were given and they match no prefix of the log. */
   size: z.int().nullable(),
   entries: z.int(),
   origin: z.string().nullable(),
-  /** `time` of a cosignature, RFC 3339. `holds` null: the key is not known here. */
+  /** `time` is the RFC 3339 time of a cosignature. `holds` is null if the key is unknown on this laptop. */
   signatures: z.array(
     z.object({
       name: z.string(),
@@ -62,7 +65,7 @@ export const RecordMatch = z.object({
 });
 export type RecordMatch = z.infer<typeof RecordMatch>;
 
-/** A checkpoint that somebody else has signed as well. */
+/** A checkpoint that a witness has cosigned. */
 export const CosignedCheckpoint = z.object({
   note: z.string(),
   origin: z.string(),
@@ -74,7 +77,10 @@ export const CosignedCheckpoint = z.object({
 });
 export type CosignedCheckpoint = z.infer<typeof CosignedCheckpoint>;
 
-/** A run of another laptop, from its evidence bundle; to read only. `known`: its signer's key is trusted here. */
+/**
+ * A read-only run imported from another laptop's evidence bundle. `known` is true if the signer's key is trusted on
+ * this laptop.
+ */
 export const ImportedRun = z.object({
   run: z.string(),
   sha256: z.string(),
@@ -83,6 +89,6 @@ export const ImportedRun = z.object({
   ok: z.boolean(),
   known: z.boolean(),
   problems: z.array(z.string()),
-  summary: RunSummary.nullable(), // null when the bundle does not hold any more
+  summary: RunSummary.nullable(), // null if the bundle no longer verifies
 });
 export type ImportedRun = z.infer<typeof ImportedRun>;

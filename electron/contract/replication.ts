@@ -1,31 +1,36 @@
-/** Copies of the record in an object store whose versions nobody can delete before their time. */
+/**
+ * Replication of the audit log to an object store, where versions cannot be deleted until their retention period ends.
+ */
 import { z } from 'zod';
 import { Period } from './scalars.ts';
 
-/** One attempt, from its two events in the journal. Times RFC 3339 UTC, sizes in bytes. */
+/** One replication attempt, built from its two journal events. Times are RFC 3339 UTC, and sizes are in bytes. */
 export const Replication = z.object({
-  id: z.string(), // of the event that announced it
-  /** `open`: announced, and neither done nor given up: it is under way, or was cut off. `differs`: done, and the check afterwards found problems. */
+  id: z.string(), // id of the start event
+  /**
+   * `open`: started but has no result, so it is running or was interrupted. `differs`: completed, but verification
+   * found problems.
+   */
   state: z.enum(['open', 'done', 'differs', 'failed']),
-  to: z.string(), // s3://BUCKET/PREFIX, as it was asked for
-  folder: z.string(), // s3://BUCKET/PREFIX/LAPTOP-KEYID: where this laptop's record lies
-  endpoint: z.string().nullable(), // null: AWS itself
+  to: z.string(), // s3://BUCKET/PREFIX, as requested
+  folder: z.string(), // s3://BUCKET/PREFIX/LAPTOP-KEYID, where this laptop's log is stored
+  endpoint: z.string().nullable(), // null for AWS
   by: z.string().nullable(),
   started_at: z.string(),
   ended_at: z.string().nullable(),
-  entries: z.int(), // up to which entry
-  signed: z.int(), // up to which entry a checkpoint signs them; less than `entries` while the device key is locked
-  objects: z.int().nullable(), // that make up the copy
+  entries: z.int(), // last entry included
+  signed: z.int(), // last entry covered by a checkpoint; less than `entries` while the device key is locked
+  objects: z.int().nullable(), // total objects in the copy
   created: z.int().nullable(),
-  bytes: z.int().nullable(), // of them, by this attempt
-  locked_until: z.string().nullable(), // the earliest end of a lock among them
-  credentials: z.string().nullable(), // where the keys came from
-  problems: z.array(z.string()), // what the check afterwards found
-  reason: z.string().nullable(), // of a failed one
+  bytes: z.int().nullable(), // uploaded by this attempt
+  locked_until: z.string().nullable(), // earliest lock expiry among the objects
+  credentials: z.string().nullable(), // source of the access keys
+  problems: z.array(z.string()), // found by the verification after the upload
+  reason: z.string().nullable(), // why the attempt failed
 });
 export type Replication = z.infer<typeof Replication>;
 
-/** What a person asks for. `credentials`: as an S3 check names them; `retain`: how long no version can be deleted. */
+/** `credentials` has the same format as in an S3 check. `retain` is how long versions are protected from deletion. */
 export const ReplicationRequest = z.strictObject({
   to: z.string().max(1100),
   endpoint: z.string().max(500).optional(),
@@ -35,5 +40,5 @@ export const ReplicationRequest = z.strictObject({
 });
 export type ReplicationRequest = z.infer<typeof ReplicationRequest>;
 
-export const ReplicationProgress = z.object({ doing: z.string(), done: z.int(), total: z.int() }); // objects
+export const ReplicationProgress = z.object({ doing: z.string(), done: z.int(), total: z.int() }); // counted in objects
 export type ReplicationProgress = z.infer<typeof ReplicationProgress>;

@@ -1,6 +1,6 @@
 /**
- * What only a person knows about a run and the report must hold. Given after the run, journaled as `report.completed`; a
- * later word corrects an earlier one and never erases it.
+ * Report details that cannot be measured and must be entered by a person. They are entered after the run and journaled
+ * as `report.completed`. A later entry corrects an earlier one but never erases it.
  */
 import { z } from 'zod';
 import { Id } from './scalars.ts';
@@ -8,7 +8,7 @@ import { TypedDay, TypedTimestamp } from './typed-time.ts';
 
 export const Severity = z.enum(['critical', 'high', 'medium', 'low']);
 export const RecoveryTrigger = z.enum(['incident', 'scheduled', 'change']);
-/** What a run was held as, where its mode alone does not say. */
+/** The declared type of a run, if its mode alone does not determine it. */
 export const DeclaredRunType = z.enum(['restore test', 'escrow verification']);
 export const ReportRole = z.enum([
   'operator',
@@ -23,7 +23,7 @@ export type ReportRole = z.infer<typeof ReportRole>;
 
 export const MAX_LINE_LENGTH = 500;
 
-/** One line, as it stands in the report. */
+/** A single line of report text. */
 export const ReportLine = z
   .string()
   .trim()
@@ -61,7 +61,7 @@ const SaidFinding = z.strictObject({
 });
 
 export const ReportFacts = z.strictObject({
-  type: z.literal('restore test').optional(), // of a rehearsal
+  type: z.literal('restore test').optional(), // only for a rehearsal
   severity: Severity.optional(),
   trigger: RecoveryTrigger.optional(),
   quarter: z
@@ -111,7 +111,7 @@ export type ReportFacts = z.infer<typeof ReportFacts>;
 export type ReportFactName = keyof ReportFacts;
 export const REPORT_FACT_NAMES = ReportFacts.keyof().options;
 
-/** Where each fact stands in the report. */
+/** Maps each fact to its field path in the report. */
 export const REPORT_FACT_FIELDS: Readonly<Record<ReportFactName, string>> = {
   type: 'identity.type',
   severity: 'identity.severity',
@@ -137,11 +137,11 @@ export const REPORT_FACT_FIELDS: Readonly<Record<ReportFactName, string>> = {
   next_due: 'approval.next_due',
 };
 
-/** Who said it, and when. */
+/** Who entered a value, and when. */
 export const Attribution = z.object({ by: z.string(), at: z.string() });
 export type Attribution = z.infer<typeof Attribution>;
 
-/** A fact that was said again: what it was before stays. */
+/** A correction of a fact. The previous value is preserved. */
 export const FactCorrection = z.object({
   field: z.string(),
   was: z.string(),

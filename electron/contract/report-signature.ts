@@ -1,19 +1,19 @@
-/** Signatures under a report: who, as what, over which revision; and what a check of them found. */
+/** Report signatures (signer, role and revision) and the result of verifying them. */
 import { z } from 'zod';
 
-/** One signature. Every field but `vkey` stands in the note that was signed. */
+/** All fields except `vkey` are part of the signed note. */
 export const ReportSignature = z.object({
-  person: z.string(), // id
+  person: z.string(), // person id
   name: z.string(),
-  role: z.string(), // operator, witness, compliance-officer, or another that the runbook lets sign
+  role: z.string(), // operator, witness, compliance-officer, or another role that the runbook allows
   at: z.string(),
-  enrolled_at: z.string(), // after the outage: the person was not known here when it began
-  note: z.string(), // C2SP signed note: the person's signature and this device's
-  vkey: z.string(), // of the person
+  enrolled_at: z.string(), // shows whether the signer was enrolled before the incident started
+  note: z.string(), // C2SP signed note with the signatures of the person and this device
+  vkey: z.string(), // the person's verifier key
 });
 export type ReportSignature = z.infer<typeof ReportSignature>;
 
-/** A revision is frozen when it is signed first. `sha256` is the digest that its signatures name. */
+/** A revision is frozen when it is first signed. `sha256` is the digest that its signatures cover. */
 export const RevisionSignatures = z.object({
   number: z.int(),
   sha256: z.string(),
@@ -22,14 +22,17 @@ export const RevisionSignatures = z.object({
 });
 export type RevisionSignatures = z.infer<typeof RevisionSignatures>;
 
-/** Where the report of a run stands. */
+/** The signing status of a run's report. */
 export const ReportStatus = z.object({
   run: z.string(),
-  over: z.boolean(), // only then it can be signed
-  /** The newest issued revision; `current` when nothing was recorded since. */
+  over: z.boolean(), // the report can only be signed after the run has ended
+  /** The latest issued revision. `current` is true if nothing has been recorded since. */
   issued: RevisionSignatures.extend({ current: z.boolean() }).nullable(),
   earlier: z.array(RevisionSignatures),
-  /** Roles that this runbook's report is signed in, each with who may: enrolled, not revoked, not signed yet; the last operator first. */
+  /**
+   * The signing roles for this report, each with its eligible signers: enrolled, not revoked and not yet signed. The
+   * last operator is listed first.
+   */
   roles: z.array(
     z.object({
       role: z.string(),
@@ -38,7 +41,7 @@ export const ReportStatus = z.object({
       may: z.array(z.object({ id: z.string(), name: z.string() })),
     }),
   ),
-  /** Fields that nobody has said and nothing has measured. */
+  /** Fields that have been neither entered nor measured. */
   open: z.array(z.string()),
 });
 export type ReportStatus = z.infer<typeof ReportStatus>;
@@ -47,12 +50,15 @@ export const ReportVerification = z.object({
   ok: z.boolean(),
   run: z.string(),
   revision: z.int(),
-  sha256: z.string(), // of the canonical bytes, recomputed
-  /** `known`: the key is that of a person enrolled here, or one that was trusted by name. */
+  sha256: z.string(), // recomputed from the canonical bytes
+  /** `known` is true if the key belongs to a person enrolled on this laptop or was explicitly trusted. */
   signatures: z.array(
     z.object({ name: z.string(), role: z.string(), at: z.string(), holds: z.boolean(), known: z.boolean() }),
   ),
-  /** Only of a signed page, which has no run and no revision; null when its signature cannot be read. */
+  /**
+   * Only set for a standalone signed document, such as a test report, which has no run or revision. Null if its
+   * signature cannot be parsed.
+   */
   page: z.object({ title: z.string(), at: z.string() }).nullable().optional(),
   device: z.object({ name: z.string(), known: z.boolean() }).nullable(),
   problems: z.array(z.object({ kind: z.string(), message: z.string() })),

@@ -1,7 +1,7 @@
 /**
- * The report of a run: the source of every format. Its fourteen groups are those that auditors ask for
- * (DORA Art. 11, 12, 25; ISO 22301 §8.5; NIST SP 800-34, 800-84 §6.5; HSEEP; PCI DSS 3.7; SOC 2 A1.3).
- * `null` says that the record does not hold it, an empty list that there was none; nothing is made up.
+ * The report of a run, from which all output formats are generated. Its fourteen sections are the ones that auditors
+ * ask for (DORA Art. 11, 12, 25; ISO 22301 §8.5; NIST SP 800-34, 800-84 §6.5; HSEEP; PCI DSS 3.7; SOC 2 A1.3).
+ * `null` means that the audit log has no data, and an empty list means that there were none. Values are never guessed.
  */
 import { z } from 'zod';
 import { RecordedHotWash } from './after-action.ts';
@@ -30,10 +30,13 @@ import { ExerciseOutcome } from './tabletop/result.ts';
 const Seconds = z.number().nullable();
 const Instant = z.string().nullable();
 const Text = z.string().nullable();
-/** Of a person's knowledge; null when nobody said it. */
+/** Entered by a person, or null if not provided. */
 const Said = z.array(z.string()).nullable();
 
-/** `simulated`: in a tabletop exercise. `other-laptop`: given before a takeover, and its key is in that laptop's bundle. */
+/**
+ * `simulated`: given in a tabletop exercise. `other-laptop`: given before a takeover, so the key is in that laptop's
+ * bundle.
+ */
 export const ApprovalSignature = z.discriminatedUnion('state', [
   z.object({ state: z.literal('valid'), note: z.string(), vkey: z.string() }),
   z.object({ state: z.enum(['invalid', 'simulated', 'other-laptop']) }),
@@ -50,38 +53,38 @@ export const ReportStep = z.object({
   verdict: z.enum(['pass', 'fail', 'not executed', 'simulated', 'open']),
   target_s: Seconds,
   measured_s: Seconds,
-  /** As the plan stood when the run began: the critical path over budgets and earlier measured times. */
+  /** The schedule at the start of the run, from the critical path over budgets and previously measured times. */
   planned_start: Instant,
   planned_end: Instant,
   started_at: Instant,
   finished_at: Instant,
   tool_s: z.number(),
-  human_s: z.number(), // waited for people
+  human_s: z.number(), // time spent on manual work
   executor: Text,
-  /** A refusal has no signature, and neither have the reports of the releases f91b718 and 85f2703. */
+  /** `signature` is absent for a rejection and in reports from releases f91b718 and 85f2703. */
   approvers: z.array(ApprovalView.extend({ signature: ApprovalSignature.optional() })),
   commands: z.array(z.array(z.string())), // resolved and masked
   place: z.string().optional(),
-  /** Of a step with several commands. */
+  /** Set for a step with several commands. */
   actions: z
     .array(z.object({ title: z.string(), commands: z.array(z.array(z.string())), done: z.boolean() }))
     .optional(),
-  /** Of a step with a table: what stands for each `‹COLUMN›` of its commands. */
+  /** For a step with a table, the values substituted for each `‹COLUMN›` in its commands. */
   rows: z.array(z.object({ values: z.record(z.string(), z.string()), done: z.boolean() })).optional(),
-  /** `version`: what readiness found of the same program; null when no check looked. */
+  /** `version` is the version that the readiness checks found, or null if no check covered the program. */
   tools: z.array(z.object({ program: z.string(), version: Text, sha256: Text })),
   exit_codes: z.array(z.int()),
   output: z.object({ sha256: z.string(), size: z.int() }).nullable(),
   assertions: z.array(AssertionResult),
   attempts: z.int(),
   point_of_no_return: z.boolean(),
-  said: z.string().optional(), // the last lines that its program printed, where it did not succeed
-  deviation: Text, // override, skip, defer, by hand, retry …, with its reason
-  there: StepOrigin.optional(), // on the laptop from which the run was taken over
+  said: z.string().optional(), // last lines of output, if the program failed
+  deviation: Text, // override, skip, deferral, manual completion, retry etc., with the reason
+  there: StepOrigin.optional(), // set if the step ran on the original laptop before a takeover
 });
 export type ReportStep = z.infer<typeof ReportStep>;
 
-/** A line of the operator's list. `steps`: also those of ways that were not taken. */
+/** A stage of the run. `steps` includes steps on branches that were not taken. */
 export const ReportLine = z.object({
   number: z.int(),
   title: z.string(),
@@ -94,26 +97,26 @@ export type ReportLine = z.infer<typeof ReportLine>;
 
 const LeftOutStep = z.object({ id: StepPath, number: z.int(), title: z.string(), why: z.string() });
 
-/** One escrowed key that was touched: what a verification or a use of it has to say of itself (PCI DSS 3.7.6–3.7.8). */
+/** An escrowed key that was verified or used, with the details that PCI DSS 3.7.6–3.7.8 requires. */
 export const EscrowedKey = z.object({
   key: z.string(),
   version: Text,
   at: Instant,
   purpose: Text,
-  level: Text, // L0 … L5
-  strength: Text, // of the proof: authenticated, structural, none
-  commitment: z.enum(['match', 'no match']).nullable(), // of the rebuilt key
+  level: Text, // L0 to L5
+  strength: Text, // verification strength: authenticated, structural or none
+  commitment: z.enum(['match', 'no match']).nullable(), // whether the reconstructed key matches its public hash
   quorum: z.object({ needed: z.int(), present: z.int(), verified: z.int().nullable() }).nullable(),
   shares: z.array(
     z.object({
-      index: z.string(), // the share's x
+      index: z.string(), // share number (x)
       custodian: Text,
       commitment: z.enum(['match', 'no match']).nullable(),
-      seal_before: Text, // number and state of the bag
+      seal_before: Text, // bag number and seal condition
       seal_after: Text,
     }),
   ),
-  destruction: Text, // of the material that was rebuilt
+  destruction: Text, // how the reconstructed key material was destroyed
   witnesses: z.array(z.string()),
   result: z.string(),
 });
@@ -137,7 +140,10 @@ const Identity = z.object({
     reviewed: z.string(),
     signature: SignatureState,
   }),
-  /** Of the program that began the run; `bundle_sha256` of its signed package, null beside a version when it ran from its source. */
+  /**
+   * The Blackstart build that started the run. `bundle_sha256` identifies its signed package. It is null, with
+   * `version` set, if Blackstart ran from source.
+   */
   blackstart: z.object({ version: Text, bundle_sha256: Text }),
 });
 
@@ -161,7 +167,7 @@ const Objectives = z.object({
   classes: z.array(z.object({ title: z.string(), rto_s: Seconds, rpo_s: Seconds })),
 });
 
-/** `from` and `to`: first and last seen in the record, or as somebody said. */
+/** `from` and `to` are the person's first and last appearance in the audit log, or were entered manually. */
 export const ReportPerson = z.object({
   id: Text,
   name: z.string(),
@@ -197,7 +203,7 @@ const ReportData = z.object({
       size: z.number().nullable(),
       level: z.string(),
       checked_at: Instant,
-      /** The number of the step that put this copy in place. Without it, the copy was only checked. */
+      /** Number of the step that restored this backup. Absent if the backup was only checked. */
       restored_by: z.int().optional(),
     }),
   ),
@@ -211,11 +217,11 @@ const Results = z.object({
   rto: Target,
   rpo: Target,
   clocks: z.object({ tool_s: z.number(), human_s: z.number(), blocked_s: z.number() }),
-  /** Null when no target was measured, or the run did not end well enough to be judged. */
+  /** Null if no objective was measured, or if the run did not get far enough to be evaluated. */
   met: z.boolean().nullable(),
-  verdict: z.string(), // one sentence, also the headline
+  verdict: z.string(), // one sentence, also used as the headline
   verdict_by: z.string(),
-  outcome: ExerciseOutcome.optional(), // of a tabletop
+  outcome: ExerciseOutcome.optional(), // tabletop exercises only
 });
 
 export const ReportMessage = z.object({
@@ -232,30 +238,33 @@ export type ReportMessage = z.infer<typeof ReportMessage>;
 const Integrity = z.object({
   entries: z.int(),
   head: z.object({ size: z.int(), hash: z.string() }),
-  /** The newest signed checkpoint: what paper and other laptops can hold against the record. */
+  /** The latest signed checkpoint, which printouts and other laptops can compare with the audit log. */
   checkpoint: z.object({ size: z.int(), hash: z.string(), words: z.string(), note: z.string() }).nullable(),
-  /** Others who have signed a checkpoint of this record, up to so many entries. */
+  /** Witnesses that have cosigned a checkpoint of this audit log. `size` is the number of entries covered. */
   witnessed: z.array(z.object({ name: z.string(), size: z.int(), at: Instant })),
-  checkpoints: z.array(z.object({ seq: z.int(), at: z.string(), reason: z.string() })), // of this run
-  signatures: z.array(z.object({ what: z.string(), key: z.string() })), // who signs this run's record
+  checkpoints: z.array(z.object({ seq: z.int(), at: z.string(), reason: z.string() })), // checkpoints made during this run
+  signatures: z.array(z.object({ what: z.string(), key: z.string() })), // the keys that sign this run's audit log
   verified: z.boolean().nullable(),
   device: z.string(),
-  device_key: z.string().optional(), // what guards it, in words; when it was locked during the run
+  device_key: z.string().optional(), // how the key is protected; set if it was locked during the run
   clock: z.object({
-    source: Text, // what a check or a person compared it with
+    source: Text, // the reference that a check or a person compared the clock with
     offset_s: z.number().nullable(),
-    /** Over the run, within one boot: what the wall clock and the time since boot each say it took. */
+    /** Duration of the run within one boot, by the wall clock and by the monotonic clock. */
     wall_ms: z.int().nullable(),
     monotonic_ms: z.int().nullable(),
     events: z.array(z.object({ at: z.string(), what: z.string() })),
   }),
   masked: z.array(z.string()),
   attachments: z.array(AttachmentView),
-  /** Its files must carry a signature over their bytes. Reports of the releases f91b718 and 85f2703 lack this field. */
+  /**
+   * If set, the report files must carry a signature over their bytes. Absent in reports from releases f91b718 and
+   * 85f2703.
+   */
   files_signed: z.literal(true).optional(),
 });
 
-/** A report that was signed earlier must stay valid, so what the view gained since is optional here. */
+/** Fields that were added to the view later are optional here, so that previously signed reports stay valid. */
 export const ReportedExercise = ExerciseView.partial({ end_ms: true, in_debrief: true }).extend({
   injects: z.array(InjectView.partial({ for: true, questions: true, note: true, after: true })),
 });
@@ -264,14 +273,14 @@ export type ReportedExercise = z.infer<typeof ReportedExercise>;
 export const Report = z.object({
   blackstart_report: z.literal(1),
   generated_at: z.string(),
-  generated_with: z.string(), // version of Blackstart: another one may draw the same report in another way
-  /** Of a live run: its whole outage, with the other attempts. Reports of earlier versions lack it. */
+  generated_with: z.string(), // Blackstart version; other versions may render the same report differently
+  /** For a live run, the whole incident, including other attempts. Absent in reports from earlier versions. */
   outage: OutageSummary.optional(),
   identity: Identity,
   scope: Scope,
   objectives: Objectives,
   people: z.array(ReportPerson),
-  /** The operator changed. `signed`: both signatures hold under the keys of the two. Absent where one led the run throughout. */
+  /** Operator handovers. `signed` is true if both operators' signatures are valid. Absent if there was no handover. */
   handovers: z.array(HandoverView.extend({ signed: z.boolean() })).optional(),
   activation: Activation,
   readiness: z.object({
@@ -281,15 +290,18 @@ export const Report = z.object({
   }),
   execution: z.array(ReportStep),
   not_executed: z.array(z.object({ id: StepPath, title: z.string(), why: z.string() })),
-  lines: z.array(ReportLine).optional(), // absent in reports of earlier versions
-  /** Of a rehearsal: steps of its way that did not succeed as a live run would do them; and the steps of other ways. */
+  lines: z.array(ReportLine).optional(), // absent in reports from earlier versions
+  /**
+   * For a rehearsal: `not_proven` lists steps on its path that did not succeed the way a live run would execute them,
+   * and `not_taken` lists steps on other branches.
+   */
   not_proven: z.array(LeftOutStep.extend({ proven_by: z.string() })).optional(),
   not_taken: z.array(LeftOutStep).optional(),
   data: ReportData,
   results: Results,
   communications: z.object({
     messages: z.array(ReportMessage),
-    /** In vain: nobody was reached. Absent where every try found somebody. */
+    /** Failed contact attempts. Absent if every attempt reached someone. */
     tried: z
       .array(z.object({ audience: z.string(), channel: z.string(), whom: z.string(), at: z.string(), by: z.string() }))
       .optional(),
@@ -301,12 +313,12 @@ export const Report = z.object({
   approval: z.object({
     author: z.string(),
     reviewer: Text,
-    reviewed: z.string(), // the runbook, as it says
-    compliance: ReportSignature.nullable(), // the newest signature of the compliance officer
+    reviewed: z.string(), // review date stated in the runbook
+    compliance: ReportSignature.nullable(), // the compliance officer's latest signature
     retention: Text,
     next_due: Instant,
-    revision: z.object({ number: z.int(), issued_at: Instant }), // not issued: a draft
-    /** Under this revision. Its digest is taken without them: each of them names it. */
+    revision: z.object({ number: z.int(), issued_at: Instant }), // a revision that is not issued is a draft
+    /** Signatures on this revision. They are excluded from the digest, because each of them contains it. */
     signatures: z.array(ReportSignature),
     earlier: z.array(RevisionSignatures),
     corrections: z.array(FactCorrection),
@@ -319,11 +331,14 @@ export const Report = z.object({
     lanes: z.array(z.object({ step: StepPath, lane: z.int(), number: z.int() })),
     injects: z.array(z.object({ id: z.string(), title: z.string(), at: z.string(), by: z.string() })),
   }),
-  /** What a person said, by field (`activation.criterion_met`): it is shown apart from what was measured. */
+  /**
+   * Attribution of manually entered fields, keyed by path (`activation.criterion_met`). These are shown separately from
+   * measured values.
+   */
   said: z.record(z.string(), Attribution),
-  exercise: ReportedExercise.nullable().optional(), // of a tabletop
-  /** Of a tabletop: those of `findings` that it found itself. Reports of earlier versions lack it. */
+  exercise: ReportedExercise.nullable().optional(), // tabletop exercises only
+  /** For a tabletop exercise, the subset of `findings` that it raised. Absent in reports from earlier versions. */
   improvement_plan: z.array(ReportActionItem).optional(),
-  taken_over: TakeoverOrigin.optional(), // from another laptop
+  taken_over: TakeoverOrigin.optional(), // set if the run was taken over from another laptop
 });
 export type Report = z.infer<typeof Report>;

@@ -1,4 +1,4 @@
-/** What a restore to a place that stays has done. Names and counts, never rows or passwords. */
+/** Result of a restore to a permanent target. It contains names and counts, never rows or passwords. */
 import { z } from 'zod';
 import { DatedCopy } from './prove.ts';
 
@@ -6,25 +6,28 @@ const Count = z.int().nonnegative();
 
 export const BackupRestore = z.object({
   id: z.string(),
-  /** Of the backup: "shop". */
+  /** Backup name, such as "shop". */
   name: z.string(),
   copy: DatedCopy,
-  /** A folder, an SQLite file, or the address of a database. */
+  /** A folder, an SQLite file or a database URL. */
   to: z.string(),
   only: z.string().nullable(),
-  /** `fail`: the backup is damaged. `unknown`: this laptop or the target is to blame, or the restore was stopped. */
+  /**
+   * `fail`: the backup is corrupt. `unknown`: the problem is on this laptop or the target, or the restore was
+   * cancelled.
+   */
   outcome: z.enum(['pass', 'warn', 'fail', 'unknown']),
-  /** How much of what was asked for is in the target now. It can be all, although a dump among the files is damaged. */
+  /** How much of the requested data is now in the target. It can be `all` even if a dump among the files is corrupt. */
   written: z.enum(['all', 'some', 'nothing']),
   summary: z.string(),
-  /** The archives and dumps inside the backup that the data came from. */
+  /** The nested archives and dumps that the data came from. */
   parts: z.array(z.string()),
-  /** In a folder. */
+  /** Set for a restore to a folder. */
   files: z.object({ count: Count, bytes: Count }).nullable(),
   tables: z.array(z.object({ name: z.string(), rows: Count })),
-  /** What a person should know, each as whole sentences. */
+  /** Notes for the user, as full sentences. */
   notes: z.array(z.string()),
-  /** Lines for a shell that do the same with stock programs. A line that begins with # is a comment. */
+  /** Equivalent shell commands that use only standard tools. Lines that start with # are comments. */
   commands: z.array(z.string()),
 });
 export type BackupRestore = z.infer<typeof BackupRestore>;

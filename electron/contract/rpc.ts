@@ -1,4 +1,4 @@
-/** The frames between page and engine. The shell passes them on and never reads them. */
+/** RPC frames between the renderer and the engine. The shell forwards them without parsing them. */
 import { z } from 'zod';
 import { ErrorEnvelope } from './errors.ts';
 
@@ -9,11 +9,11 @@ export const Response = z.union([
   z.object({ id: z.int(), error: ErrorEnvelope }),
 ]);
 export type Response = z.infer<typeof Response>;
-/** Events go in batches: at most one a frame. */
+/** Events are batched, with at most one batch per display frame. */
 export const EventBatch = z.object({ events: z.array(z.unknown()) });
 export type EventBatch = z.infer<typeof EventBatch>;
 
-/** The narrow port that both sides speak through; a MessagePort, a child's IPC channel or a test's pair. */
+/** The minimal transport that both sides use: a MessagePort, a child process's IPC channel, or a port pair in tests. */
 export interface Port {
   post(frame: Request | Response | EventBatch): void;
   onFrame(listener: (frame: unknown) => void): void;

@@ -1,4 +1,4 @@
-/** What the window asks about runs, incidents and exercises. */
+/** RPC methods for runs, incidents and exercises. */
 import { z } from 'zod';
 import { HotWash, RecordedHotWash } from './after-action.ts';
 import { Person } from './record.ts';
@@ -15,7 +15,7 @@ import { ClosingAnswers } from './closing.ts';
 import { PlaceTest } from './place-tests.ts';
 import { ExercisePaper } from './tabletop/papers.ts';
 
-/** A parameter as the Start screen asks for it. */
+/** A parameter prompt on the Start screen. */
 export const ParamQuestion = z.object({
   name: z.string(),
   type: z.string(),
@@ -28,15 +28,18 @@ export const ParamQuestion = z.object({
 });
 export type ParamQuestion = z.infer<typeof ParamQuestion>;
 
-/** What a start would lead to. */
+/** Preview of what starting a run would do. */
 export const StartOutlook = z.object({
   copies: z.array(CopySlot),
   expected_s: z.number().nullable(),
-  /** The rehearsal would run a database server outside a sandbox, so a person has to agree. */
+  /** The rehearsal would run a database server outside a sandbox, so the user must confirm. */
   is_unisolated: z.boolean().optional(),
-  /** The first check that keeps it from being ready. */
+  /** The first check that prevents the runbook from being ready. */
   doubt: z.string().nullable(),
-  /** The open one that a live run would join. `is_own`: this system is in it already, so its time holds. */
+  /**
+   * The open incident that a live run would join. If `is_own` is true, this system is already part of it and its start
+   * time applies.
+   */
   outage: z
     .object({ id: z.string(), outage_at: z.string(), what: z.string().nullable(), is_own: z.boolean() })
     .nullable(),
@@ -46,7 +49,7 @@ export type StartOutlook = z.infer<typeof StartOutlook>;
 const Values = z.record(z.string(), z.string());
 
 export const RUN_METHODS = {
-  /** What was said at the end of a run; null when nobody has. */
+  /** Returns the debrief of a run, or null if none was recorded. */
   'run.hot-wash': { params: z.strictObject({ run: z.string() }), result: RecordedHotWash.nullable() },
   'run.say-hot-wash': {
     params: z.strictObject({ run: z.string(), by: z.string(), said: HotWash }),
@@ -57,9 +60,9 @@ export const RUN_METHODS = {
     result: StartOutlook.extend({
       questions: z.array(ParamQuestion),
       of_places: z.array(z.string()),
-      of_tests: z.array(z.string()), // the values on which `run.test-places` depends
-      confirm: z.array(z.string()).optional(), // parameters that the runbook wants looked at
-      fixed: z.array(z.string()).optional(), // those that the mode sets, whatever is given
+      of_tests: z.array(z.string()), // parameters that `run.test-places` depends on
+      confirm: z.array(z.string()).optional(), // parameters that the runbook asks the user to confirm
+      fixed: z.array(z.string()).optional(), // parameters that the mode sets, overriding any input
       signature: SignatureState,
       readiness: ReadinessState,
       operators: z.array(Person),
@@ -67,12 +70,14 @@ export const RUN_METHODS = {
       needs: z.array(z.enum(['operator', 'unsigned', 'not-ready', 'params', 'outage'])),
     }),
   },
-  /** Looks at the places at which a live run with these values would act. With `run`, in place of those of that run. */
+  /**
+   * Tests the targets that a live run would use with these parameters. With `run`, they override that run's parameters.
+   */
   'run.test-places': {
     params: z.strictObject({ id: z.string(), params: Values, run: z.string().optional() }),
     result: z.object({ tests: z.array(PlaceTest) }),
   },
-  /** Proves one copy with the checks of its runbook. */
+  /** Tests one restore point with the checks of its runbook. */
   'run.prove-copy': {
     params: z.strictObject({ id: z.string(), check: z.string().nullable(), copy: z.string(), by: z.string() }),
     result: z.object({ summary: z.string() }),
@@ -96,7 +101,10 @@ export const RUN_METHODS = {
     }),
     result: z.object({ run: z.string() }),
   },
-  /** Goes on with an imported run of a laptop that has failed. `params`: values that are others here. */
+  /**
+   * Takes over a run that was imported from a failed laptop. `params` contains the parameters that differ on this
+   * laptop.
+   */
   'run.takeover': {
     params: z.strictObject({
       run: z.string(),
@@ -111,8 +119,8 @@ export const RUN_METHODS = {
     }),
     result: z.object({ run: z.string() }),
   },
-  'incident.list': { params: none, result: z.object({ incidents: z.array(IncidentView) }) }, // the open ones first
-  /** `id`: also a unique beginning of it, or `last`. */
+  'incident.list': { params: none, result: z.object({ incidents: z.array(IncidentView) }) }, // open incidents first
+  /** `id` can also be a unique prefix or `last`. */
   'incident.view': { params: id, result: IncidentView },
   'incident.open': {
     params: z.strictObject({
@@ -125,7 +133,10 @@ export const RUN_METHODS = {
     }),
     result: IncidentView,
   },
-  /** Adds runbooks, or changes their dependencies and their place in the order. `after`: runbooks or systems of the incident; `place` counts from 1. */
+  /**
+   * Adds runbooks, or changes their dependencies and position. `after` lists runbooks or systems in the incident.
+   * `place` is the 1-based position.
+   */
   'incident.add': {
     params: z.strictObject({
       id: z.string(),
@@ -152,7 +163,7 @@ export const RUN_METHODS = {
     }),
     result: IncidentView,
   },
-  /** Oldest first. Without `id`, those of all incidents. */
+  /** Lists runs, oldest first. Without `id`, lists the runs of all incidents. */
   'incident.runs': { params: id.partial(), result: z.object({ runs: z.array(RunView) }) },
   'incident.report': { params: id, result: z.object({ html: z.string() }) },
   'incident.write': {
@@ -162,7 +173,10 @@ export const RUN_METHODS = {
   'run.correct-outage': { params: OutageCorrectionRequest, result: RunView },
   'run.list': { params: none, result: z.object({ runs: z.array(RunSummary) }) },
   'run.view': { params: z.strictObject({ run: z.string() }), result: RunView },
-  /** `runbook`: which text counts where it was edited meanwhile (`edited` of the view); the old one by default. */
+  /**
+   * `runbook` selects which version to use if the runbook was edited (see `edited` in the view). Defaults to the old
+   * version.
+   */
   'run.resume': {
     params: z.strictObject({
       run: z.string(),
@@ -173,7 +187,10 @@ export const RUN_METHODS = {
     result: RunView,
   },
   'run.command': { params: z.strictObject({ run: z.string(), command: RunCommand }), result: RunView },
-  /** Output of the newest attempt: the stored, masked bytes. While a tool runs, `run.output` events follow on. `offset` is that of the first byte, later than was asked for where the older ones are kept no more. */
+  /**
+   * Returns the stored, masked output of the latest attempt. While a program is running, further output arrives as
+   * `run.output` events. The returned `offset` is greater than the requested one if older output has been discarded.
+   */
   'run.output': {
     params: z.strictObject({ run: z.string(), step: StepOrTerminal, offset: z.int(), length: z.int().max(1_048_576) }),
     result: z.object({ offset: z.int(), bytes: z.instanceof(Uint8Array), size: z.int() }),
@@ -182,6 +199,6 @@ export const RUN_METHODS = {
     params: z.strictObject({ run: z.string(), paper: ExercisePaper }),
     result: z.object({ html: z.string() }),
   },
-  /** Injects that fit any runbook. */
+  /** Lists the built-in injects, which work with any runbook. */
   'tabletop.stock': { params: none, result: z.object({ injects: z.array(InjectBlock) }) },
 } as const;

@@ -1,4 +1,7 @@
-/** A run as others see it: the stable JSON document (`RUN` of the command line) and the richer view of the page. */
+/**
+ * External representations of a run: the stable JSON document (`RUN` on the command line) and the richer view for the
+ * renderer.
+ */
 import { z } from 'zod';
 import { AssertionResult } from './assertion.ts';
 import { ChannelName } from './notification-channel.ts';
@@ -38,7 +41,7 @@ export type StepStatus = z.infer<typeof StepStatus>;
 
 const Seconds = z.number().nullable();
 
-/** The laptop on which a step was done, of a run that was taken over. */
+/** The laptop on which a step ran before the run was taken over. */
 export const StepOrigin = z.object({ device: z.string(), run: z.string(), head: z.string(), state: StepStatus });
 export type StepOrigin = z.infer<typeof StepOrigin>;
 
@@ -54,21 +57,27 @@ export const RunStepDocument = z.object({
   human_s: z.number(),
   exit_codes: z.array(z.int()),
   assertions: z.array(AssertionResult),
-  /** What must hold and could not be judged, in words, because the step was done by hand. Absent without any. */
+  /**
+   * Descriptions of the assertions that could not be evaluated because the step was done manually. Absent if there are
+   * none.
+   */
   unjudged: z.array(z.string()).optional(),
-  /** The window that the runbook sets, counted from the outage; `met` is null while it is open. Absent without one. */
+  /**
+   * The step's time window, relative to the incident start. `met` is null until it is decided. Absent if the runbook
+   * sets no window.
+   */
   due: z.object({ after: z.string().nullable(), by: z.string().nullable(), met: z.boolean().nullable() }).optional(),
   reason: z.string().optional(),
-  /** The last lines that the step's program printed, where it did not succeed; masked. */
+  /** Last lines of masked output, if the step's program failed. */
   said: z.string().optional(),
-  there: StepOrigin.optional(), // done on the laptop from which the run was taken over
+  there: StepOrigin.optional(), // set if the step ran on the original laptop before a takeover
 });
 export type RunStepDocument = z.infer<typeof RunStepDocument>;
 
 export const RunDocument = RunHead.extend({ steps: z.array(RunStepDocument) });
 export type RunDocument = z.infer<typeof RunDocument>;
 
-/** A stretch of time for the timeline; `to` is null while it lasts. */
+/** An interval on the timeline. `to` is null while it is ongoing. */
 export const TimelineSpan = z.object({
   what: z.enum(['tool', 'human', 'blocked', 'approval', 'halted']),
   step: StepPath,
@@ -96,28 +105,31 @@ export const AttachmentView = z.object({
   step: StepPath.nullable(),
 });
 
-/** A way to notify an audience, with what stands against it now. */
+/** A notification channel of an audience, with its current availability. */
 export const ChannelView = z.object({
-  name: z.string(), // the kind, with the address where an audience has several of a kind
+  name: z.string(), // the kind, plus the address if the audience has several of that kind
   kind: ChannelName,
   address: z.string().nullable(),
-  dead: z.string().nullable(), // the service because of which it is down
-  tried: z.array(z.object({ at: z.string(), whom: z.string() })), // in vain, since somebody was reached last
-  next: z.boolean(), // the one to take now
+  dead: z.string().nullable(), // the down service that makes the channel unavailable
+  tried: z.array(z.object({ at: z.string(), whom: z.string() })), // failed attempts since the last successful contact
+  next: z.boolean(), // the channel to try next
 });
 export type ChannelView = z.infer<typeof ChannelView>;
 
-/** Who is to be notified, how often, and what. */
+/** An audience, with its notification schedule and message draft. */
 export const AudienceView = z.object({
   id: Id,
   title: z.string(),
-  cadence: z.string(), // in words
-  condition: z.string().nullable(), // of the runbook, as written
-  wanted: z.boolean().nullable(), // null: whether the condition holds is open
-  /** On the clock of the run: in a tabletop the exercise's, H+0:00 being the outage. Null when nothing is due by itself. */
+  cadence: z.string(), // display text
+  condition: z.string().nullable(), // as written in the runbook
+  wanted: z.boolean().nullable(), // null if the condition cannot be evaluated yet
+  /**
+   * Time on the run's clock. In a tabletop this is the exercise clock, where H+0:00 is the incident start. Null if no
+   * update is scheduled.
+   */
   due_at: z.string().nullable(),
-  due_in_s: z.number().nullable(), // from the moment of the view; negative when it is late
-  /** `at` by the real clock; `late_s` null where nothing was due. */
+  due_in_s: z.number().nullable(), // relative to when the view was built; negative if overdue
+  /** `at` is real time. `late_s` is null if the message had no due time. */
   told: z.array(
     z.object({
       at: z.string(),
@@ -128,8 +140,8 @@ export const AudienceView = z.object({
     }),
   ),
   channels: z.array(ChannelView),
-  draft: z.string(), // a subject stands on a line of its own before the text
-  unknown: z.array(z.string()), // names in the draft that have no value
+  draft: z.string(), // may start with a subject line
+  unknown: z.array(z.string()), // variables in the draft that have no value
 });
 export type AudienceView = z.infer<typeof AudienceView>;
 
@@ -143,23 +155,28 @@ export const HandoverView = z.object({
 });
 export type HandoverView = z.infer<typeof HandoverView>;
 
-/** One step as the Run screen shows it; masked. */
+/** A step as shown on the Run screen, with secrets masked. */
 export const StepView = RunStepDocument.extend({
   title: z.string(),
   number: z.int(),
   phase: z.string(),
-  lane: z.int(), // 0 = main
+  lane: z.int(), // 0 is the main lane
   role: z.string().nullable(),
-  prose: z.string(), // Markdown, templates resolved
+  prose: z.string(), // Markdown with templates resolved
   needs: z.array(StepPath),
   point_of_no_return: z.boolean(),
   waiting_for: WaitingFor.nullable(),
   waiting_since: z.string().nullable(),
-  /** The program as it will run or ran: one argv per stage of a pipe, secrets as `‹secret NAME, N bytes›`. */
+  /**
+   * The command that will run or has run, as one argv per pipeline stage. Secrets appear as `‹secret NAME, N bytes›`.
+   */
   commands: z.array(z.array(z.string())),
-  /** Where the step acts, for people. */
+  /** Display name of the step's target. */
   place: z.string().optional(),
-  /** Of a step with a table or with several actions. With a table, `commands` says `‹COLUMN›` where the rows differ. */
+  /**
+   * Set for a step with a table or several actions. With a table, `commands` has `‹COLUMN›` placeholders where the rows
+   * differ.
+   */
   rows: z
     .array(
       z.object({
@@ -171,21 +188,26 @@ export const StepView = RunStepDocument.extend({
       }),
     )
     .optional(),
-  /** What the step sets in its program's environment; secrets as above. */
+  /** Environment variables that the step sets, with secrets masked as above. */
   env: z.record(z.string(), z.string()),
-  /** Secrets of the step that a person typed, as their prompts name them: one may have been wrong. Absent without any. */
+  /**
+   * Prompt labels of the secrets that the user typed for this step, any of which may be wrong. Absent if there are
+   * none.
+   */
   typed_secrets: z.array(z.string()).optional(),
-  /** Programs that this laptop did not have at the last try. */
+  /** Programs that were not found on the last attempt. */
   missing: z.array(z.string()),
-  /** The folders in which the first of them was looked for, if no file there has its name. */
+  /** The folders searched for the first missing program, if none contains a file with that name. */
   searched: z.array(z.string()).optional(),
-  /** The step's own alternative in words, and what has to be down for it; null when it has none. */
+  /**
+   * Description of the step's fallback and the services that must be down to trigger it. Null if it has no fallback.
+   */
   other_way: z.object({ when_dead: z.array(z.string()), words: z.string() }).nullable(),
   simulated: z.boolean(),
-  expected: z.array(z.string()), // assertions before they are judged, in words
+  expected: z.array(z.string()), // descriptions of the assertions, before evaluation
   output: z.object({ sha256: z.string(), size: z.int() }).nullable(),
   last_output_at: z.string().nullable(),
-  quiet_since: z.string().nullable(), // set when the quiet alarm has gone off
+  quiet_since: z.string().nullable(), // set once the no-output warning has fired
   pid: z.int().nullable(),
   suspects: z.array(
     z.object({
@@ -197,29 +219,32 @@ export const StepView = RunStepDocument.extend({
     }),
   ),
   gotos: z.array(StepPath),
-  fallback: StepPath.optional(), // of a failed step: where its `on_fail` says to continue, while the run still can
+  fallback: StepPath.optional(), // the `on_fail` destination of a failed step, while it is still reachable
   approvals: z.array(ApprovalView),
-  /** `again_of`: the step whose approval is asked once more, because a value has changed since. */
+  /** `again_of` is the step whose approval is requested again because a parameter has changed. */
   approvals_needed: z
     .object({ quorum: z.int(), by: z.array(z.string()), not_self: z.boolean(), again_of: StepPath.optional() })
     .nullable(),
-  /** What Blackstart found when it looked at a step that was interrupted, or that waits for a condition. `holds` is null where it has nothing to check. */
+  /**
+   * Result of inspecting a step that was interrupted or is waiting for a condition. `holds` is null if there is nothing
+   * to check.
+   */
   looked: z
     .object({ holds: z.boolean().nullable(), words: z.string(), is_safe_to_retry: z.boolean().optional() })
     .optional(),
   captures: z.record(z.string(), z.string()),
   forecast: z.object({ start: z.string(), end: z.string() }).nullable(),
   undoable: z.boolean(),
-  not_needed: z.boolean().optional(), // what was decided, or the mode, leaves it out; it will be skipped
-  off_path: z.boolean().optional(), // on a way that is not taken, whether it was skipped already or will be
-  teardown: z.boolean().optional(), // it cleans up, by itself or as a part of a call that does
-  destructive: z.string().optional(), // with lines: what the linter says of a command that is still to run
-  starts_line: z.boolean().optional(), // its start, or the answer to it, lets the rest of its line run
-  restores_service: z.boolean().optional(), // the clock stops with it
-  by_person: z.boolean().optional(), // a person skipped it
-  by_hand: z.boolean().optional(), // succeeded on a person's word, proven as far as `assertions` says
-  tty: z.boolean().optional(), // the tool has a terminal of its own and takes keystrokes
-  /** What the operator is asked, by kind of step. */
+  not_needed: z.boolean().optional(), // will be skipped because of a decision or the mode
+  off_path: z.boolean().optional(), // on a branch that is not taken; already skipped or will be
+  teardown: z.boolean().optional(), // a cleanup step, or part of a call that is one
+  destructive: z.string().optional(), // when pacing by stage, the linter's warning for a pending command
+  starts_line: z.boolean().optional(), // starting or answering it runs the rest of its stage
+  restores_service: z.boolean().optional(), // stops the RTO clock
+  by_person: z.boolean().optional(), // skipped by the operator
+  by_hand: z.boolean().optional(), // marked as done manually; `assertions` shows what was verified
+  tty: z.boolean().optional(), // the program runs in its own terminal and accepts input
+  /** The prompt for the operator, by step kind. */
   asks: z
     .discriminatedUnion('kind', [
       z.object({
@@ -249,65 +274,65 @@ export const StepView = RunStepDocument.extend({
 });
 export type StepView = z.infer<typeof StepView>;
 
-/** What of a run's runbook was edited since the run began, or since its text was taken over last. */
+/** Changes to a run's runbook since the run started or since an edit was last adopted. */
 export const EditedRunbook = z.object({
-  runbooks: z.array(z.object({ id: z.string(), before: z.string(), now: z.string() })), // SHA-256 of the texts
-  changed: z.array(StepPath), // have not run yet: the new text would count for them
+  runbooks: z.array(z.object({ id: z.string(), before: z.string(), now: z.string() })), // SHA-256 of each version
+  changed: z.array(StepPath), // not run yet, so the new version would apply
   added: z.array(StepPath),
   removed: z.array(StepPath),
-  done: z.array(StepPath), // have run as the old text says, and stay as they are
-  problem: z.string().nullable(), // why the new text cannot be taken over
+  done: z.array(StepPath), // already run under the old version and not affected
+  problem: z.string().nullable(), // why the new version cannot be adopted
 });
 export type EditedRunbook = z.infer<typeof EditedRunbook>;
 
 export const NoteView = z.object({ at: z.string(), by: z.string(), text: z.string(), step: StepPath.nullable() });
 
-/** What one Enter starts in a run with lines. */
+/** Whether Enter starts a whole stage (`lines`) or a single step. */
 export const LinePace = z.enum(['lines', 'steps']);
 
-/** All that the Run screen shows, recomputed from the journal's events. */
+/** Everything that the Run screen shows, derived from the journal events. */
 export const RunView = RunDocument.extend({
   title: z.string(),
   system: z.string(),
-  seq: z.int(), // of the last event that is applied
+  seq: z.int(), // sequence number of the last applied event
   signature: z.string(),
   operator: z.object({ id: z.string(), name: z.string() }).nullable(),
   present: z.array(z.object({ id: z.string(), name: z.string(), role: z.string() })),
-  /** `started_at`: when a person started the phase as a line. */
+  /** `started_at` is when the operator started the stage. */
   phases: z.array(
     z.object({ id: z.string(), title: z.string(), budget_s: Seconds, started_at: z.string().optional() }),
   ),
-  pace: LinePace.optional(), // absent where the runbook does not ask for lines, and in a tabletop
+  pace: LinePace.optional(), // absent in a tabletop and if the runbook is not paced by stage
   steps: z.array(StepView),
   spans: z.array(TimelineSpan),
   params: z.record(z.string(), z.string()),
-  /** Of a run that is not over and is no tabletop. */
+  /** Only populated for an unfinished run that is not a tabletop exercise. */
   values: z.array(ValueView).default([]),
   changed_values: z.array(ChangedValue).default([]),
   copies: z.array(ChosenCopy).default([]),
   restored: z.array(RestoredCopy).default([]),
   created_roles: z.array(CreatedRole).optional(),
   what: z.string().optional(),
-  aborted: z.string().optional(), // why
-  interruptions: z.int().default(0), // by a crash
-  closing: Closing.optional(), // of its outage
-  /** Where an unplanned command can run; only in a live run. */
+  aborted: z.string().optional(), // the abort reason
+  interruptions: z.int().default(0), // number of crashes
+  closing: Closing.optional(), // set once the incident is closed
+  /** Targets for ad-hoc commands. Only populated in a live run. */
   targets: z.array(CommandTarget).default([]),
   commands: z.array(CommandView).default([]),
   status_updates: z.array(SentStatus).default([]),
   notes: z.array(NoteView),
   attachments: z.array(AttachmentView),
-  dead: z.array(z.string()), // the outage status
-  injects: z.array(z.string()), // fired so far
+  dead: z.array(z.string()), // services that are down
+  injects: z.array(z.string()), // injects fired so far
   survivors: z.array(z.object({ step: StepPath, pid: z.int(), what: z.string() })),
-  current: StepPath.nullable(), // the step that the operator should look at
-  lookout: z.array(z.string()), // overrides, clock jumps, unattended approvals …
-  open_warnings: z.array(z.string()).optional(), // parameters that do not match the server; also the last of `lookout`
-  disk_problem: z.string().optional(), // why nothing can be recorded now; also the first of `lookout`
+  current: StepPath.nullable(), // the step that needs the operator's attention
+  lookout: z.array(z.string()), // warnings such as overrides, clock jumps and unattended approvals
+  open_warnings: z.array(z.string()).optional(), // parameters that do not match the server; also at the end of `lookout`
+  disk_problem: z.string().optional(), // why the journal cannot be written; also first in `lookout`
   begun_at: z.string().optional(),
   restored_at: z.string().nullable(),
-  forecast_restored: z.string().nullable().optional(), // null once it is, or when the run is over
-  /** Until the service is back, if nothing else fails. */
+  forecast_restored: z.string().nullable().optional(), // null once service is restored or the run has ended
+  /** Estimated time until service is restored, assuming no further failures. */
   work_left_s: Seconds.default(null),
   slack_s: Seconds,
   messages: z.array(
@@ -321,18 +346,18 @@ export const RunView = RunDocument.extend({
   audiences: z.array(AudienceView).default([]),
   handovers: z.array(HandoverView).default([]),
   checkpoint_words: z.string().nullable(),
-  exercise: ExerciseView.optional(), // of a tabletop
-  resumable: z.boolean().optional(), // it is not over and nobody works on it: the person who acts next takes it up
-  in_terminal: z.boolean().optional(), // a command works on it, and the window only watches
-  /** Absent while the runbook is as it was. Resume with `runbook: 'new'` takes the edited text over. */
+  exercise: ExerciseView.optional(), // tabletop exercises only
+  resumable: z.boolean().optional(), // unfinished and not owned by a process; the next action resumes it
+  in_terminal: z.boolean().optional(), // owned by a CLI process, so the window is read-only
+  /** Absent if the runbook is unchanged. Resuming with `runbook: 'new'` adopts the edited version. */
   edited: EditedRunbook.optional(),
 });
 export type RunView = z.infer<typeof RunView>;
 
-/** Longest output that may be pasted; what is longer is attached as a file. */
+/** Maximum length of pasted output. Longer output must be attached as a file. */
 export const MAX_PASTED_CHARACTERS = 1024 * 1024;
 
-/** What a step's program printed on another machine, and the status that it ended with. */
+/** Output and exit code of a step's command that was run on another machine. */
 export const PastedResult = z.object({
   output: z.string().max(MAX_PASTED_CHARACTERS, 'More than 1 MiB was pasted; attach it as a file instead.'),
   exit_code: z.int().min(0).max(255),
@@ -342,7 +367,7 @@ export type PastedResult = z.infer<typeof PastedResult>;
 const Words = z.string().max(4000);
 const HANDOVER_WORDS = { done: Words, running: Words, worries: Words };
 
-/** What a person does to a run; the engine answers with the new view or a rejection. */
+/** An operator action on a run. The engine responds with the new view or a rejection. */
 export const RunCommand = z.discriminatedUnion('do', [
   z.object({ do: z.literal('start'), step: StepPath, typed_id: z.string().optional() }),
   z.object({
@@ -356,7 +381,7 @@ export const RunCommand = z.discriminatedUnion('do', [
   z.object({ do: z.literal('approve'), step: StepPath, person: z.string(), passphrase: z.string() }),
   z.object({ do: z.literal('refuse'), step: StepPath, person: z.string(), passphrase: z.string(), reason: z.string() }),
   z.object({ do: z.literal('secret'), step: StepPath, value: z.union([z.string(), z.instanceof(Uint8Array)]) }),
-  /** An escrowed key from files of its shares; the key goes into the run's memory handle alone. */
+  /** Reconstructs an escrowed key from share files. The key is only stored in the run's memory handle. */
   z.object({
     do: z.literal('quorum'),
     step: StepPath,
@@ -364,18 +389,21 @@ export const RunCommand = z.discriminatedUnion('do', [
     passphrase: z.instanceof(Uint8Array).optional(),
   }),
   z.object({ do: z.literal('sent'), step: StepPath, channel: z.string(), reached: z.string(), text: z.string() }),
-  /** An audience was notified by its cadence, at no step's asking. */
+  /** Records a scheduled update to an audience that no step requested. */
   z.object({ do: z.literal('tell'), audience: Id, channel: z.string().min(1), reached: z.string(), text: z.string() }),
-  /** Nobody was reached by a channel: the next one of the audience is due. */
+  /** Records a failed contact attempt, which moves the audience on to its next channel. */
   z.object({ do: z.literal('not-reached'), audience: Id, channel: z.string().min(1), whom: z.string() }),
-  /** The operator changes; both sign what one tells the other. */
+  /** Hands the run over to another operator. Both sign the handover notes. */
   z.object({
     do: z.literal('handover'),
     outgoing: z.object({ person: z.string(), passphrase: z.string() }),
     incoming: z.object({ person: z.string(), passphrase: z.string() }),
     ...HANDOVER_WORDS,
   }),
-  /** `ask_again`: secrets that a person had typed for the step (`typed_secrets`) are forgotten, so that they are asked for again. */
+  /**
+   * `ask_again` discards the secrets that were typed for the step (`typed_secrets`), so that the user is prompted
+   * again.
+   */
   z.object({
     do: z.literal('retry'),
     step: StepPath,
@@ -392,18 +420,18 @@ export const RunCommand = z.discriminatedUnion('do', [
   z.object({ do: z.literal('block'), step: StepPath, reason: z.string() }),
   z.object({ do: z.literal('pace'), pace: LinePace }),
   z.object({ do: z.literal('unblock'), step: StepPath }),
-  /** Processes that a crash left behind: end them, or look again whether they have ended. */
+  /** Kills the processes that a crash left behind, or checks again whether they have exited. */
   z.object({ do: z.literal('survivors'), step: StepPath, then: z.enum(['kill', 'look']) }),
   z.object({ do: z.literal('attest'), step: StepPath, note: z.string() }),
   z.object({ do: z.literal('accept-host-key'), step: StepPath, fingerprint: z.string() }),
-  /** The outage status: the whole set of what is down. */
+  /** Replaces the full set of services that are down. */
   z.object({ do: z.literal('mark-dead'), names: z.array(z.string()) }),
-  z.object({ do: z.literal('inject'), inject: Id }), // tabletop: fire now
-  z.object({ do: z.literal('exercise'), act: FacilitatorAction }), // tabletop: what its facilitator does
+  z.object({ do: z.literal('inject'), inject: Id }), // tabletop only: fires the inject now
+  z.object({ do: z.literal('exercise'), act: FacilitatorAction }), // tabletop only: a facilitator action
   z.object({ do: z.literal('note'), step: StepPath.nullable(), text: z.string() }),
   z.object({ do: z.literal('attach'), step: StepPath.nullable(), path: z.string() }),
   z.object({ do: z.literal('attest-time'), time: Timestamp, source: z.string() }),
-  z.object({ do: z.literal('input'), step: StepOrTerminal, text: z.string() }), // keystrokes for a terminal; never journaled
+  z.object({ do: z.literal('input'), step: StepOrTerminal, text: z.string() }), // terminal input; never journaled
   z.object({ do: z.literal('abort'), reason: z.string() }),
   ...UNPLANNED_COMMANDS,
 ]);

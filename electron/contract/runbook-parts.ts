@@ -1,6 +1,9 @@
 import type { Runbook } from './runbook.ts';
 
-/** The runbooks, each followed by its parts as far as lists read them: id, title, targets, drills and gaps are the part's own. */
+/**
+ * Returns each runbook followed by its parts, for use in lists. A part has its own id, title, objectives, exercises and
+ * known gaps.
+ */
 export function withParts(runbooks: readonly Runbook[]): Runbook[] {
   return runbooks.flatMap(({ parts = [], ...whole }) => [
     whole,

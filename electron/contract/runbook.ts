@@ -1,4 +1,4 @@
-/** A runbook: the blocks of its file, and the whole as the engine reads it and the page shows it. */
+/** Schemas for the blocks in a runbook file, and for the parsed runbook that the engine and the renderer use. */
 import { z } from 'zod';
 import { ChannelName } from './notification-channel.ts';
 import { CheckBlock, CheckKindName } from './check.ts';
@@ -55,19 +55,19 @@ export type InjectExpectation = z.infer<typeof InjectExpectation>;
 export const InjectBlock = z.strictObject({
   id: Id,
   at: z.string().regex(/^(?:manual|H\+\d{1,3}:[0-5]\d)$/u, 'an inject comes at H+0:45 or is manual'),
-  after: Id.optional(), // it comes when this step is over, or at its time if that is earlier
+  after: Id.optional(), // fires when this step finishes, or at `at` if that is earlier
   title: z.string(),
-  for: z.array(z.string().min(1).max(100)).max(10).optional(), // who is asked, such as IT or legal
-  text: z.string().optional(), // read aloud, and shown under the heading
-  see: z.string().optional(), // what participants see as the heading, where the title says too much
-  questions: z.array(z.string()).max(10).optional(), // the participants see them
-  hints: z.array(z.string()).max(10).optional(), // for a table that is stuck; only the facilitator sees them
-  note: z.string().optional(), // only the facilitator sees it
+  for: z.array(z.string().min(1).max(100)).max(10).optional(), // who it is addressed to, such as IT or legal
+  text: z.string().optional(), // read aloud and shown under the heading
+  see: z.string().optional(), // heading for participants, if the title gives too much away
+  questions: z.array(z.string()).max(10).optional(), // visible to participants
+  hints: z.array(z.string()).max(10).optional(), // facilitator only, for when the group is stuck
+  note: z.string().optional(), // facilitator only
   affects: z.array(Id).optional(),
-  affects_kinds: z.array(CheckKindName).optional(), // every check of these kinds
+  affects_kinds: z.array(CheckKindName).optional(), // affects all checks of these kinds
   outcome: z.enum(['fail', 'unknown']).optional(),
-  dead: z.array(Id).optional(), // marked as down when it comes
-  absent: z.array(Id).optional(), // the person who holds one of these roles is not to be reached from then on
+  dead: z.array(Id).optional(), // services to mark as down when it fires
+  absent: z.array(Id).optional(), // roles whose holders become unreachable when it fires
   expect: z.union([InjectExpectation, z.array(InjectExpectation).min(1).max(10)]).optional(),
 });
 export type Inject = z.infer<typeof InjectBlock>;
@@ -97,7 +97,7 @@ const IncludeBlock = z.strictObject({
 const FormerPath = z
   .string()
   .regex(/^(?:[a-z][a-z0-9_-]*\/)*(?:[a-z][a-z0-9_-]*|\*)$/u, 'write STEP, CALL/STEP or CALL/*');
-/** Step ids that answers files may still name. */
+/** Former step ids that answers files can still use. */
 const FormerIdsBlock = z.strictObject({
   renamed: z.record(FormerPath, FormerPath).optional(),
   removed: z.array(FormerPath).optional(),
@@ -106,10 +106,10 @@ const FormerIds = FormerIdsBlock.extend({ checks: z.record(Id, Id).optional() })
 export type FormerIds = z.infer<typeof FormerIds>;
 
 const RenamedValues = z.record(Name, Name).optional();
-/** `former.yaml`, beside a system file: names that command lines and answers files may still use. */
+/** The `former.yaml` file next to a system file. It lists old names that commands and answers files can still use. */
 export const FormerFile = z.strictObject({
   renamed_values: RenamedValues,
-  /** They are accepted and not used. Each has its type, or the list of its choices. */
+  /** Parameters that are accepted but ignored. Each maps to its type or to its list of choices. */
   unused_values: z
     .record(
       Name,
@@ -121,9 +121,9 @@ export const FormerFile = z.strictObject({
     .optional(),
   /** Services that no step depends on any more. They can still be marked as down. */
   unused_services: z.array(Id).optional(),
-  /** Renamed checks, for all runbooks that have the new one. */
+  /** Renamed checks. A mapping applies to every runbook that has the new check. */
   checks: FormerIds.shape.checks,
-  /** By the id of a runbook or of a part. */
+  /** Keyed by runbook id or part id. */
   runbooks: z.record(Id, FormerIds.extend({ renamed_values: RenamedValues })).optional(),
 });
 export type FormerFile = z.infer<typeof FormerFile>;
@@ -134,21 +134,21 @@ const PartBlock = FormerIdsBlock.extend({
   scenario: z.string().optional(),
   lost: z.array(Id).optional(),
   targets: Targets.optional(),
-  /** Known gaps that are listed under the id of the part. Without it, the part shares those of its file. */
+  /** Known gaps listed under the part's id. If omitted, the part inherits those of its file. */
   findings: FindingsBlock.optional(),
   rehearsal_emulates: FrontMatter.shape.rehearsal_emulates,
   roles: FrontMatter.shape.roles,
   drills: FrontMatter.shape.drills,
   steps: z.array(Id).min(1),
-  /** Steps that run in the part whatever their `when` says. */
+  /** Steps that always run in this part, regardless of their `when` condition. */
   always: z.array(Id).optional(),
-  /** The step at which the part's recovery clock stops, where that is not the step of the whole. */
+  /** The step that stops the RTO clock for this part, if it differs from the full runbook's. */
   restores_service: Id.optional(),
   checks: z.array(Id).optional(),
   defaults: z.record(Name, z.string()).optional(),
 });
 export type Part = z.infer<typeof PartBlock>;
-/** What lists and the calendar read of a part. */
+/** The fields of a part that lists and the exercise schedule use. */
 export const PartSummary = PartBlock.pick({
   id: true,
   title: true,
@@ -158,7 +158,7 @@ export const PartSummary = PartBlock.pick({
   rehearsal_emulates: true,
 }).strip();
 
-/** What a `yaml WORD` fence may be, by word. */
+/** The schema for each `yaml TYPE` fenced block, keyed by type. */
 export const BLOCKS = {
   phase: PhaseBlock,
   step: WrittenStep,
@@ -173,7 +173,7 @@ export const BLOCKS = {
 } as const;
 export type BlockType = keyof typeof BLOCKS;
 
-/** Contacts beside a runbook: `contacts.yaml`. */
+/** The `contacts.yaml` file next to a runbook. */
 export const Contacts = z.record(
   Id,
   z.array(
@@ -190,19 +190,24 @@ export const Contacts = z.record(
 );
 export type Contacts = z.infer<typeof Contacts>;
 
-/** One step of the whole: its block, with what its place in the file says. `needs` is resolved (the default filled in). */
+/**
+ * A parsed step: its block, plus the details that follow from its position in the file. `needs` has its default
+ * applied.
+ */
 const StepFields = z.object({
   id: Id,
   title: z.string(),
-  prose: z.string(), // Markdown between the heading and the block, and after it
-  phase: z.string(), // id of the phase
-  line: z.int(), // of the heading
-  sha256: z.string(), // of the step's block: measured times belong to it
+  prose: z.string(), // Markdown before and after the block
+  phase: z.string(), // id of the stage
+  line: z.int(), // line number of the heading
+  sha256: z.string(), // hash of the step's block, used as the key for measured times
   needs: z.array(Id),
   block: StepBlock,
-  /** The block as a rehearsal carries it out, where the step has a place. */
+  /** The block that a rehearsal runs, if the step has a target. */
   rehearsed: StepBlock.optional(),
-  /** Of a step that names a place: a live run spells it out again, with the addresses as values. */
+  /**
+   * The source form of a step that names a target. A live run recompiles it with the target addresses as parameters.
+   */
   written: WrittenStep.optional(),
 });
 export interface Step extends z.infer<typeof StepFields> {
@@ -210,7 +215,7 @@ export interface Step extends z.infer<typeof StepFields> {
 }
 export const Step: z.ZodType<Step> = StepFields;
 
-/** A `##` heading. Without steps it is a section to read. */
+/** A `##` section. A section without steps is only documentation. */
 export const Phase = z.object({
   id: z.string(),
   title: z.string(),
@@ -225,9 +230,9 @@ const CheckFields = z.object({
   id: Id,
   line: z.int(),
   block: CheckBlock,
-  /** Of a check that nobody wrote: the steps that it follows from. */
+  /** For a generated check, the steps that it was derived from. */
   follows: z.array(Id).optional(),
-  /** As of a step. */
+  /** The source form of the check, as for a step. */
   written: WrittenCheck.optional(),
 });
 export interface Check extends z.infer<typeof CheckFields> {
@@ -235,12 +240,12 @@ export interface Check extends z.infer<typeof CheckFields> {
 }
 export const Check: z.ZodType<Check> = CheckFields;
 
-/** A cluster whose context and address a run holds on to. */
+/** A cluster whose context and address are pinned for the duration of a run. */
 export const PinnedPlace = z.object({
   name: Id,
-  /** Prints the context and the address, a line each. */
+  /** Command that prints the context and the address, one per line. */
   ask: z.array(z.string()),
-  /** The same for the context that was pinned. */
+  /** The same command for the pinned context. */
   ask_again: z.array(z.string()),
   kubeconfig: z.string(),
   is_new: z.boolean(),
@@ -250,12 +255,12 @@ export type PinnedPlace = z.infer<typeof PinnedPlace>;
 const OpenedValue = z.union([
   z.object({ place: Id, field: z.string() }),
   z.object({ backup: Id }),
-  /** The address of the health check, with the parameters whose host it follows. */
+  /** The health check URL, with the parameters that its host is derived from. */
   z.object({ follows: z.array(Name) }),
 ]);
 export type OpenedValue = z.infer<typeof OpenedValue>;
 
-/** What a runbook has from its system file, beyond its front matter, steps and checks. */
+/** What a runbook inherits from its system file, in addition to front matter, steps and checks. */
 const SystemShare = z.object({
   file: z.string(),
   title: z.string(),
@@ -269,17 +274,17 @@ const SystemShare = z.object({
     places: true,
     works: true,
   }),
-  /** In a live run: the fields of places, and the copies of backups, that stand in its commands as values. */
+  /** In a live run, the target fields and restore points that are exposed as parameters in its commands. */
   opened: z.record(Name, OpenedValue).optional(),
-  /** Of all values of the system. */
+  /** Names of all parameters of the system. */
   values: z.array(Name),
-  /** Those to which this runbook gives a default of its own. */
+  /** Parameters for which this runbook sets its own default. */
   own: z.array(Name),
-  /** Values that it does not use, as the system declares them. As its parameters they are accepted, and not asked for. */
+  /** System parameters that this runbook does not use. They are accepted but never prompted for. */
   unasked: z.record(Name, Param),
   renamed: z.record(Name, Name),
   unused_services: z.array(Id).optional(),
-  /** Paths on this laptop that its places name: files with keys, and where live data lies. */
+  /** Local paths that the system's targets refer to: key files and the locations of live data. */
   files: z.object({ keys: z.array(z.string()), live: z.array(z.string()) }),
   pins: z.array(PinnedPlace),
   /** Whether `prove --all` starts its application. */
@@ -303,15 +308,15 @@ const RunbookFields = z.object({
   system: SystemShare.optional(),
   former: FormerIds.optional(),
   parts: z.array(PartSummary).optional(),
-  part_of: Id.optional(), // of a part: the id of the whole
+  part_of: Id.optional(), // for a part, the id of the full runbook
 });
-/** It has a name of its own, because written out it is too long for the compiler. */
+/** Declared as a named interface because the inferred type is too long for the compiler. */
 export interface Runbook extends z.infer<typeof RunbookFields> {
   path: string;
 }
 export const Runbook: z.ZodType<Runbook> = RunbookFields;
 
-/** Whether somebody trusted vouches for the bytes of a runbook. */
+/** Whether a trusted key has signed the runbook's exact bytes. */
 export const SignatureState = z.object({
   state: z.enum(['signed', 'unsigned', 'altered', 'untrusted', 'outdated']),
   signers: z.array(z.string()),

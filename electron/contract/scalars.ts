@@ -1,11 +1,11 @@
-/** The scalars that runbooks are written in. They stay text, as in the file; they are read where they are used. */
+/** Scalar types used in runbooks. They are kept as strings, as in the file, and parsed where they are used. */
 import { z } from 'zod';
 import { DAY_S } from './wording.ts';
 
-/** Words that mean something to the language underneath; as a key they reach into every object. */
+/** Keys that are forbidden because they would allow prototype pollution. */
 export const FORBIDDEN_KEYS: ReadonlySet<string> = new Set(['__proto__', 'constructor', 'prototype']);
 
-/** Words that the expressions of `when` keep for themselves, and the built-in names of templates. */
+/** Keywords of `when` expressions, and built-in template variables. */
 export const RESERVED_NAMES: ReadonlySet<string> = new Set([
   'as',
   'break',
@@ -41,7 +41,7 @@ export const Id = z
   .string()
   .regex(/^[a-z][a-z0-9-]{0,63}$/u, 'an id is a-z, 0-9 and "-", begins with a letter, and has at most 64 characters')
   .refine((id) => !FORBIDDEN_KEYS.has(id), 'this word is reserved and cannot be an id');
-/** Names of params, secrets and captures. */
+/** Names of parameters, secrets and captures. */
 export const Name = z
   .string()
   .regex(/^[a-z][a-z0-9_]{0,63}$/u, 'a name is a-z, 0-9 and "_", begins with a letter, and has at most 64 characters')
@@ -58,7 +58,7 @@ export const Duration = z
     'write a duration as 90s, 15m, 4h, 1h30m or 30d',
   );
 
-/** A span of the calendar: a duration, or months and years. */
+/** A calendar period: a duration, or a number of months or years. */
 export const Period = z
   .string()
   .regex(
@@ -70,7 +70,7 @@ export const Size = z
   .string()
   .regex(/^\d{1,9}(?:\.\d{1,3})?(?:B|KiB|MiB|GiB|TiB|kB|MB|GB|TB)$/u, 'write a size as 200MiB or 1GB');
 export const DAY_PATTERN = /^\d{4}-\d{2}-\d{2}$/u;
-/** RFC 3339 date, or date and time with zone. */
+/** An RFC 3339 date, or a date and time with a time zone. */
 export const Day = z
   .string()
   .regex(DAY_PATTERN, 'write a date as 2026-04-25')
@@ -86,7 +86,7 @@ export const Timestamp = z
   );
 export const Sha256 = z.string().regex(/^(?:sha256:)?[0-9a-f]{64}$/u, 'a SHA-256 is 64 hex digits');
 
-/** Seconds of a duration such as `1h30m`. The text must match `Duration`. */
+/** Converts a duration such as `1h30m` to seconds. Throws if the text does not match `Duration`. */
 export function durationSeconds(text: string): number {
   const match = DURATION.exec(text);
   if (match === null) throw new RangeError(`not a duration: ${text}`);
@@ -106,7 +106,7 @@ const UNITS: Readonly<Record<string, number>> = {
   TiB: 2 ** 40,
 };
 
-/** Bytes of a size such as `200MiB`. The text must match `Size`. */
+/** Converts a size such as `200MiB` to bytes. Throws if the text does not match `Size`. */
 export function sizeBytes(text: string): number {
   const match = /^([\d.]+)([A-Za-z]+)$/u.exec(text);
   const unit = UNITS[match?.[2] ?? ''];
@@ -114,7 +114,7 @@ export function sizeBytes(text: string): number {
   return Math.round(Number(match[1]) * unit);
 }
 
-/** The instant that lies a period after `from`, on the UTC calendar; the last day of a short month holds. */
+/** Adds a period to `from` in UTC. The day is clamped to the end of a shorter month. */
 export function addPeriod(from: Date, period: string): Date {
   const calendar = /^(\d+)(mo|y)$/u.exec(period);
   if (calendar === null) return new Date(from.getTime() + durationSeconds(period) * 1000);

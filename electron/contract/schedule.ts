@@ -1,6 +1,7 @@
 /**
- * Schedules as people write them: `4h`, `every day at 3`, `weekdays`, cron's fields with their nicknames, and what systemd, Quartz and
- * the clouds make of them. What counts is the longest gap between two copies; what is not understood is never guessed.
+ * Parses backup schedules: `4h`, `every day at 3`, `weekdays`, cron expressions and their shortcuts, and the systemd,
+ * Quartz and cloud variants. The result is the longest gap between two backups. Unrecognised schedules are never
+ * guessed.
  */
 import { Duration, durationSeconds } from './scalars.ts';
 import { DAY_S } from './wording.ts';
@@ -38,10 +39,10 @@ const COUNTS: Readonly<Record<string, number>> = {
   six: 6,
   twelve: 12,
 };
-/** A time of day, or several; it does not change the gap that days make. */
+/** Matches one or more times of day. They do not affect the gap between days. */
 const AT = String.raw`(?: ?(?:at|from|,|and|utc|gmt|\d{1,2}(?:[:.h]\d{2}){0,2}(?: ?[ap]\.?m\.?)?(?: o'?clock)?|midnight|noon|night))*`;
 
-/** Copies that come without an end, or only when somebody makes one: nothing can be late. */
+/** Continuous and on-demand backups have no schedule, so they can never be late. */
 const WITHOUT_TIMES =
   /^(?:continuous(?:ly)?|streaming|real[- ]?time|on (?:demand|change|request)|manual(?:ly)?|ad[- ]?hoc|none|never|once)$/u;
 
@@ -70,7 +71,7 @@ function readWords(words: string): number | null {
   if (duration.success) return durationSeconds(duration.data);
   const named = new RegExp(`^([a-z]+)(?: on)?(?: ${dayNames()})?${AT}$`, 'u').exec(plain)?.[1];
   if (named !== undefined && Object.hasOwn(NAMED, named)) return NAMED[named] ?? null;
-  // How they lie in the day is not said: 9 and 17 o'clock are twice a day too.
+  // The runs are not necessarily evenly spaced: 09:00 and 17:00 is also "twice a day".
   const times =
     /^(?:once|twice|two|three|four|six|\d{1,2})(?: times)? (?:(?:a|an|per|every|each) ([a-z]+)|(daily|weekly|monthly))$/u.exec(
       plain,
@@ -99,7 +100,7 @@ function dayNames(): string {
   return '(?:sun|mon|tue|wed|thu|fri|sat)[a-z]*';
 }
 
-/** `weekdays at 2`, `mon-fri 02:00`, `Monday, Thursday`, systemd's `Mon..Fri *-*-* 02:00`. */
+/** Parses `weekdays at 2`, `mon-fri 02:00`, `Monday, Thursday` and systemd's `Mon..Fri *-*-* 02:00`. */
 function readDayNames(text: string): number | null {
   const found = new RegExp(
     `^(weekdays?|working days?|workdays?|weekends?|${dayNames()}(?: ?(?:-|\\.\\.|,|&| to | and | through )+ ?${dayNames()})*)(?: \\*-\\*-\\*)?${AT}$`,
@@ -116,21 +117,21 @@ function readDayNames(text: string): number | null {
   return widestGap(range === null ? numbers : cycleOf(numbers[0] ?? 0, numbers[1] ?? 0, 7), 7) * DAY_S;
 }
 
-/** systemd's `*-*-* 02:00:00` and `*-*-01`. */
+/** Parses systemd calendar expressions such as `*-*-* 02:00:00` and `*-*-01`. */
 function readCalendar(text: string): number | null {
   const [, month = '', day = ''] = /^\*-(\*|\d{1,2})-(\*|\d{1,2})(?: [\d:*/,]+)?$/u.exec(text) ?? [];
   if (month === '') return null;
   return month !== '*' ? 366 * DAY_S : day === '*' ? DAY_S : 31 * DAY_S;
 }
 
-/** The fields of cron: five, or six with the seconds first, or as the clouds write them, with a year at the end. */
+/** Parses a cron expression: five fields, six with leading seconds, or the cloud form with a trailing year. */
 function readCron(text: string): number | null {
   const cloud = /^cron\((.*)\)$/u.exec(text)?.[1];
   const fields = (cloud ?? text).split(' ');
   const isField = (field: string): boolean => /^[\d*?,/a-z#-]+$/u.test(field) && !/^[a-z]{4,}/u.test(field);
   const count = fields.findIndex((field) => !isField(field));
   const own = count < 0 ? fields : fields.slice(0, count);
-  // Behind five fields stands the command, and in /etc/crontab the account before it.
+  // The five fields may be followed by the command, and in /etc/crontab by the user before that.
   if (own.length < 5 || (count >= 0 && count !== 5)) return null;
   if (own.length === 5) return cronGap(own);
   if (own.length > 7) return null;
@@ -163,7 +164,7 @@ function cronGap([minute = '', hour = '', day = '', month = '', weekday = '']: r
         days.includes(date.getUTCDate()),
         weekdays.some((value) => value % 7 === date.getUTCDay()),
       ];
-      // Where both are given, cron runs on either.
+      // If both day of month and day of week are set, cron runs when either one matches.
       return (
         months.includes(date.getUTCMonth() + 1) &&
         (isAnyDay || isAnyWeekday ? fitsDay && fitsWeekday : fitsDay || fitsWeekday)
@@ -172,7 +173,7 @@ function cronGap([minute = '', hour = '', day = '', month = '', weekday = '']: r
   });
 }
 
-/** Every value of a field; null when it is written in no form that is known. */
+/** Expands a cron field to its values. Returns null if the syntax is not recognised. */
 function valuesOf(field: string, least: number, most: number, names: readonly string[] = []): number[] | null {
   const found: number[] = [];
   for (const part of field.split(',')) {
@@ -190,7 +191,7 @@ function valuesOf(field: string, least: number, most: number, names: readonly st
   return [...new Set(found)].toSorted((a, b) => a - b);
 }
 
-/** Over five years, so that a leap day is among them. */
+/** Scans five years so that a leap day is included. */
 function longestGap({ minutes, hours, matches }: Times): number | null {
   const within = hours.flatMap((hour) => minutes.map((minute) => hour * 3_600 + minute * 60));
   const [first = 0, last = 0] = [within[0], within.at(-1)];

@@ -1,4 +1,4 @@
-/** The numbered lines of a sheet. The check group of a line is the beginning of the SHA-256 of its digits. */
+/** The numbered lines of a share sheet. Each line's checksum is a prefix of the SHA-256 of its digits. */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import type { SheetLayout } from './escrow-sheets.ts';
@@ -7,32 +7,35 @@ export const CHECK_DIGITS = 4;
 export const SHARE_LINE_DIGITS = 20;
 export const KEY_LINE_DIGITS = 40;
 
-/** What stands before the number of a line: nothing in a share, W in a wrapped key, K in the key of a sealed copy. */
+/** Prefix of a line number: none for a share, W for a wrapped key, and K for the key of a sealed copy. */
 export type LinePrefix = '' | 'W' | 'K';
 
-/** @param digits in lower case, without blanks */
+/** @param digits lowercase, without whitespace */
 export function checkGroupOf(digits: string): string {
   return bytesToHex(sha256(utf8ToBytes(digits))).slice(0, CHECK_DIGITS);
 }
 
-/** Without blanks. Among hex digits the letters O, l and I can only be 0 and 1. */
+/** Removes whitespace and corrects look-alike letters. In hex, O can only mean 0, and l and I can only mean 1. */
 export function typedDigits(text: string): string {
   return text.toLowerCase().replace(/[\s|]/gu, '').replaceAll('o', '0').replace(/[li]/gu, '1');
 }
 
-/** @param line its digits, then its check group */
+/** @param line the digits followed by their checksum */
 export function fitsCheckGroup(line: string): boolean {
   const digits = typedDigits(line);
   return digits.length > CHECK_DIGITS && checkGroupOf(digits.slice(0, -CHECK_DIGITS)) === digits.slice(-CHECK_DIGITS);
 }
 
-/** "1" … "4", "W1" …: every line that a sheet has. */
+/** Returns the labels of all lines on a sheet, such as "1" to "4" and "W1". */
 export function lineLabels({ share_lines: share, key_lines: key }: SheetLayout): string[] {
   const labels = (prefix: LinePrefix, length: number) => Array.from({ length }, (_, at) => `${prefix}${at + 1}`);
   return [...labels('', share), ...labels(share === 0 ? 'K' : 'W', key)];
 }
 
-/** Typed lines as the text that the engine reads. @param number null for a sealed copy */
+/**
+ * Converts typed lines to the text format that the engine parses.
+ * @param number null for a sealed copy
+ */
 export function typedSheetText(
   number: number | null,
   lines: readonly (readonly [label: string, line: string])[],

@@ -1,4 +1,4 @@
-/** What the window asks while it makes an escrow. The key and the sheets stay in the engine's memory. */
+/** RPC methods for setting up a key escrow. The key and the share sheets stay in the engine's memory. */
 import { z } from 'zod';
 import { EscrowKeyId, PlaceOptions, ShareResult, VerificationRecord } from './escrow-register.ts';
 import { MOST_SHEETS, NewKeyKind, SheetTarget } from './escrow-sheets.ts';
@@ -8,7 +8,7 @@ const Bytes = z.instanceof(Uint8Array);
 const Line = z.string().min(1).max(100);
 const Share = z.strictObject({ label: z.string().max(200), bytes: Bytes });
 const Place = PlaceOptions.omit({ system: true }).extend({ at: z.string().min(1).max(1000) });
-/** The number of a sheet that is printed again; default all. */
+/** Number of the sheet to reprint. Defaults to all sheets. */
 const only = z.int().min(1).optional();
 
 export const ChosenKeyView = z.object({
@@ -28,11 +28,11 @@ export const EscrowDraftView = z.object({
 });
 export type EscrowDraftView = z.infer<typeof EscrowDraftView>;
 
-/** What is in memory now. */
+/** The setup state that is currently held in memory. */
 export const MakingView = z.object({
   chosen: ChosenKeyView.nullable(),
   draft: EscrowDraftView.nullable(),
-  /** Sheets that were read back, for the trial on a backup. */
+  /** Sheets that were read back and are held for testing against a backup. */
   held: z.object({ key: z.string(), sheets: z.array(z.int()) }).nullable(),
 });
 export type MakingView = z.infer<typeof MakingView>;
@@ -42,13 +42,13 @@ export type NewKey = z.infer<typeof NewKey>;
 
 export const SHEET_METHODS = {
   'sheets.view': { params: none, result: MakingView },
-  /** `split_problem` says what to install. */
+  /** `split_problem` tells the user what to install. */
   'sheets.programs': {
     params: none,
     result: z.object({ printers: z.array(z.string()), split_problem: z.string().nullable() }),
   },
   'sheets.sample': { params: none, result: z.object({ html: z.string() }) },
-  /** The bytes are overwritten. */
+  /** The key bytes are overwritten after use. */
   'sheets.choose-key': {
     params: z.strictObject({
       key: z.string(),
@@ -74,15 +74,15 @@ export const SHEET_METHODS = {
     result: MakingView,
   },
   'sheets.print': { params: z.strictObject({ printer: z.string(), only }), result: MakingView },
-  /** The sheets with their shares, for the shell to make a PDF of. */
+  /** Returns the sheets as HTML, including the shares, for the shell to convert to PDF. */
   'sheets.pages': { params: z.strictObject({ only }), result: z.object({ html: z.string() }) },
-  /** After printing. A key that was made here is in this one answer, and in no other. */
+  /** Called after printing. A newly generated key is returned in this response only. */
   'sheets.enroll': { params: none, result: z.object({ making: MakingView, new_key: NewKey.nullable() }) },
   'sheets.read': {
     params: z.strictObject({ key: EscrowKeyId, sheet: Share }),
     result: z.object({ making: MakingView, x: z.int().nullable(), result: ShareResult, detail: z.string() }),
   },
-  /** `backups`: for a key that has no set yet. */
+  /** `backups` is for a key that has no backup set yet. */
   'sheets.prove': {
     params: z.strictObject({ key: EscrowKeyId, backups: z.string().nullable(), by: z.string().min(1).max(200) }),
     result: VerificationRecord,

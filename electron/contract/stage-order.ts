@@ -1,60 +1,63 @@
-/** The one action of a `restore` step that is no stock command: it chooses a copy of a backup, fetches it and reads it to its end. */
+/**
+ * The only action of a `restore` step that is not a standard command. It selects a restore point, fetches it and reads
+ * it in full.
+ */
 import { z } from 'zod';
 import { BackupToProve } from './check.ts';
 import { Id, Name } from './scalars.ts';
 
-/** Its texts are templates, and one that is empty counts as not given. */
+/** The strings are templates. An empty string counts as unset. */
 export const StageOrder = z.strictObject({
-  /** Of the backup, in the system file. */
+  /** Name of the backup in the system file. */
   name: Id,
   backup: BackupToProve,
-  /** While one of these is down, the copy comes from `or_at`. */
+  /** If any of these services is down, the backup is fetched from `or_at`. */
   needs_alive: z.array(Id),
   secrets: z.array(Name),
   before: z.string(),
   copy: z.string().optional(),
-  /** False: the place must be new or empty. */
+  /** If false, the target must be empty or must not exist. */
   replace: z.boolean().optional(),
-  /** A query for the time of the newest row. */
+  /** Query that returns the timestamp of the latest row. */
   newest: z.string(),
   into: z.enum(['postgres', 'mysql', 'mongodb', 'sqlite', 'folder']),
   /** The dump creates its own databases. */
   all_databases: z.literal(true).optional(),
-  /** The name or the path of the live place, also in a rehearsal. It chooses among the databases or folders of a copy. */
+  /** Name or path of the live target, even in a rehearsal. It selects among the databases or folders in the backup. */
   known_as: z.string(),
-  /** The same of the place that is written. */
+  /** Name or path of the target that is actually written. */
   target: z.string(),
   owner: z.string(),
-  /** The place is a folder that the run makes for its own work. */
+  /** The target is a working folder that the run creates. */
   is_new: z.literal(true).optional(),
   /** Each fact is captured as PREFIX_FACT. */
   prefix: Name,
 });
 export type StageOrder = z.infer<typeof StageOrder>;
 
-/** What the action finds out. */
+/** The facts that the action captures. */
 export const STAGE_FACTS = [
   'copy',
-  'source', // the address of the copy
+  'source', // path or URL of the backup
   'made_at',
   'bytes',
   'sha256', // empty for a folder or a snapshot
-  'amount', // "3 tables with 1,204 rows"
+  'amount', // for example "3 tables with 1,204 rows"
   'newest_at',
   'newest_of', // `row` or `copy`
-  'staged', // the folder with `data`, and for a server `counts.sql` and `roles.sql`
-  'form', // `archive`, `sql` or `folder`; of files `folder` or `files`
-  'new', // the name under which it is loaded: the same for all attempts
-  'kept', // the name for what is there: another for each attempt
-  'owners', // whose they become: as the `backup` says, as the `place` says, or as what is `present`
-  'main_owner', // who owns most in the backup
+  'staged', // folder that contains `data`, plus `counts.sql` and `roles.sql` for a server
+  'form', // `archive`, `sql` or `folder`; for files, `folder` or `files`
+  'new', // name that the data is loaded under; the same for all attempts
+  'kept', // name that the existing data is preserved under; unique per attempt
+  'owners', // source of ownership: the `backup`, the target (`place`) or the existing data (`present`)
+  'main_owner', // the most common owner in the backup
   'encoding',
-  'databases', // the names of those that the dump creates
+  'databases', // names of the databases that the dump creates
   'files',
-  'mode', // of the folder, where the backup has it
-  'staged_sha256', // of an SQLite file
+  'mode', // permissions of the folder, if the backup stores them
+  'staged_sha256', // for an SQLite file
 ] as const;
 export type StageFact = (typeof STAGE_FACTS)[number];
 
-/** Captured by the last action: the name under which what was there is kept, or `nothing`. */
+/** Captured by the last action: the name under which the previous data is preserved, or `nothing`. */
 export const PREVIOUS = 'previous';

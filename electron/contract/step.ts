@@ -1,4 +1,4 @@
-/** Steps as a run carries them out. What an author may write beyond this is in `written-step.ts`. */
+/** Compiled steps, as a run executes them. The additional forms that authors can write are in `written-step.ts`. */
 import { z } from 'zod';
 import { Argv, Assertion, WaitUntil } from './assertion.ts';
 import { Probe } from './check.ts';
@@ -28,21 +28,21 @@ export type Capture = z.infer<typeof Capture>;
 export const ModeWord = z.enum(['run', 'simulate', 'skip']);
 const ModeRule = z.union([ModeWord, z.strictObject({ run: Argv }), z.strictObject({ pipe: z.array(Argv).min(2) })]);
 
-/** Where a step acts. */
+/** The target that a step acts on. */
 const StepPlace = z.strictObject({
   name: Id,
-  /** For people; a template. */
+  /** Display name, as a template. */
   title: z.string(),
-  /** The kind of step that its author wrote, where that is not `run`. */
+  /** The step kind in the source, if it is not `run`. */
   does: z.string().optional(),
-  /** Of a rehearsal: all that the step changes lies in a sandbox or a temporary place. */
+  /** In a rehearsal, the step only changes a sandbox or temporary resources. */
   confined: z.literal(true).optional(),
 });
 
 const common = {
   id: Id,
   at: StepPlace.optional(),
-  /** It was imported and nobody has read it yet: no run of the runbook starts. */
+  /** The step was imported and has not been reviewed. This prevents the runbook from running. */
   unreviewed: z.literal(true).optional(),
   role: z.string().optional(),
   budget: Duration.optional(),
@@ -57,7 +57,7 @@ const common = {
       tabletop: ModeWord.optional(),
     })
     .optional(),
-  /** Of a step that a rehearsal leaves out: what would prove it. */
+  /** For a step that rehearsals skip, describes how it could be verified. */
   proven_by: z.string().optional(),
   approve: Approval.optional(),
   point_of_no_return: z.boolean().optional(),
@@ -105,7 +105,10 @@ const program = {
   ok_exit_codes: z.array(z.int().min(0).max(255)).min(1).optional(),
 };
 
-/** One command of a step that takes several. Each is recorded as it happens, and another attempt goes on with the first that is not done. */
+/**
+ * One command of a multi-command step. Each action is journaled as it runs, and a retry resumes at the first unfinished
+ * one.
+ */
 export const StepAction = z.strictObject({
   title: z.string(),
   ...program,
@@ -114,15 +117,18 @@ export const StepAction = z.strictObject({
   wait_until: WaitUntil.optional(),
   verify: common.verify,
   capture: common.capture,
-  /** In place of a command. A step with it starts from its first action in every attempt. */
+  /** Used instead of a command. A step with this action restarts from its first action on every attempt. */
   stage: StageOrder.optional(),
-  /** What a person does in its stead. */
+  /** Instructions for performing the action manually. */
   by_hand: z.string().optional(),
-  /** It is left out unless a capture of an earlier action has this value. */
+  /** The action is skipped unless a capture from an earlier action has this value. */
   only_if: z.strictObject({ name: Name, is: z.string() }).optional(),
-  /** The client of this server may print rows, so only its complaint is recorded. */
+  /** The client for this database may print row data, so only its error message is recorded. */
   hides_rows: z.enum(['postgres', 'mysql', 'mongodb']).optional(),
-  /** If the action fails or is stopped, `run` cleans up. Without it, or if it fails too, `left` tells the operator what remains. */
+  /**
+   * `run` cleans up if the action fails or is stopped. If `run` is unset or also fails, `left` tells the operator what
+   * remains.
+   */
   on_failure: z.strictObject({ run: Argv.optional(), left: z.string() }).optional(),
 });
 export type StepAction = z.infer<typeof StepAction>;
@@ -134,7 +140,7 @@ export const RunStep = z.strictObject({
   run: Argv.optional(),
   pipe: z.array(Argv).min(2).max(16).optional(),
   actions: z.array(StepAction).min(1).optional(),
-  /** The command and its `verify` are carried out for each row, with `{{row.COLUMN}}`. */
+  /** The command and its `verify` run once per row, with the row's values available as `{{row.COLUMN}}`. */
   for_each: z
     .array(z.record(Name, z.string().max(1024)))
     .min(1)
@@ -142,7 +148,7 @@ export const RunStep = z.strictObject({
     .optional(),
   tty: z.boolean().optional(),
   wait_until: WaitUntil.optional(),
-  /** A live run leaves the program running, unless it `ends_with_run`; a rehearsal always ends it. */
+  /** A live run leaves the program running unless `ends_with_run` is set. A rehearsal always stops it. */
   background: z.strictObject({ stop: Argv, ends_with_run: z.boolean().optional() }).optional(),
 });
 export const WaitStep = z.strictObject({
@@ -188,7 +194,11 @@ export type StepBlock = z.infer<typeof StepBlock>;
 export type StepKind = StepBlock['kind'];
 export type StepOf<K extends StepKind> = Extract<StepBlock, { kind: K }>;
 
-/** The alternative of a step as a sentence or a command: a parsed runbook has exactly one of the three. @param titleOf the title of the step that stands in */
+/**
+ * Describes a step's fallback as a sentence or a command. A parsed runbook has exactly one of `manual`, `run` and
+ * `step`.
+ * @param titleOf returns the title of the fallback step
+ */
 export function describeFallback(
   { manual, run, step = '' }: NonNullable<StepBlock['alternate']>,
   titleOf: (step: string) => string | undefined,
@@ -196,7 +206,7 @@ export function describeFallback(
   return manual ?? run?.join(' ') ?? titleOf(step) ?? step;
 }
 
-/** The commands that a step itself runs, with their templates. */
+/** Returns the step's own commands, with templates unresolved. */
 export function ownPrograms(block: StepBlock): string[][] {
   if (block.kind === 'run') return block.pipe ?? (block.run === undefined ? [] : [block.run]);
   return block.kind === 'secret' && block.run !== undefined ? [block.run] : [];
@@ -206,17 +216,17 @@ export function actionsOf(block: StepBlock): readonly StepAction[] {
   return (block.kind === 'run' ? block.actions : undefined) ?? [];
 }
 
-/** Of a `restore` step. */
+/** Returns the staging request of a `restore` step, or undefined for any other step. */
 export function stageOrderOf(block: StepBlock): StageOrder | undefined {
   return actionsOf(block)[0]?.stage;
 }
 
-/** What a step takes from the output of its programs, by name. */
+/** Returns the captures of a step and its actions, keyed by name. */
 export function capturesOf(block: StepBlock): Record<string, Capture> {
   return Object.fromEntries([block, ...actionsOf(block)].flatMap(({ capture = {} }) => Object.entries(capture)));
 }
 
-/** All that must hold for a step to succeed. */
+/** Returns the assertions of a step and its actions. */
 export function assertionsIn(block: StepBlock): Assertion[] {
   return [block, ...actionsOf(block)].flatMap(({ verify = [] }) => verify);
 }

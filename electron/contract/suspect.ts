@@ -1,8 +1,8 @@
-/** Which cause a backup's fault speaks for: authors write symptoms in their own words, an action item has one word. */
+/** Matches a backup fault to a runbook's symptoms. Symptoms are free text, so the match uses keywords. */
 import { z } from 'zod';
 import { BackupFault } from './readiness.ts';
 
-/** A fault with the words it was found by: a line of a program, the summary of a check. */
+/** A fault and the text that revealed it, such as a line of program output or a check summary. */
 export const ObservedFault = z.object({ kind: BackupFault, words: z.string() });
 export type ObservedFault = z.infer<typeof ObservedFault>;
 
@@ -19,10 +19,10 @@ const SPOKEN: Readonly<Record<BackupFault, RegExp>> = {
   'too-old': /\bold|late|stale|age|stopped|behind|outdated/iu,
   unproven: /checksum|sums?\b|unproven|not proven/iu,
 };
-/** A name says it most plainly, then the cause, then what is seen. */
+/** A match in the id is the strongest signal, followed by the cause and then the observed symptom. */
 const WEIGHT = { id: 4, cause: 2, see: 1 } as const;
 
-/** 0 where the symptom says nothing of the fault. */
+/** Returns a relevance score, which is 0 if the symptom does not match the fault. */
 export function symptomRelevance(
   { id, cause, see }: { id: string; cause: string; see: string },
   fault: BackupFault,

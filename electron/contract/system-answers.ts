@@ -1,23 +1,26 @@
-/** What a person says to make a system of proven backups. Terminal and window ask the same, and judge it alike. */
+/**
+ * The answers needed to create a system from verified backups. The terminal and the window share these prompts and
+ * their validation.
+ */
 import { z } from 'zod';
 import type { BackupProof } from './prove.ts';
 import { parseTypedDuration } from './typed-duration.ts';
 import { HOUR_MS } from './wording.ts';
 
-/** Something of a backup that has a place of its own: a database, a folder, a settings file. */
+/** A part of a backup that has its own target, such as a database, a folder or a configuration file. */
 export const SystemPart = z.object({
-  /** `PROOF/NUMBER` */
+  /** The restore test id and the part number, separated by a slash. */
   id: z.string(),
   title: z.string(),
-  /** The kind of its place. */
+  /** The kind of target. */
   kind: z.enum(['postgres', 'mysql', 'mongodb', 'sqlite', 'folder']),
-  /** Its path inside an archive or a repository. */
+  /** Path of the part inside an archive or repository. */
   only: z.string().optional(),
-  /** Of a backup with several. */
+  /** Set if the backup contains several databases. */
   database: z.string().optional(),
-  /** The folder gets single files, and keeps its others. */
+  /** Individual files are restored into the folder, and its other files are kept. */
   keeps_others: z.boolean().optional(),
-  /** The name of the database, or a path. One that is not absolute lies below the folder of the system. */
+  /** Default database name or path. A relative path is resolved against the system's folder. */
   usual_place: z.string(),
   ticked: z.boolean(),
 });
@@ -28,9 +31,9 @@ const Text = z.string().trim().max(1000);
 export const PartAnswer = z.strictObject({ id: z.string(), to: Text, owner: Text });
 export type PartAnswer = z.infer<typeof PartAnswer>;
 
-/** As they were typed. An empty text means none, and an empty `host` this laptop. */
+/** The answers as typed. An empty string means none, and an empty `host` means this laptop. */
 export const SystemAnswers = z.strictObject({
-  /** The parts go into the system of this name that exists. Only they and their host are used then. */
+  /** Adds the parts to the existing system of this name. Only the parts and their host are used in that case. */
   extends: z.boolean(),
   parts: z.array(PartAnswer).min(1),
   rto: Text,
@@ -45,10 +48,10 @@ export const SystemAnswers = z.strictObject({
 });
 export type SystemAnswers = z.infer<typeof SystemAnswers>;
 
-/** A system that more backups can be added to. */
+/** An existing system that more backups can be added to. */
 export const OwnSystem = SystemAnswers.pick({ host: true, via: true, sudo: true }).extend({
   name: z.string(),
-  /** Of the runbook that restores it. */
+  /** Path of the runbook that restores it. */
   path: z.string(),
 });
 export type OwnSystem = z.infer<typeof OwnSystem>;
@@ -72,7 +75,7 @@ export const SYSTEM_QUESTIONS: Readonly<Record<TextAnswer, { label: string; hint
   notify: { label: 'Whom to notify', hint: 'A name, and perhaps mail addresses and phone numbers, between commas.' },
 };
 
-/** `USER@HOST:PORT`; an IPv6 address stands between brackets. */
+/** Matches `USER@HOST:PORT`. An IPv6 address must be in brackets. */
 const LOGIN = /^(?:(\w[\w.-]*)@)?(\w[\w.-]*|\[[\da-f:]+\])(?::(\d{1,5}))?$/iu;
 
 export function parseLogin(text: string): { user?: string; host: string; port?: number } | null {
@@ -85,7 +88,7 @@ export function parseLogin(text: string): { user?: string; host: string; port?: 
   };
 }
 
-/** `NAME`, or `USER@HOST:PORT/NAME`. Each of user, host and port may be left out, as in `:5433/shop`. */
+/** Parses `NAME` or `USER@HOST:PORT/NAME`. User, host and port are each optional, as in `:5433/shop`. */
 export function parseDatabase(text: string): { name: string; user?: string; host?: string; port?: number } | null {
   const slash = text.indexOf('/');
   const [login, name] = [slash < 0 ? {} : parseServer(text.slice(0, slash)), text.slice(slash + 1)];
@@ -101,7 +104,10 @@ function parseServer(text: string): { user?: string; host?: string; port?: numbe
   return rest;
 }
 
-/** What was typed into fields of their own, as `parseDatabase` reads it. Those count before what `to` says. */
+/**
+ * Merges separately entered user and port fields into `to`, in the format that `parseDatabase` accepts. The separate
+ * fields take precedence.
+ */
 export function withDatabaseLogin(to: string, typed: { user: string; port: string }): string {
   const { name, user = '', host = '', port = '' } = parseDatabase(to.trim()) ?? {};
   const [who, where] = [typed.user.trim() || user, typed.port.trim() || port];
@@ -115,13 +121,16 @@ export function databaseLoginProblem(field: 'user' | 'port', typed: string): str
   return field === 'user' ? 'Write the name of a database user.' : 'Write a number from 1 to 65535.';
 }
 
-/** What the client takes where nothing is said. @param host by SSH; empty for this laptop */
+/**
+ * Returns the database client's default user and port.
+ * @param host the SSH host, or empty for this laptop
+ */
 export function usualDatabaseLogin({ kind }: SystemPart, host: string): { user: string; port: string } {
   const user = kind === 'postgres' && host.trim() !== '' ? 'postgres' : 'your login';
   return { user, port: kind === 'postgres' ? '5432' : '3306' };
 }
 
-/** The words of a command; quotes keep spaces together. Null for what only a shell understands. */
+/** Splits a command into arguments, respecting quotes. Returns null if it uses shell syntax. */
 export function splitCommand(text: string): string[] | null {
   const words = text.match(/(?:'[^']*'|"[^"$`\\]*"|[^\s'"|&;<>$`\\])+/gu) ?? [];
   if (words.join('').replace(/\s/gu, '') !== text.replace(/\s/gu, '')) return null;
@@ -132,7 +141,7 @@ export const splitList = (text: string): string[] => text.split(/[\s,]+/u).filte
 
 export const isAddress = (text: string): boolean => /^\w+:\/\//u.test(text);
 
-/** Folders that many programs share. Replacing one as a whole would take the others' files away. */
+/** Matches folders that many programs share. Replacing one of them would delete the other programs' files. */
 export const isSharedFolder = (path: string): boolean =>
   /^(?:|etc|home(?:\/[^/]+)?|mnt|opt|root|srv(?:\/www)?|tmp|usr(?:\/local(?:\/(?:etc|share))?|\/share)?|var(?:\/(?:backups|lib|local|log|opt|spool|tmp|www))?)$/u.test(
     path
@@ -157,7 +166,7 @@ function worksProblem(text: string): string | null {
   return splitCommand(text) === null ? 'Write one program with its arguments. No shell reads it.' : null;
 }
 
-/** @returns a sentence that says what to write; null when the answer is good */
+/** Returns a validation message, or null if the answer is valid. */
 export function answerProblem(field: TextAnswer, typed: string): string | null {
   const text = typed.trim();
   if (field === 'rto' || field === 'rpo')
@@ -191,14 +200,17 @@ export function ownerProblem(part: SystemPart, typed: string): string | null {
   return pattern.test(typed.trim()) ? null : 'Write the name of an account, such as www-data.';
 }
 
-/** `owner` is null where the place has none. */
+/** Returns the field labels for a part. `owner` is null if the target has no owner. */
 export function labelsOfPart(part: SystemPart): { to: string; owner: string | null } {
   if (part.kind === 'mongodb') return { to: 'Server address', owner: null };
   const to = isOnServer(part) ? 'Name of the database' : part.kind === 'sqlite' ? 'Path of the file' : 'Folder';
   return { to, owner: 'Owner, if not as in the backup' };
 }
 
-/** @param system its id @param into the folder of the runbook */
+/**
+ * @param system the system id
+ * @param into the runbook's folder
+ */
 export function proposeTarget(part: SystemPart, system: string, host: string, into: string): string {
   const { usual_place: usual } = part;
   if (isOnServer(part) || part.kind === 'mongodb' || usual.startsWith('/')) return usual;

@@ -1,4 +1,4 @@
-/** One system on its own page, and the edits that its forms make. */
+/** The view for a system's detail page, and the edits that its forms submit. */
 import { z } from 'zod';
 import { ContactBook } from './comms.ts';
 import { SystemRow } from './home.ts';
@@ -6,7 +6,7 @@ import { Keeper, PaperAlone } from './paper-alone.ts';
 import { CheckOutcome } from './readiness.ts';
 import { SignatureState } from './runbook.ts';
 
-/** `no-copy`: the check found none, or none that was young enough. */
+/** `no-copy` means that the check found no backup, or none that was recent enough. */
 export const NightState = z.enum(['proven', 'failed', 'no-copy', 'untried']);
 export type NightState = z.infer<typeof NightState>;
 
@@ -15,17 +15,16 @@ export const BackupHistory = z.object({
   check: z.string(),
   title: z.string(),
   at: z.string(),
-  /** When the newest proven copy was made. */
-  /** If so, the age of the full backup is not judged against the RPO. */
+  /** If true, the age of the full backup is not compared with the RPO. */
   has_wal_archive: z.boolean().optional(),
   proven_copy_at: z.string().nullable(),
-  /** Oldest first; the last is today. */
+  /** Oldest first, ending with today. */
   nights: z.array(
     z.object({
       day: z.string(),
       state: NightState,
       size: z.number().nullable(),
-      /** Of all its databases. `item`: what they count, such as `row`. */
+      /** Total across all databases. `item` is the unit, such as `row`. */
       rows: z.object({ count: z.number(), item: z.string() }).nullable(),
       summary: z.string(),
       proof: z.string().nullable(),
@@ -37,7 +36,7 @@ export type BackupHistory = z.infer<typeof BackupHistory>;
 export const SystemPlace = z.object({
   name: z.string(),
   title: z.string(),
-  /** Those that a form can change: by the name that a live run gives to each. */
+  /** The editable fields. `name` is the parameter name that a live run uses for the field. */
   fields: z.array(z.object({ name: z.string(), label: z.string(), value: z.string() })),
   tested: z.object({ outcome: CheckOutcome, at: z.string(), summary: z.string() }).nullable(),
 });
@@ -48,14 +47,14 @@ export const SystemView = z.object({
   backups: z.array(BackupHistory),
   places: z.array(SystemPlace),
   contacts: z.array(ContactBook),
-  /** `escrow`: the name of the key in the register. */
+  /** `escrow` is the key's id in the register. */
   keys: z.array(z.object({ title: z.string(), sources: z.array(z.string()), escrow: z.string().nullable() })),
   runbooks: z.array(
     z.object({ id: z.string(), title: z.string(), steps: z.int(), path: z.string(), signature: SignatureState }),
   ),
-  /** How often it is to be rehearsed, in words that `SystemEdit` takes again. */
+  /** The rehearsal interval, in a format that `SystemEdit` accepts. */
   drill_every: z.string().nullable(),
-  /** Why its files cannot be changed from here. */
+  /** Why the system's files cannot be edited here. */
   fixed: z.string().nullable(),
 });
 export type SystemView = z.infer<typeof SystemView>;
@@ -63,13 +62,13 @@ export type SystemView = z.infer<typeof SystemView>;
 const Text = z.string().trim().max(200);
 
 export const SystemEdit = z.object({
-  /** As typed, such as "4 hours". */
+  /** User input, such as "4 hours". */
   targets: z.object({ rto: Text, rpo: Text }).partial().optional(),
-  /** As typed, such as "3 months". */
+  /** User input, such as "3 months". */
   drill_every: Text.optional(),
-  /** By the names of `SystemPlace.fields`, or of parameters. */
+  /** Keyed by parameter name or by a name from `SystemPlace.fields`. */
   values: z.record(z.string(), Text).optional(),
-  /** Somebody of the same name is replaced, and without a phone and a mail address removed. */
+  /** Replaces the contact with the same name, or removes it if both phone and email are empty. */
   contact: z.object({ name: Text.min(1), phone: Text, email: Text }).optional(),
 });
 export type SystemEdit = z.infer<typeof SystemEdit>;

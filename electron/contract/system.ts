@@ -1,4 +1,4 @@
-/** The system file, `system.yaml`: what all runbooks of one system share. */
+/** The system file (`system.yaml`), which contains the settings that all runbooks of a system share. */
 import { z } from 'zod';
 import { Application, Works } from './application.ts';
 import { BackupAge, BackupEngine, BackupToProve, keeping, OtherSource, RowCount } from './check.ts';
@@ -8,7 +8,7 @@ import { Id, Name } from './scalars.ts';
 const Text = z.string().max(1024);
 const Port = z.union([z.int().min(1).max(65_535), Text]);
 const Engine = z.enum(['docker', 'podman']);
-/** The place that this one lies on; without it, this laptop. */
+/** The target that hosts this one. Defaults to this laptop. */
 const on = { on: Id.optional() };
 const login = {
   host: Text.optional(),
@@ -16,11 +16,11 @@ const login = {
   user: Text.optional(),
   /** The name of a secret. */
   password: Name.optional(),
-  /** Who owns what a restore brings back. */
+  /** Owner of the restored data. */
   owner: Text.optional(),
 };
 
-/** Every kind of place, by the field that names it. */
+/** All target kinds, keyed by the field that identifies the kind. */
 export const PLACE_KINDS = {
   ssh: z.strictObject({
     ssh: Text,
@@ -30,11 +30,11 @@ export const PLACE_KINDS = {
     sudo: z.boolean().optional(),
   }),
   kubernetes: z.strictObject({
-    /** A context, or `current`. */
+    /** A kubectl context, or `current`. */
     kubernetes: Text,
     namespace: Text.optional(),
     kubeconfig: Text.optional(),
-    /** A step of the run creates the cluster, so it is pinned when it is first used. */
+    /** A step creates the cluster during the run, so it is pinned on first use. */
     new: z.boolean().optional(),
     ...on,
   }),
@@ -45,7 +45,7 @@ export const PLACE_KINDS = {
     postgres: Text,
     ...login,
     as: Text.optional(),
-    /** A step of the run creates the server, so readiness does not try to reach it. */
+    /** A step creates the server during the run, so readiness checks do not try to connect to it. */
     new: z.boolean().optional(),
     ...on,
   }),
@@ -57,10 +57,10 @@ export const PLACE_KINDS = {
     ...on,
   }),
   mongodb: z.strictObject({
-    /** The address of the server, without a password or a database. */
+    /** The server URL, without a password or database name. */
     mongodb: Text.regex(/^[^@]*$/u, 'Leave the login out of the address. Use the fields user and options.'),
     user: Text.optional(),
-    /** A configuration file of the database tools, with the password. */
+    /** A configuration file for the MongoDB database tools that contains the password. */
     options: Text.optional(),
     ...on,
   }),
@@ -68,25 +68,25 @@ export const PLACE_KINDS = {
   folder: z.strictObject({
     folder: Text,
     owner: Text.optional(),
-    /** The run makes it for its own work, so a restore there needs no confirmation. */
+    /** The run creates this as a working folder, so restoring to it needs no confirmation. */
     new: z.boolean().optional(),
     ...on,
   }),
   aws: z.strictObject({
-    /** The region. */
+    /** The AWS region. */
     aws: Text,
     account: Text.optional(),
     profile: Text.optional(),
     credentials: Text.optional(),
     endpoint: Text.optional(),
-    /** By service, such as `rds`; each goes before `endpoint`. */
+    /** Per-service endpoints, keyed by a name such as `rds`. They take precedence over `endpoint`. */
     endpoints: z.record(Id, Text).optional(),
   }),
 } as const;
 export type PlaceKindName = keyof typeof PLACE_KINDS;
 export type PlaceOf<K extends PlaceKindName> = z.infer<(typeof PLACE_KINDS)[K]>;
 
-/** `laptop`: the system runs on the machine that Blackstart runs on. */
+/** `laptop` means that the system runs on the same machine as Blackstart. */
 export const Place = z.union([z.literal('laptop'), ...Object.values(PLACE_KINDS)]);
 export type Place = z.infer<typeof Place>;
 
@@ -95,7 +95,7 @@ export const Backup = z.strictObject({
   or_at: z.union([z.string(), OtherSource]).optional(),
   /** The services that `at` depends on. */
   needs_alive: z.array(Id).optional(),
-  /** The name of the secret that opens it. */
+  /** Name of the secret that decrypts the backup. */
   key: Name.optional(),
   engine: BackupEngine.optional(),
   only: z.string().optional(),
@@ -103,12 +103,12 @@ export const Backup = z.strictObject({
   stanza: z.string().optional(),
   rows: z.record(z.string(), RowCount).optional(),
   holds: z.array(z.string()).optional(),
-  /** Further questions of its check, and the key of the application that must open what it has stored. */
+  /** Additional assertions for the backup check. `app_key` is the application key that must decrypt the stored data. */
   assert: BackupToProve.shape.assert,
   app_key: BackupToProve.shape.key,
-  /** The id of its check, if that is not backup-NAME. */
+  /** Check id. Defaults to backup-NAME. */
   check: Id.optional(),
-  /** A query for the time of the newest row. */
+  /** Query that returns the timestamp of the latest row. */
   newest: z.string().optional(),
   max_age: BackupAge.optional(),
   ...keeping,
@@ -118,7 +118,7 @@ export type Backup = z.infer<typeof Backup>;
 
 const Scalar = z.union([z.string(), z.int(), z.boolean()]);
 
-/** A runbook has these from the system file, unless it says otherwise. */
+/** Front matter that a runbook inherits from the system file unless it overrides it. */
 export const SharedFront = FrontMatter.pick({
   owner: true,
   reviewed: true,

@@ -1,4 +1,4 @@
-/** How the terminal, the window and the record speak of the copies that a key was tried on. */
+/** Wording for the backups that a key was tested on, shared by the terminal, the window and the verification record. */
 import type { BackupInSet, SampleProof } from './escrow-register.ts';
 import { DAY_MS, formatAgo, formatBytes } from './wording.ts';
 
@@ -8,7 +8,7 @@ export const TRIAL_VERDICTS: Readonly<Record<SampleProof['verdict'], string>> = 
   'cannot-tell': 'could not be tried',
 };
 
-/** "made 9 h ago, 1.2 GB"; empty when neither is known. */
+/** Returns text such as "created 9 h ago, 1.2 GB", or an empty string if both values are unknown. */
 export function describeAgeAndSize({ made_at, size }: Pick<SampleProof, 'made_at' | 'size'>, now: number): string {
   return [
     ...(made_at === undefined ? [] : [`made ${formatAgo(made_at, now)}`]),
@@ -16,25 +16,25 @@ export function describeAgeAndSize({ made_at, size }: Pick<SampleProof, 'made_at
   ].join(', ');
 }
 
-/** "shop.dump.age (made 9 h ago, 1.2 GB)" */
+/** Returns text such as "shop.dump.age (created 9 h ago, 1.2 GB)". */
 export function describeCopy(copy: Pick<SampleProof, 'name' | 'made_at' | 'size'>, now: number): string {
   const facts = describeAgeAndSize(copy, now);
   return facts === '' ? copy.name : `${copy.name} (${facts})`;
 }
 
-/** The only copy of a backup is its oldest and its newest, and is listed once. */
+/** If a series has only one backup, it is both the oldest and the latest, and is listed once. */
 export function withoutRepeats(proofs: readonly SampleProof[]): SampleProof[] {
   const isNewestToo = ({ set, name, verdict }: SampleProof): boolean =>
     proofs.some((one) => one.which === 'newest' && one.set === set && one.name === name && one.verdict === verdict);
   return proofs.filter((proof) => proof.which !== 'oldest' || !isNewestToo(proof));
 }
 
-/** More than a weekly job leaves between two copies. */
+/** Longer than the interval of a weekly backup job. */
 export const STALE_DAYS = 8;
-/** These hold keys or settings, and are not written again every night. */
+/** These formats hold keys or configuration and are not rewritten nightly. */
 const RARELY_WRITTEN: ReadonlySet<string> = new Set(['LUKS', 'SOPS', 'Ansible Vault']);
 
-/** @returns a sentence without its full stop for each newest copy that was old at `now` */
+/** Returns a warning, without a final full stop, for each series whose latest backup is stale at `now`. */
 export function warnOfOldCopies(
   proofs: readonly (Pick<SampleProof, 'which' | 'name' | 'made_at'> & { kind?: string | undefined })[],
   now: number,
@@ -49,7 +49,10 @@ export function warnOfOldCopies(
   );
 }
 
-/** What a set's place shows before the key is tried. @param hasAnswer a known answer says how it is encrypted */
+/**
+ * Describes a backup in a set before the key is tested.
+ * @param hasAnswer whether a canary definition specifies the encryption
+ */
 export function describeBackupInSet(backup: BackupInSet, hasAnswer: boolean, now: number): string {
   const { encryption, copies, oldest, newest } = backup;
   if (backup.is_repository) return `${newest.name}: ${encryption ?? ''}. Its copies are listed when the key is tried.`;

@@ -1,4 +1,7 @@
-/** Spans of time as people write them, and as Blackstart prints them: `90 min`, `1h30`, `1.5 hours`, `1 h 24 min`, `1:24:07`. */
+/**
+ * Parses durations as users type them and as Blackstart prints them: `90 min`, `1h30`, `1.5 hours`, `1 h 24 min`,
+ * `1:24:07`.
+ */
 import { Duration } from './scalars.ts';
 import { DAY_S } from './wording.ts';
 
@@ -11,10 +14,10 @@ const UNITS: readonly (readonly [names: RegExp, unit: Unit, times: number])[] = 
   [/^(?:d|days?|tage?)$/u, 'd', 1],
   [/^(?:w|wks?|weeks?|wochen?)$/u, 'd', 7],
 ];
-/** The 30 of `1h30` are minutes. */
+/** The implied unit of a trailing number. In `1h30`, 30 means minutes. */
 const NEXT_SMALLER: Readonly<Partial<Record<Unit, Unit>>> = { h: 'm', m: 's' };
 
-/** The same span as the format spells it, such as `1h30m`; null when it is none, or could be several. */
+/** Returns the duration in runbook format, such as `1h30m`, or null if it is invalid or ambiguous. */
 export function parseTypedDuration(text: string): string | null {
   const plain = text
     .toLowerCase()
@@ -24,13 +27,13 @@ export function parseTypedDuration(text: string): string | null {
   return spelled !== null && Duration.safeParse(spelled).success ? spelled : null;
 }
 
-/** `1:24:07`. Without its seconds it could be minutes and seconds. */
+/** Parses `1:24:07`. Seconds are required, because `1:24` could also mean minutes and seconds. */
 function readClock(text: string): string | null {
   const [, hours = '', minutes = '', seconds = ''] = /^(\d{1,4}):([0-5]\d):([0-5]\d)$/u.exec(text) ?? [];
   return hours === '' ? null : spell(Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds));
 }
 
-/** Amounts with their units, the largest first. A single whole amount keeps its unit: 90 min are 90m. */
+/** Parses amounts with units, largest unit first. A single integer amount keeps its unit, so `90 min` becomes `90m`. */
 function readAmounts(text: string): string | null {
   const parts = [...text.matchAll(/(\d+)(?:[.,](\d{1,3}))? ?([a-z]*)\.?(?: and |, ?| |$)?/gu)];
   if (parts.length === 0 || parts.map(([whole]) => whole).join('') !== text) return null;

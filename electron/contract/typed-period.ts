@@ -1,9 +1,12 @@
-/** How often something is done, as people write it: `3 months`, `1 year`, `2 weeks`, `90 days`. */
+/** Parses intervals as users type them: `3 months`, `1 year`, `2 weeks`, `90 days`. */
 import { durationSeconds } from './scalars.ts';
 import { parseTypedDuration } from './typed-duration.ts';
 import { DAY_S, formatDuration, pluralize } from './wording.ts';
 
-/** As the format spells it. Null for less than a day too: `3m` are minutes, where months were meant. */
+/**
+ * Returns the period in runbook format, or null if it is invalid. Periods under a day are rejected, because `3m` means
+ * minutes but is probably meant as months.
+ */
 export function parseTypedPeriod(text: string): string | null {
   const plain = text
     .toLowerCase()

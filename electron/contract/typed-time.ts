@@ -1,6 +1,6 @@
 /**
- * Times and days as people type them, and as Blackstart prints them. Without a zone they are UTC, as everything here is. What could
- * mean two moments is refused with both of them; a wrong moment would restore the wrong data.
+ * Parses dates and times as users type them and as Blackstart prints them. The default time zone is UTC. Ambiguous
+ * input is rejected with both interpretations, because the wrong time would restore the wrong data.
  */
 
 import { z } from 'zod';
@@ -9,7 +9,7 @@ import { DAY_MS } from './wording.ts';
 
 export type TypedTime = { at: number } | { problem: string };
 
-/** How a time can be written, for hints. */
+/** Example formats for error hints. */
 export const TIME_EXAMPLES = 'Write it like "2026-04-25 14:30 UTC", "14:30 today" or "10 min ago".';
 export const DAY_EXAMPLE = 'Write it like 2026-04-25.';
 
@@ -24,7 +24,7 @@ const UNIT_MS: Readonly<Record<string, number>> = {
   d: DAY_MS,
   w: 7 * DAY_MS,
 };
-/** Months in German, where they begin otherwise than in English. */
+/** German month names whose prefix differs from the English one. */
 const GERMAN_MONTHS: readonly (readonly [german: RegExp, english: string])[] = [
   [/\b(?:januar|jänner)\b/gu, 'jan'],
   [/\bfebruar\b/gu, 'feb'],
@@ -35,16 +35,19 @@ const GERMAN_MONTHS: readonly (readonly [german: RegExp, english: string])[] = [
   [/\b(?:oktober|okt)\b/gu, 'oct'],
   [/\b(?:dezember|dez)\b/gu, 'dec'],
 ];
-/** Stands where the time of day stood, since a zone follows it. */
+/** Placeholder for the extracted time of day. It marks where to look for a time zone. */
 const CLOCK = '\u0001';
 
 interface Day {
-  year: number | null; // null: not said
-  month: number; // from 1
+  year: number | null; // null if not specified
+  month: number; // 1-based
   day: number;
 }
 
-/** @param now for what is said from now on: "today", "10 min ago", a time without a day (its latest occurrence); null where nothing is */
+/**
+ * @param now the reference for relative input, such as "today", "10 min ago" or a time without a date (its latest
+ * occurrence); null disallows relative input
+ */
 export function parseTypedTime(text: string, now: number | null): TypedTime {
   const plain = plainWords(text);
   const digits = /^\d+(?:\.\d+)?$/u.test(plain) ? readDigits(plain) : undefined;
@@ -53,7 +56,7 @@ export function parseTypedTime(text: string, now: number | null): TypedTime {
   if (ago !== null && now !== null) return { at: now - ago };
   const [clock, rest] = takeClock(plain);
   const [offset, dayText] = takeZone(rest);
-  // "Yesterday" alone is no moment.
+  // "Yesterday" without a time of day is not specific enough.
   if (clock === 'none' || offset === null || (clock === null && /^[a-z]+$/u.test(dayText))) return unknown(text);
   if (dayText === '' && clock !== null && now !== null) {
     const today = startOfDay(now) + clock - offset;
@@ -65,10 +68,13 @@ export function parseTypedTime(text: string, now: number | null): TypedTime {
   return start === null ? unknown(text) : { at: start + (clock ?? 0) - offset };
 }
 
-/** `days`: both that a text such as 01/02/2026 could mean. */
+/** `days` contains both interpretations of an ambiguous date such as 01/02/2026. */
 export type TypedDayRead = { day: string } | { problem: string; days?: readonly string[] };
 
-/** A day as `2026-04-25`, also out of a whole time. One without its year is the next such day, since typed days are mostly due ones. */
+/**
+ * Parses a date or a full timestamp to the form `2026-04-25`. A date without a year is its next occurrence, because
+ * most typed dates are due dates.
+ */
 export function parseTypedDay(text: string, now: number | null): TypedDayRead {
   const plain = plainWords(text);
   const [clock, withoutClock] = takeClock(plain);
@@ -85,7 +91,7 @@ function couldBe(text: string, days: readonly string[]): string {
   return `"${text}" could be ${days.join(' or ')}`;
 }
 
-/** A day in a file of answers or contacts, kept as `2026-04-25` however it was typed. */
+/** A date in an answers file or contacts file, normalised to the form `2026-04-25`. */
 export const TypedDay = z
   .string()
   .overwrite((text) => {
@@ -102,7 +108,7 @@ export const TypedDay = z
 
 const ISO = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(?:\.\d{1,9})?(?:Z|[+-]\d{2}:\d{2})$/u;
 
-/** The same for a moment: `2026-04-25T14:30:00Z`; one that is spelled so already stays as it is. */
+/** A timestamp, normalised to the form `2026-04-25T14:30:00Z`. Input that is already in this format is unchanged. */
 export const TypedTimestamp = z
   .string()
   .overwrite((text) => {
@@ -118,7 +124,10 @@ function unknown(text: string): TypedTime {
   };
 }
 
-/** Lower case, plain spaces and dashes; without the local time in brackets, names of weekdays, and words that only join. */
+/**
+ * Lowercases the text and normalises spaces and dashes. Removes local times in brackets, weekday names and filler
+ * words.
+ */
 function plainWords(text: string): string {
   return GERMAN_MONTHS.reduce((words, [german, english]) => words.replace(german, english), text.toLowerCase())
     .replace(/[\s\u00a0\u202f]+/gu, ' ')
@@ -136,7 +145,10 @@ function plainWords(text: string): string {
     .trim();
 }
 
-/** `20260425`, `202604251430`, or seconds or milliseconds since 1970, which have 9, 10 or 13 digits for all times from 1973 on; null for any other number. */
+/**
+ * Parses `20260425`, `202604251430`, or Unix time in seconds or milliseconds (9, 10 or 13 digits for times since 1973).
+ * Returns null for any other number.
+ */
 function readDigits(text: string): TypedTime | null {
   const [whole = ''] = text.split('.');
   if (whole.length === 10 || whole.length === 9) return { at: Math.round(Number(text) * 1000) };
@@ -154,7 +166,7 @@ function compactDay(text: string): Day | null {
   return year === '' ? null : { year: Number(year), month: Number(month), day: Number(day) };
 }
 
-/** Milliseconds of `10 min ago`, `1h30m ago`, `now`; null for anything else. */
+/** Parses `10 min ago`, `1h30m ago` or `now` to milliseconds before now. Returns null for anything else. */
 function readAgo(text: string): number | null {
   if (text === 'now') return 0;
   const said =
@@ -177,7 +189,10 @@ function clockOf(hour: string, minute: string, second: string, half?: string): n
     : Math.round((full * 3600 + minutes * 60 + Math.min(seconds, 59.999)) * 1000);
 }
 
-/** Milliseconds since midnight and the text without them; null when no time of day is said, `none` when there is no such time. */
+/**
+ * Returns the time of day in milliseconds since midnight, and the remaining text. The time is null if absent and `none`
+ * if invalid.
+ */
 function takeClock(text: string): [clock: number | null | 'none', rest: string] {
   const found =
     /(?<![\d:+.-])(\d{1,2})[:h](\d{2})(?::(\d{2}(?:[.,]\d{1,9})?))?(?: ?([ap])\.?m\b\.?)?(?: ?h\b)?/u.exec(text) ??
@@ -188,7 +203,7 @@ function takeClock(text: string): [clock: number | null | 'none', rest: string] 
   return [clock ?? 'none', `${text.slice(0, found.index)}${CLOCK}${text.slice(found.index + whole.length)}`];
 }
 
-/** Milliseconds ahead of UTC and the text without the zone; UTC where none is said, null for an offset that does not exist. */
+/** Returns the UTC offset in milliseconds, and the remaining text. The offset is 0 if absent and null if invalid. */
 function takeZone(text: string): [offset: number | null, rest: string] {
   const zone = /\u0001 ?(?:z\b|utc|gmt)? ?(?:([+-])(\d{1,2})(?::?(\d{2}))?(?![\d-]))?/u.exec(text);
   const rest = text
@@ -201,7 +216,7 @@ function takeZone(text: string): [offset: number | null, rest: string] {
   return [minutes > 14 * 60 ? null : (zone[1] === '-' ? -1 : 1) * minutes * MINUTE_MS, rest];
 }
 
-/** A day as it is written; both days when it could be two, null when it is none. */
+/** Parses a date. Returns both interpretations if it is ambiguous, or null if it is invalid. */
 function readDay(text: string, now: number | null): Day | string[] | null {
   if (now !== null && (text === 'today' || text === 'yesterday' || text === 'tomorrow'))
     return dayOf(now + (text === 'today' ? 0 : text === 'yesterday' ? -DAY_MS : DAY_MS));
@@ -223,7 +238,7 @@ function readDay(text: string, now: number | null): Day | string[] | null {
   return readSlashed(text);
 }
 
-/** Europe begins with the day, America with the month: only a number above 12 tells. */
+/** European dates start with the day and US dates with the month, so only a number above 12 resolves the order. */
 function readSlashed(text: string): Day | string[] | null {
   const [, first = '', , second = '', year = ''] = /^(\d{1,2})([/-])(\d{1,2})\2(\d{4})$/u.exec(text) ?? [];
   if (year === '') return null;
@@ -248,7 +263,10 @@ function startOfDay(at: number): number {
   return Math.floor(at / DAY_MS) * DAY_MS;
 }
 
-/** The day's first moment; null when the calendar has no such day. Without a year it is the latest such day, or the next. */
+/**
+ * Returns the start of the day, or null if the date does not exist. Without a year, it picks the previous or next
+ * occurrence, depending on `towards`.
+ */
 function placeDay({ year, month, day }: Day, now: number | null, towards: 'past' | 'future'): number | null {
   if (year === null) {
     if (now === null) return null;

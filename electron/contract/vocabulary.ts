@@ -1,4 +1,4 @@
-/** The words that every part of the program shares: modes, states and kinds. Light, since the page's first screen is made of them. */
+/** Shared enums for modes, states and kinds. Keep this module small, because the first screen imports it. */
 import { z } from 'zod';
 
 export const Mode = z.enum(['live', 'rehearsal', 'tabletop']);
@@ -7,7 +7,7 @@ export type Mode = z.infer<typeof Mode>;
 export const RunStatus = z.enum(['running', 'waiting', 'succeeded', 'failed', 'aborted', 'interrupted']);
 export type RunStatus = z.infer<typeof RunStatus>;
 
-/** What a waiting step waits for. `third-party` counts as blocked time, the others as human time. */
+/** What a step is waiting for. `third-party` counts as blocked time, and the others count as manual time. */
 export const WaitingFor = z.enum([
   'start',
   'approval',
@@ -37,7 +37,7 @@ export function isReadyToRun(state: ReadinessState): boolean {
 export const DrillKind = z.enum(['rehearsal', 'tabletop', 'restore-test', 'escrow']);
 export type DrillKind = z.infer<typeof DrillKind>;
 
-/** `accepted`: nothing will be done, and somebody stands for that. */
+/** `accepted` means that someone has accepted the risk and no action will be taken. */
 export const ActionItemStatus = z.enum(['open', 'in-work', 'done', 'accepted']);
 export type ActionItemStatus = z.infer<typeof ActionItemStatus>;
 export const ACTION_ITEM_STATUS_LABELS: Readonly<Record<ActionItemStatus, string>> = {

@@ -1,11 +1,11 @@
-/** How times and amounts are said to people, the same on the page, in reports and in the terminal. */
+/** Formatting of times and quantities, shared by the window, the reports and the terminal. */
 import type { ProofLevel } from './vocabulary.ts';
 
 export const DAY_S = 86_400;
 export const DAY_MS = DAY_S * 1000;
 export const HOUR_MS = 3_600_000;
 
-/** The ids stay in runbooks and JSON. */
+/** Display names. Runbooks and JSON use the ids. */
 export const PROOF_LEVEL_NAMES: Readonly<Record<ProofLevel, string>> = {
   seen: 'Found',
   listed: 'Readable',
@@ -15,7 +15,7 @@ export const PROOF_LEVEL_NAMES: Readonly<Record<ProofLevel, string>> = {
   'key-proven': 'App key checked',
 };
 
-/** `1 h 24 min`, `12 min 30 s`, `45 s`, `3 d 4 h`: at most two units, for sentences. */
+/** Formats a duration with at most two units, such as `1 h 24 min`, `12 min 30 s`, `45 s` or `3 d 4 h`. */
 export function formatDuration(seconds: number): string {
   const total = Math.round(Math.abs(seconds));
   const days = Math.floor(total / DAY_S);
@@ -28,7 +28,7 @@ export function formatDuration(seconds: number): string {
   return `${rest} s`;
 }
 
-/** As `formatDuration`, of something that was timed and may have been very short. */
+/** Like `formatDuration`, but takes milliseconds and handles times under one second. */
 export function formatElapsed(milliseconds: number): string {
   return milliseconds < 1000 ? 'under 1 s' : formatDuration(milliseconds / 1000);
 }
@@ -37,7 +37,7 @@ export function formatEstimate(milliseconds: number): string {
   return `${milliseconds < 1000 ? '' : 'about '}${formatElapsed(milliseconds)}`;
 }
 
-/** `17 h`, `3 d`, `56 min`: one unit, rounded down. */
+/** Formats a duration with one unit, rounded down, such as `17 h`, `3 d` or `56 min`. */
 export function formatRoughDuration(seconds: number): string {
   const s = Math.max(0, Math.floor(seconds));
   if (s >= 2 * DAY_S) return `${Math.floor(s / DAY_S)} d`;
@@ -45,20 +45,20 @@ export function formatRoughDuration(seconds: number): string {
   return s >= 60 ? `${Math.floor(s / 60)} min` : `${s} s`;
 }
 
-/** `2 s ago`, `9 h ago`. Two clocks may differ by some minutes. */
+/** Returns text such as `2 s ago` or `9 h ago`. Tolerates a few minutes of clock skew. */
 export function formatAgo(instant: string, now: number): string {
   const seconds = (now - Date.parse(instant)) / 1000;
   return seconds < -5 * 60 ? 'in the future (check the clocks)' : `${formatRoughDuration(seconds)} ago`;
 }
 
-/** `1 h and 12 s` where rounding would show a missed target as the target itself. */
+/** Appends the excess, as in `1 h and 12 s`, if rounding would hide that the objective was missed. */
 export function formatMeasured(seconds: number, target: number | null): string {
   const text = formatDuration(seconds);
   const hidesMiss = target !== null && seconds > target && text === formatDuration(target);
   return hidesMiss ? `${text} and ${formatDuration(Math.ceil(seconds - target))}` : text;
 }
 
-/** `1:24:07`, for clocks that run; a negative time has a leading minus. */
+/** Formats a running clock as `1:24:07`. Negative times have a leading minus sign. */
 export function formatClock(seconds: number): string {
   const total = Math.floor(Math.abs(seconds));
   const pad = (n: number): string => String(n).padStart(2, '0');
@@ -66,24 +66,24 @@ export function formatClock(seconds: number): string {
   return seconds < 0 ? `−${text}` : text;
 }
 
-/** RFC 3339 in UTC, of milliseconds since 1970. */
+/** Converts epoch milliseconds to an RFC 3339 timestamp in UTC. */
 export function iso(wall: number): string;
 export function iso(wall: number | null): string | null;
 export function iso(wall: number | null): string | null {
   return wall === null ? null : new Date(wall).toISOString();
 }
 
-/** `14:32:07` of an RFC 3339 time, in UTC. */
+/** Formats an RFC 3339 timestamp as a UTC time of day, such as `14:32:07`. */
 export function formatUtcTime(instant: string): string {
   return new Date(instant).toISOString().slice(11, 19);
 }
 
-/** `2026-04-25 14:32:07 UTC`. */
+/** Formats an RFC 3339 timestamp as `2026-04-25 14:32:07 UTC`. */
 export function formatUtcDateTime(instant: string): string {
   return `${new Date(instant).toISOString().slice(0, 10)} ${formatUtcTime(instant)} UTC`;
 }
 
-/** `305 GB`, `1.4 MB`, `812 bytes`: decimal units, as disks are sold. */
+/** Formats a size in decimal (SI) units, such as `305 GB`, `1.4 MB` or `812 bytes`. */
 export function formatBytes(bytes: number): string {
   const units = ['bytes', 'kB', 'MB', 'GB', 'TB', 'PB'];
   let value = bytes;
@@ -96,33 +96,32 @@ export function formatBytes(bytes: number): string {
   return `${value.toFixed(digits).replace(/\.0$/u, '')} ${units[unit] ?? 'bytes'}`;
 }
 
-/** `1 check holds`, `3 checks hold`. */
+/** Returns the count with its singular or plural form, such as `1 check` or `3 checks`. */
 export function pluralize(count: number, one: string, many: string): string {
   return `${count} ${count === 1 ? one : many}`;
 }
 
-/** "share 2" → "Share 2" */
 export function capitalize(text: string): string {
   return text.slice(0, 1).toUpperCase() + text.slice(1);
 }
 
-/** With a full stop, unless it ends already. */
+/** Appends a full stop unless the text already ends with closing punctuation. */
 export function toSentence(text: string): string {
   const trimmed = text.trim();
   return /[.!?:]$/u.test(trimmed) ? trimmed : `${trimmed}.`;
 }
 
-/** `Ampora` of the id `ampora`. */
+/** Converts a system id such as `ampora` to its display name, `Ampora`. */
 export function systemName(id: string): string {
   return id.split('-').map(capitalize).join(' ');
 }
 
-/** "1,204 rows" */
+/** Like `pluralize`, but with thousands separators, as in "1,204 rows". */
 export function countOf(count: number, one: string, many: string): string {
   return `${count.toLocaleString('en-US')} ${count === 1 ? one : many}`;
 }
 
-/** `Ada, Ben and Cy` */
+/** Joins names as in `Ada, Ben and Cy`. */
 export function joinWithAnd(names: readonly string[]): string {
   return new Intl.ListFormat('en-GB').format(names);
 }

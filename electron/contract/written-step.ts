@@ -1,15 +1,15 @@
-/** Steps and checks as their authors write them. Reading a runbook spells them out into the commands that a run carries out. */
+/** Steps and checks in their source form. The parser compiles them into the commands that a run executes. */
 import { z } from 'zod';
 import { Argv, Assertion, NumberAssertion, RunAssertion, TextTest, WaitUntil } from './assertion.ts';
 import { CheckBlock, CommandCheck } from './check.ts';
 import { Id } from './scalars.ts';
 import { COMMON_STEP_FIELDS, ModeWord, OTHER_STEPS, RunStep, WaitStep } from './step.ts';
 
-/** A place of the system file. */
+/** A target from the system file. */
 const on = { on: Id.optional() };
 const { min, max } = NumberAssertion.shape.number.shape;
 
-/** What the output must be, in short. */
+/** Shorthand for assertions on the output. */
 export const Expected = z
   .strictObject({
     ...TextTest.shape,
@@ -82,22 +82,22 @@ export const WrittenStep = z.discriminatedUnion('kind', [
     kind: z.literal('restore'),
     on: Id,
     backup: Id,
-    /** A time: the newest copy that was made before it is taken. */
+    /** Selects the latest backup that was taken before this time. */
     before: z.string().optional(),
-    /** A path or a snapshot, in place of the newest copy. */
+    /** A path or snapshot to restore instead of the latest backup. */
     copy: z.string().optional(),
-    /** In place of the backup's own. */
+    /** Overrides the backup's own `only` setting. */
     only: z.string().optional(),
-    /** False: the step fails if something is there, so it needs no confirmation. */
+    /** If false, the step fails when the target already has data, so it needs no confirmation. */
     replace: z.boolean().optional(),
-    /** Loads a dump of a whole server, with its roles or accounts, into an empty server. */
+    /** Loads a full server dump, including roles or accounts, into an empty server. */
     all_databases: z.boolean().optional(),
   }),
   CommonStep.extend({ kind: z.literal('stop'), ...workloads }),
   CommonStep.extend({
     kind: z.literal('start'),
     ...workloads,
-    /** Of a Kubernetes workload; without it, the size that it had when it was stopped. */
+    /** Replica count of a Kubernetes workload. Defaults to the count that it had when it was stopped. */
     size: z.union([z.int().min(1), z.string()]).optional(),
   }),
 ]);

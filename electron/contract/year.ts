@@ -1,24 +1,24 @@
-/** The recovery tests of a period, beside the requirements that ask for such tests. It makes no claim of compliance. */
+/** Lists the recovery tests in a period alongside the requirements that call for them. It does not claim compliance. */
 import { z } from 'zod';
 import { Day } from './scalars.ts';
 
-/** `recovery`: a rehearsal or a live run. `key`: a verification of an escrowed key. */
+/** `recovery` is a rehearsal or a live run. `key` is a verification of an escrowed key. */
 export const TestKind = z.enum(['restore', 'recovery', 'exercise', 'key']);
 export type TestKind = z.infer<typeof TestKind>;
 
 export const RecordedTest = z.object({
   kind: TestKind,
   system: z.string(),
-  /** Of a tabletop of a scenario: the systems that it was about. `system` then names them all. */
+  /** For a scenario-based tabletop, the systems that it covered. `system` then lists all of them. */
   systems: z.array(z.string()).optional(),
-  /** The backup, runbook or key: only a later test of the same one makes up for a failure. */
+  /** The backup, runbook or key that was tested. Only a later test of the same subject resolves a failure. */
   subject: z.string(),
   title: z.string(),
   at: z.string(),
   by: z.string(),
   result: z.enum(['passed', 'failed', 'inconclusive']),
   detail: z.string(),
-  /** Where it is in the record. */
+  /** Reference to the entry in the audit log. */
   reference: z.string(),
   not_counted: z.enum(['example', 'emulated', 'draft runbook', 'entered in a runbook']).nullable(),
 });
@@ -28,12 +28,12 @@ export const Requirement = z.object({ framework: z.string(), clause: z.string(),
 export type Requirement = z.infer<typeof Requirement>;
 
 export const YearReport = z.object({
-  /** Both days belong to the period, in UTC. */
+  /** Both dates are inclusive and in UTC. */
   from: Day,
   to: Day,
   systems: z.array(z.string()),
   requirements: z.array(Requirement),
-  /** The oldest first. */
+  /** Oldest first. */
   tests: z.array(RecordedTest),
   gaps: z.array(z.object({ kind: TestKind, system: z.string(), text: z.string() })),
 });

@@ -1,14 +1,14 @@
-/** What an approver agrees to: what was decided before, and what the run does until somebody is asked for an approval again. Pure. */
+/** Computes what an approval covers: the earlier decisions, and the steps that run before the next approval. */
 import type { RunView, StepView } from '../run.ts';
 import { cannotBeUndone, isLineStep } from './lines.ts';
 
-/** So many of the next steps are shown; what cannot be undone is always shown. */
+/** Number of upcoming steps to show. Irreversible steps are always shown. */
 const NEXT = 3;
 
 export interface ApprovalScope {
   chosen: { question: string; answer: string }[];
   next: StepView[];
-  /** Steps after the approval that are not shown, up to the next one. */
+  /** Number of steps before the next approval that are not shown. */
   more: number;
 }
 
@@ -21,8 +21,9 @@ function chosenIn({ steps }: Pick<RunView, 'steps'>): ApprovalScope['chosen'] {
 }
 
 /**
- * A step with a program of its own is approved alone; an approval that is a step of its own opens the way to what follows, and
- * that of a call to the called steps. With lines, the rest of the line runs without another key, so all of it is shown.
+ * An approval on a step with its own command covers only that step. A standalone approval step covers the steps after
+ * it, and an approval on a call covers the called steps. When pacing by stage, the rest of the stage runs without
+ * another key press, so all of it is shown.
  */
 export function approvalScope(view: Pick<RunView, 'steps' | 'pace'>, step: StepView): ApprovalScope {
   const chosen = chosenIn(view);

@@ -1,10 +1,10 @@
-/** Whose approval counts, and who may still give one. Pure. */
+/** Determines which approvals count and who can still approve. */
 import type { Person } from '../record.ts';
 import type { StepView } from '../run.ts';
 
 type Given = readonly Pick<StepView['approvals'][number], 'by' | 'verdict'>[];
 
-/** Ids of those who approved since it was last refused: a refusal makes everybody think again, also who refused. */
+/** Returns the ids of those who approved since the last rejection. A rejection resets all earlier approvals. */
 export function countedApprovers(approvals: Given): string[] {
   const refusal = approvals.findLastIndex(({ verdict }) => verdict === 'refused');
   return [...new Set(approvals.slice(refusal + 1).map(({ by }) => by))];
@@ -16,7 +16,10 @@ export function missingApprovals({ approvals, approvals_needed }: Asked): number
   return Math.max(0, (approvals_needed?.quorum ?? 1) - countedApprovers(approvals).length);
 }
 
-/** Enrolled, holding a listed role, without an approval that counts, and not the operator where that is excluded. */
+/**
+ * Returns the enrolled people who have a listed role and no current approval. The operator is excluded if the step
+ * requires that.
+ */
 export function eligibleApprovers(people: readonly Person[], step: Asked, operator: string | null): Person[] {
   const needed = step.approvals_needed;
   const counted = countedApprovers(step.approvals);

@@ -1,4 +1,4 @@
-/** Who is to be notified in a run: when next, by which channel, and in which words. */
+/** Builds the audience views of a run: when the next update is due, on which channel, and with what text. */
 import type { AudienceView, ChannelView } from '../run.ts';
 import type { Audience } from '../runbook.ts';
 import { durationSeconds } from '../scalars.ts';
@@ -13,9 +13,9 @@ import type { ClockReading } from './clock-reading.ts';
 export interface AudienceViewSources {
   now: ClockReading;
   forecast: Pick<Forecast, 'finish' | 'restored'>;
-  /** Whether the audience's condition holds; null while that is open. */
+  /** Evaluates the audience's condition. Returns null if it cannot be evaluated yet. */
   wanted(audience: Audience): boolean | null;
-  /** Fills the names of the runbook. */
+  /** Substitutes the runbook's variables. */
   fill(text: string): string;
 }
 
@@ -49,7 +49,7 @@ function viewAudience(run: RunState, audience: Audience, sources: AudienceViewSo
   };
 }
 
-/** The words for an audience at a moment, filled. */
+/** Returns the message draft for an audience at a given time, with variables substituted. */
 export function draftMessageFor(
   runState: RunState,
   step: StepState | null,
@@ -85,7 +85,7 @@ function spoken(duration: string): string {
   return formatDuration(durationSeconds(duration));
 }
 
-/** Other words under which the outage status may know a channel. */
+/** Aliases under which a channel may appear in the service status. */
 const ALSO: Readonly<Record<ChannelView['kind'], readonly string[]>> = {
   phone: ['telephone', 'telephony'],
   email: ['mail', 'e-mail', 'smtp'],
@@ -94,14 +94,20 @@ const ALSO: Readonly<Record<ChannelView['kind'], readonly string[]>> = {
   'status-page': ['status', 'statuspage'],
 };
 
-/** The mark by which a channel is down: its kind, or the name of its service with which its address begins ("Slack #incidents"). */
+/**
+ * Returns the down service that disables a channel. It matches the channel's kind, or the service name at the start of
+ * its address ("Slack #incidents").
+ */
 function downService(kind: ChannelView['kind'], address: string | null, down: readonly string[]): string | null {
   const service = /^[\p{L}\d-]+(?=\s|$)/u.exec(address ?? '')?.[0].toLowerCase();
   const names: (string | undefined)[] = [kind, ...ALSO[kind], service];
   return down.find((name) => names.includes(name.toLowerCase())) ?? null;
 }
 
-/** In the audience's order. The next one to take is the first that lives and was not tried since somebody was reached; when all were, the first that lives. */
+/**
+ * Returns the channels in runbook order. The next channel is the first available one that has not been tried since the
+ * last successful contact. If all have been tried, it is the first available one.
+ */
 export function viewChannels(run: RunState, { id, channels }: Audience): ChannelView[] {
   const since = run.sent.findLast(({ audience }) => audience === id)?.seq ?? 0;
   const tried = run.tried.filter((one) => one.audience === id && one.seq > since);
@@ -125,7 +131,7 @@ export function viewChannels(run: RunState, { id, channels }: Audience): Channel
   return rows;
 }
 
-/** Channels that stand before the one that was used and are down, each as the record says it. */
+/** Describes, for the audit log, the preferred channels that were skipped because they are down. */
 export function skippedChannels(channels: readonly ChannelView[], used: string): string[] {
   const at = channels.findIndex(({ name }) => name === used);
   return channels
@@ -135,7 +141,7 @@ export function skippedChannels(channels: readonly ChannelView[], used: string):
     );
 }
 
-/** `6 min` of lateness, in words; null while nothing is late. */
+/** Returns text such as "overdue by 6 minutes", or null if nothing is overdue. */
 export function describeLateness(seconds: number | null): string | null {
   if (seconds === null || seconds >= 0) return null;
   return -seconds < 60

@@ -1,11 +1,14 @@
-/** When which audience is to be notified next. Wall milliseconds on the clock of the run; in a tabletop that is the exercise's, H+0:00 being the outage. */
+/**
+ * Computes when each audience is next due an update. Times are epoch milliseconds on the run's clock. In a tabletop
+ * this is the exercise clock, where H+0:00 is the incident start.
+ */
 import type { Audience } from '../runbook.ts';
 import { durationSeconds } from '../scalars.ts';
 import { exerciseClockAt } from '../tabletop/state.ts';
 import type { RunState } from './state.ts';
 import type { ClockReading } from './clock-reading.ts';
 
-/** What the clock of the run shows at an instant. */
+/** Converts a clock reading to the time on the run's clock. */
 export function runClockAt(run: RunState, at: ClockReading): number {
   return run.exercise === null ? at.wall : outageStart(run) + exerciseClockAt(run.exercise, at);
 }
@@ -14,13 +17,16 @@ export function outageStart(run: RunState): number {
   return run.created.outage_at === null ? run.createdAt.wall : Date.parse(run.created.outage_at);
 }
 
-/** Cadence counts from the declaration, else from the start of the run; in a tabletop from the start of its clock. */
+/**
+ * The schedule counts from the incident declaration, or else from the run start. In a tabletop it counts from the start
+ * of the exercise clock.
+ */
 function begunAt(run: RunState): number {
   if (run.exercise !== null) return outageStart(run);
   return run.created.declared_at === null ? run.createdAt.wall : Date.parse(run.created.declared_at);
 }
 
-/** The message after `last`, counted from `begun`; null when none is due by itself. */
+/** Returns when the message after `last` is due, counting from `begun`. Returns null if none is scheduled. */
 export function nextMessageDue(
   { every, within, after }: { every?: string | undefined; within?: string | undefined; after?: string | undefined },
   begun: number,
@@ -33,7 +39,10 @@ export function nextMessageDue(
   return every === undefined || every === 'continuous' ? null : last + durationSeconds(every) * 1000;
 }
 
-/** When an audience is to hear next; null when nothing is due to it by itself: the run is over, or it knows that service is back. */
+/**
+ * Returns when an audience is next due an update, or null if none is scheduled, for example because the run has ended
+ * or the audience knows that service is restored.
+ */
 export function audienceDueAt(run: RunState, audience: Audience): number | null {
   if (
     run.finished !== null ||
@@ -45,11 +54,11 @@ export function audienceDueAt(run: RunState, audience: Audience): number | null 
   if (due === null || run.restoredAt === null) return due;
   const restored = run.exercise === null ? run.restoredAt.wall : outageStart(run) + (run.exercise.restored ?? 0);
   const isOnlyForLongOnes = last === undefined && audience.after !== undefined && audience.within === undefined;
-  if (isOnlyForLongOnes) return due <= restored ? due : null; // it was over before anybody of them had to know
+  if (isOnlyForLongOnes) return due <= restored ? due : null; // no update if service was restored before it was due
   return last !== undefined && last.at.wall >= run.restoredAt.wall ? null : due;
 }
 
-/** Somebody was told: the audience's next message counts from here. */
+/** Records a sent message. The audience's next update is scheduled from this time. */
 export function recordSentMessage(
   run: RunState,
   { audience, channel, reached }: { audience: string; channel: string; reached: string },

@@ -1,14 +1,17 @@
-/** A moment on all three clocks. Within a boot durations use `up`, across boots the wall. */
+/** A reading of the wall clock, boot id and uptime. Durations use `up` within a boot and `wall` across boots. */
 export interface ClockReading {
   wall: number;
   boot: string;
   up: number;
 }
 
-/** How far the wall clock may drift from the time since boot before it counts as set: milliseconds. */
+/** Maximum drift in milliseconds between the wall clock and uptime before it counts as a clock change. */
 export const CLOCK_TOLERANCE_MS = 2000;
 
-/** How far the wall clock was set back between two readings; negative when it was set forward. Across boots only a step back shows. */
+/**
+ * Returns how far the wall clock was set back between two readings, or a negative value if it was set forward. Across
+ * boots, only a backward change can be detected.
+ */
 export function clockSetBackMs(from: ClockReading, to: ClockReading): number {
   const onWall = to.wall - from.wall;
   if (from.boot !== to.boot) return Math.max(0, -onWall);

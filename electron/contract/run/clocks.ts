@@ -1,4 +1,7 @@
-/** The clocks of a run: tool, human and blocked time, RTO and RPO. Milliseconds inside, seconds in documents. */
+/**
+ * Measures a run's automated, manual and blocked time, and its RTO and RPO. Internal values are in milliseconds, and
+ * documents use seconds.
+ */
 import { isLateCopy } from '../copies.ts';
 import type { RunDocument } from '../run.ts';
 import { durationSeconds } from '../scalars.ts';
@@ -9,7 +12,7 @@ import type { ClockReading } from './clock-reading.ts';
 
 export type ClockName = 'tool' | 'human' | 'blocked';
 
-/** Waiting for an approval and waiting after a failure are human time; waiting for a third party is not. */
+/** Waiting for an approval or after a failure counts as manual time. Waiting for a third party does not. */
 const CLOCK_OF: Readonly<Record<TimeInterval['what'], ClockName>> = {
   tool: 'tool',
   human: 'human',
@@ -18,12 +21,12 @@ const CLOCK_OF: Readonly<Record<TimeInterval['what'], ClockName>> = {
   blocked: 'blocked',
 };
 
-/** Length of one stretch, open ones up to `now`. */
+/** Returns the length of an interval. An open interval is measured up to `now`. */
 export function intervalMs(stretch: TimeInterval, now: ClockReading): number {
   return elapsedMs(stretch.from, stretch.to ?? now);
 }
 
-/** What one step spent on a clock: the sum of its stretches. */
+/** Returns the total length of a step's intervals on one clock. */
 export function stepClockMs(stretches: readonly TimeInterval[], clock: ClockName, now: ClockReading): number {
   return stretches.reduce(
     (sum, stretch) => (CLOCK_OF[stretch.what] === clock ? sum + intervalMs(stretch, now) : sum),
@@ -31,7 +34,7 @@ export function stepClockMs(stretches: readonly TimeInterval[], clock: ClockName
   );
 }
 
-/** What the run spent on a clock: lanes that run side by side count once. */
+/** Returns the run's total time on one clock. Overlapping intervals from parallel lanes count once. */
 export function runClockMs(run: RunState, clock: ClockName, now: ClockReading): number {
   const spans = run.stretches
     .filter(({ what }) => CLOCK_OF[what] === clock)
@@ -50,7 +53,7 @@ export function wholeSeconds(ms: number): number {
   return Math.round(ms) / 1000;
 }
 
-/** From the declared outage to the service restored, or to the end of the run when no step restores it. */
+/** Measures from the incident start until service is restored, or until the run ends if no step restores service. */
 export function measureRto(run: RunState): RunDocument['rto'] {
   const target = run.plan.snapshot.root.runbook.front.targets?.rto;
   const target_s = target === undefined ? null : durationSeconds(target);
@@ -58,18 +61,20 @@ export function measureRto(run: RunState): RunDocument['rto'] {
   return { target_s, achieved_s, met: target_s === null || achieved_s === null ? null : achieved_s <= target_s };
 }
 
-/** A run in which nothing was done recovered nothing, however quickly it was over. */
+/** A run in which no step actually succeeded has no recovery time, however quickly it ended. */
 function realRecovery(run: RunState): number | null {
   if (run.mode !== 'tabletop' && !run.order.some(({ state, simulated }) => state === 'succeeded' && !simulated))
     return null;
   const end = run.restoredAt?.wall ?? (run.finished?.state === 'succeeded' ? run.finished.at.wall : null);
   if (end === null || run.created.outage_at === null) return null;
-  // Nobody knows whether the clock was right before it was set or after, so the longer time counts.
+  // The clock could have been correct either before or after the change, so use the longer duration.
   const hidden = Math.max(0, run.clockSetBack.untilRestored);
   return wholeSeconds(Math.max(0, end + hidden - Date.parse(run.created.outage_at)));
 }
 
-/** On the exercise clock, where H+0:00 is the outage. What was not walked to its end recovered nothing. */
+/**
+ * Measured on the exercise clock, where H+0:00 is the incident start. An incomplete walkthrough has no recovery time.
+ */
 function exerciseRecovery(run: RunState, { restored, lastOver, ended }: ExerciseState): number | null {
   if (restored !== null) return wholeSeconds(restored);
   return run.finished?.state === 'succeeded' && ended?.whole === true && lastOver !== null
@@ -78,8 +83,9 @@ function exerciseRecovery(run: RunState, { restored, lastOver, ended }: Exercise
 }
 
 /**
- * From the newest recovered row to the outage; of several recovered parts, the one that lost most.
- * With a late copy more may be lost than that, so only a figure that is over the target stands.
+ * Measures from the latest recovered row to the incident start. With several restored parts, the largest loss counts.
+ * A backup taken after the incident started may have lost more, so the figure is then only reported if it exceeds the
+ * RPO.
  */
 export function measureRpo(run: RunState): RunDocument['rpo'] {
   const target = run.plan.snapshot.root.runbook.front.targets?.rpo;

@@ -1,4 +1,4 @@
-/** What the rules answer to a command: the events that it makes, or why it is refused. */
+/** Result of applying the rules to a command: the events to record, or the reason for rejecting it. */
 import type { RunEventBody } from './events.ts';
 
 export type CommandDecision = { ok: true; events: RunEventBody[] } | { ok: false; reason: string; hint?: string };

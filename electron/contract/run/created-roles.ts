@@ -1,15 +1,18 @@
-/** Roles that a restore had to create, and that cannot log in as they did before. Pure. */
+/** Tracks roles that a restore had to create and that cannot log in as they did before. */
 import { sqlName } from '../quoting.ts';
 import { z } from 'zod';
 
-/** `locked` is an account of MySQL, whose name is `'USER'@'HOST'`. */
+/** `locked` applies to a MySQL account, whose name has the form `'USER'@'HOST'`. */
 export const CreatedRole = z.object({ name: z.string(), how: z.enum(['nologin', 'nopassword', 'locked']) });
 export type CreatedRole = z.infer<typeof CreatedRole>;
 
-/** An action of a `restore` step captures this under `PREFIX_created`: "Created:", and `HOW=NAME` for each, with the name in hex. */
+/**
+ * A `restore` action captures `PREFIX_created` as "Created:" followed by `HOW=NAME` for each role, with the name in
+ * hex.
+ */
 export const CREATED = 'created';
 
-/** In place of `how`, for a role that was created with the login that the dump has for it. It needs no action. */
+/** The `how` value for a role that was created with its original login from the dump. It needs no action. */
 export const AS_BEFORE = 'asbefore';
 
 function readEntries(captured: string): { how: string; name: string }[] {
@@ -23,7 +26,7 @@ export function readCreatedRoles(captured: string): CreatedRole[] {
   return readEntries(captured).flatMap((entry) => CreatedRole.safeParse(entry).data ?? []);
 }
 
-/** One sentence for each role that was created, whether or not it needs an action. */
+/** Returns one sentence per created role, including those that need no action. */
 export function describeAllCreated(captured: string): string[] {
   const restored = readEntries(captured).filter(({ how }) => how === AS_BEFORE);
   return [
@@ -32,7 +35,7 @@ export function describeAllCreated(captured: string): string[] {
   ];
 }
 
-/** A dump that is not in UTF-8 is read as Latin-1. */
+/** Falls back to Latin-1 if the dump is not in UTF-8. */
 function decodeName(hex: string): string {
   try {
     return decodeURIComponent(hex.replace(/../gu, '%$&'));
@@ -41,13 +44,13 @@ function decodeName(hex: string): string {
   }
 }
 
-/** As "Run a command" takes it: the password goes through its hidden field. */
+/** Returns SQL to run as an ad-hoc command. `$PASSWORD` is substituted from the hidden password field. */
 export function mendingCommand({ name, how }: CreatedRole): string {
   if (how === 'locked') return `ALTER USER ${name} IDENTIFIED BY '$PASSWORD' ACCOUNT UNLOCK`;
   return `ALTER ROLE ${sqlName(name)} LOGIN PASSWORD '$PASSWORD'`;
 }
 
-/** Only the very command that was proposed is known to have mended a role. */
+/** A role only counts as fixed if the exact suggested command succeeded. */
 export function isMended(role: CreatedRole, commands: readonly { state: string; text: string }[]): boolean {
   return commands.some(
     ({ state, text }) => state === 'succeeded' && text.trim().replace(/;$/u, '') === mendingCommand(role),

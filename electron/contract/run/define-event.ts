@@ -1,4 +1,4 @@
-/** How an event of a run is written down: its type, and what the journal keeps in `data`. */
+/** Defines the schema of a run event: its type, and the payload that the journal stores in `data`. */
 import { z } from 'zod';
 
 export function defineEvent<T extends string, S extends z.ZodRawShape>(type: T, data: S) {

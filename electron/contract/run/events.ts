@@ -1,6 +1,7 @@
 /**
- * Every event of a run, as the journal holds it in `type` and `data`. Integers only (times in milliseconds); what can be
- * long (argv, assertion texts, prose) lies in a blob and the event names it, so that no event outgrows 16 KiB.
+ * All run events, as stored in the journal's `type` and `data`. Numbers are integers, and times are in milliseconds.
+ * Data that can be large (argv, assertion texts, prose) is stored in a referenced blob, so that no event exceeds 16
+ * KiB.
  */
 import { z } from 'zod';
 import { AssertionResult } from '../assertion.ts';
@@ -21,7 +22,7 @@ import { RestoredCopy } from '../copies.ts';
 const Blob = z.object({ sha256: Sha256, size: z.int() });
 export type BlobReference = z.infer<typeof Blob>;
 
-/** What a program printed on another machine, masked, and the status that it ended with there. */
+/** Masked output and exit code of a command that was run on another machine. */
 const PastedOutput = z.object({ output: Blob, exit_code: z.int() });
 export type PastedOutput = z.infer<typeof PastedOutput>;
 
@@ -35,23 +36,23 @@ const notification = {
   passed_over: z.array(z.string()).optional(),
 };
 
-/** Who runs the run: a process that is gone without `run.parked` or `run.finished` was interrupted. */
+/** The process that owns the run. If it exits without `run.parked` or `run.finished`, the run was interrupted. */
 const Engine = z.object({ pid: z.int(), start_time: z.string().nullable(), boot: z.string() });
-export const RunPace = z.enum(['step', 'auto']); // `step`: programs wait for a person's start; `auto`: they start as soon as they may
+export const RunPace = z.enum(['step', 'auto']); // `step`: the operator starts each command; `auto`: commands start when ready
 export type RunPace = z.infer<typeof RunPace>;
 
-/** What an effect is for. A step's own work is `work`; `verify` follows a person's confirmation; `undo` takes a step back. */
+/** `work` is the step's own action, `verify` follows the operator's confirmation, and `undo` rolls the step back. */
 export const ExecutionPurpose = z.enum(['work', 'verify', 'undo']);
 export type ExecutionPurpose = z.infer<typeof ExecutionPurpose>;
-/** How an effect ended: a tool's outcome, or `refused` when it was never tried. */
+/** How an execution ended: the program's outcome, or `refused` if it was never attempted. */
 export const ExecutionOutcome = z.enum(['exited', 'timed-out', 'killed', 'not-started', 'judged', 'refused']);
 
 const AssertionTexts = z.array(AssertionResult);
 const CommandTexts = z.array(z.array(z.string()));
-/** Short texts stand in the event itself, long ones in a blob. */
+/** Short texts are stored inline in the event, and long ones in a blob. */
 export const BlobSchemas = { assertions: AssertionTexts, commands: CommandTexts };
 
-/** What one operator tells the next. */
+/** Notes from the outgoing operator to the incoming one. */
 export const HandoverNotes = z.object({ done: z.string(), running: z.string(), worries: z.string() });
 export type HandoverNotes = z.infer<typeof HandoverNotes>;
 
@@ -74,54 +75,75 @@ export const RunEventBody = z.discriminatedUnion('type', [
     engine: Engine,
     acknowledged_unsigned: z.string().nullable(),
     proceeded_not_ready: z.string().nullable(),
-    readiness: z.string().nullable(), // the state when the run began
-    /** The ReadinessReport of that moment as JSON, with the values of the run. Earlier versions wrote none. */
+    readiness: z.string().nullable(), // readiness state at the start of the run
+    /**
+     * The ReadinessReport at the start of the run, as JSON, evaluated with the run's parameters. Absent in earlier
+     * versions.
+     */
     checked: Blob.optional(),
-    /** Roles for which fewer people were enrolled than the runbook wants; accepted with the reason of `proceeded_not_ready`. */
+    /**
+     * Roles with fewer enrolled people than the runbook requires. The reason for accepting this is in
+     * `proceeded_not_ready`.
+     */
     short_of: z.array(z.object({ role: Id, wanted: z.int(), enrolled: z.int() })).optional(),
-    /** Whose signature vouched for the runbook, and which version of the signed set it was. */
+    /** Who signed the runbook, and the version of the signed set. */
     vouched: z.object({ signers: z.array(z.string()), version: z.int().nullable() }).optional(),
-    /** The program that began the run; `bundle` is the SHA-256 of its package's manifest, null when it ran from its source. */
+    /**
+     * The Blackstart build that started the run. `bundle` is the SHA-256 of its package manifest, or null if it ran
+     * from source.
+     */
     blackstart: z.object({ version: z.string(), bundle: z.string().nullable() }).optional(),
-    /** What was marked as down on this laptop when a live run began, or what a drill simulates as down; beside it the runbook says what is lost. */
+    /**
+     * Services marked as down when a live run started, or simulated as down in an exercise. This is in addition to what
+     * the runbook lists as lost.
+     */
     dead: z.array(z.string()).optional(),
-    /** What readiness had last found wrong with backups of this runbook. */
+    /** The latest backup faults that the readiness checks found for this runbook. */
     faults: z.array(ObservedFault.extend({ check: Id })).optional(),
     run_dir: z.string(),
-    /** What has happened, in the operator's words. */
+    /** The operator's description of the incident. */
     what: z.string().optional(),
-    /** The incident that it is a part of. */
+    /** The incident that the run belongs to. */
     incident: RunIncident.optional(),
-    /** The run of another laptop that this one goes on with; `events`: that run's entries, byte for byte, a line each. */
+    /**
+     * The run from another laptop that this run continues. `events` contains that run's journal entries verbatim, one
+     * per line.
+     */
     taken_over: TakeoverOrigin.extend({ events: Blob }).optional(),
   }),
-  /** Outputs that came with a run that was taken over. */
+  /** Output blobs that were imported in a takeover. */
   defineEvent('run.evidence', { blobs: z.array(Blob) }),
   defineEvent('run.resumed', {
     operator: z.object({ id: z.string(), name: z.string(), role: z.string() }).nullable(),
     pace: RunPace,
     engine: Engine,
   }),
-  /** The runbook is not the text any more that the run began with; `snapshot` holds what is carried out from here on, null while the old text is. */
+  /**
+   * The runbook has changed since the run started. `snapshot` is the version used from now on, or null if the old
+   * version is kept.
+   */
   defineEvent('run.edited', {
     runbooks: z.array(z.object({ id: z.string(), before: Sha256, now: Sha256 })),
     snapshot: Blob.nullable(),
-    dropped: z.array(StepPath), // begun, and not in the new text any more
-    signature: z.string(), // of the new text
+    dropped: z.array(StepPath), // started steps that the new version no longer has
+    signature: z.string(), // signature state of the new version
     by: z.string(),
   }),
-  /** The process that runs the run left it on purpose; nothing was in effect. */
+  /** The owning process left the run cleanly, with nothing executing. */
   defineEvent('run.parked', { why: z.enum(['waiting', 'failed', 'closed']), ...reason }),
-  defineEvent('run.paced', { pace: LinePace, by: z.string() }), // a person switched between lines and single steps
+  defineEvent('run.paced', { pace: LinePace, by: z.string() }), // the operator switched between stages and single steps
   defineEvent('run.restored', { ...step }), // service restored: the RTO clock stops
-  defineEvent('run.aborted', { ...reason, by: z.string().optional() }), // asked for; the teardown follows, then `run.finished`
-  defineEvent('run.teardown', { ...reason }), // ordinary steps are over, teardown steps begin
+  defineEvent('run.aborted', { ...reason, by: z.string().optional() }), // abort requested; teardown and `run.finished` follow
+  defineEvent('run.teardown', { ...reason }), // regular steps are over and teardown starts
   defineEvent('run.finished', { state: z.enum(['succeeded', 'aborted']) }),
-  defineEvent('run.outage-corrected', OutageTimeChange.shape), // also after the end
-  defineEvent('run.concluded', Closing.omit({ at: true }).shape), // its outage was closed; mostly after the end
+  defineEvent('run.outage-corrected', OutageTimeChange.shape), // can also occur after the run has ended
+  defineEvent('run.concluded', Closing.omit({ at: true }).shape), // the incident was closed, usually after the run ended
   defineEvent('run.noted', { step: StepPath.nullable(), text: z.string(), by: z.string() }),
   defineEvent('run.attached', { step: StepPath.nullable(), name: z.string(), blob: Blob, by: z.string() }),
-  /** The operator changes. `statement`: what is done, what runs, what worries (`HandoverNotes`); `note`: signed by both over its digest. */
+  /**
+   * An operator handover. `statement` contains the `HandoverNotes`, and `note` is signed by both operators over its
+   * digest.
+   */
   defineEvent('run.handed-over', {
     from: z.object({ id: z.string(), name: z.string() }),
     to: z.object({ id: z.string(), name: z.string() }),
@@ -129,13 +151,13 @@ export const RunEventBody = z.discriminatedUnion('type', [
     note: Blob,
   }),
   defineEvent('run.joined', { id: z.string(), name: z.string(), role: z.string() }),
-  defineEvent('run.fault', { ...reason }), // something of ours went wrong; the run goes on or halts, and says so
+  defineEvent('run.fault', { ...reason }), // an internal error; the run continues or halts, and reports it
   defineEvent('time.attested', { time: z.string(), source: z.string(), offset_ms: z.int(), by: z.string() }),
-  defineEvent('outage.marked', { dead: z.array(z.string()), by: z.string() }), // the whole set of names that are down
-  defineEvent('inject.fired', { inject: Id, by: z.string(), h_ms: z.int().optional() }), // by `schedule` when its time came; `h_ms` on the exercise clock
+  defineEvent('outage.marked', { dead: z.array(z.string()), by: z.string() }), // the full set of services that are down
+  defineEvent('inject.fired', { inject: Id, by: z.string(), h_ms: z.int().optional() }), // `by` is `schedule` for a timed inject; `h_ms` is exercise time
   ...EXERCISE_EVENTS,
   ...UNPLANNED_EVENTS,
-  /** `newest_of`, of a `restore` step: whether the time is that of the newest row, or only that of the copy. */
+  /** For a `restore` step, `newest_of` tells whether the time is that of the latest row or only that of the backup. */
   defineEvent('rpo.measured', {
     newest_at: z.string(),
     achieved_ms: z.int(),
@@ -143,9 +165,11 @@ export const RunEventBody = z.discriminatedUnion('type', [
     ...step,
   }),
   defineEvent('backup.restored', RestoredCopy.shape),
-  /** `asked`: the command that told where the place is, as JSON. `values` are its `{{place.NAME.FIELD}}`. */
+  /**
+   * `asked` is the command that resolved the target, as JSON. `values` supplies its `{{place.NAME.FIELD}}` variables.
+   */
   defineEvent('place.pinned', { name: Id, asked: z.string(), values: z.record(z.string(), z.string()) }),
-  /** Also outside of a run. It holds for this laptop, until another key of that host is accepted. */
+  /** Can also occur outside a run. The key stays trusted on this laptop until another key is accepted for the host. */
   defineEvent('host.accepted', { ...HostKey.shape, by: z.string(), unattended: z.boolean() }),
   defineEvent('scratch.started', {
     name: Name,
@@ -155,10 +179,10 @@ export const RunEventBody = z.discriminatedUnion('type', [
   }),
   defineEvent('scratch.gone', { name: Name, checked: z.boolean(), detail: z.string() }),
 
-  /** How a step stood on the laptop from which the run was taken over; `head` is the root of that laptop's record. */
+  /** A step's state on the original laptop at the takeover. `head` is the root hash of that laptop's audit log. */
   defineEvent('step.inherited', { ...step, state: StepStatus, run: z.string(), device: z.string(), head: Sha256 }),
-  defineEvent('step.called', { ...step, params: z.record(z.string(), z.string()) }), // a call begins: its params are frozen
-  /** `lacks`: what the step needs to be up and the outage has taken; it goes on by itself when all of it lives again. */
+  defineEvent('step.called', { ...step, params: z.record(z.string(), z.string()) }), // a call starts, and its parameters are frozen
+  /** `lacks` lists the required services that are down. The step continues automatically once all of them are up. */
   defineEvent('step.waiting', {
     ...step,
     for: WaitingFor,
@@ -166,14 +190,14 @@ export const RunEventBody = z.discriminatedUnion('type', [
     lacks: z.array(Id).optional(),
     host_key: HostKey.optional(),
   }),
-  defineEvent('step.released', { ...step, typed_id: z.boolean() }), // a person said start
+  defineEvent('step.released', { ...step, typed_id: z.boolean() }), // the operator started the step
   defineEvent('step.intent', {
     ...step,
     attempt: z.int(),
     purpose: ExecutionPurpose,
-    what: z.string(), // one line: the program, the probe, the wait
-    argv: CommandTexts.nullable(), // masked; null when it is long and lies in `commands`, or when nothing runs
-    commands: Blob.nullable(), // JSON string[][], masked
+    what: z.string(), // one-line description of the command, probe or wait
+    argv: CommandTexts.nullable(), // masked; null if stored in `commands` or if nothing runs
+    commands: Blob.nullable(), // masked string[][] as JSON
     tools: z.array(
       z.object({
         program: z.string().nullable(),
@@ -184,7 +208,10 @@ export const RunEventBody = z.discriminatedUnion('type', [
     alternate: z.boolean(),
     marker: z.string(),
   }),
-  /** Of a step with `for_each` or actions: a row is about to run, and it has succeeded. `row` is its first column or its title, as written. */
+  /**
+   * For a step with `for_each` or actions, these events mark the start and the success of each row. `row` is its first
+   * column or its title, as written.
+   */
   defineEvent('step.row-intent', { ...step, attempt: z.int(), row: z.string(), commands: Blob }),
   defineEvent('step.row-done', {
     ...step,
@@ -205,26 +232,29 @@ export const RunEventBody = z.discriminatedUnion('type', [
     ...step,
     attempt: z.int(),
     purpose: ExecutionPurpose,
-    block: z.string(), // hash of the step's block: the measured time belongs to it
+    block: z.string(), // hash of the step's block, used as the key for measured times
     ok: z.boolean(),
     how: ExecutionOutcome,
     exit_codes: z.array(z.int()),
     output: Blob.nullable(),
-    judged: AssertionTexts.nullable(), // null when it is long and lies in `assertions`, or when nothing was judged
-    assertions: Blob.nullable(), // JSON AssertionResult[]
+    judged: AssertionTexts.nullable(), // null if stored in `assertions` or if nothing was evaluated
+    assertions: Blob.nullable(), // AssertionResult[] as JSON
     assertions_failed: z.int(),
-    /** What must hold and could not be judged, in words: a step done by hand prints nothing. */
+    /** Descriptions of the assertions that could not be evaluated, because a manually completed step has no output. */
     unjudged: z.array(z.string()).optional(),
     captures: z.record(z.string(), z.string()),
     duration_ms: z.int(),
     survivors: z.array(z.int()),
-    reason: z.string().nullable(), // why not, in words
-    said: z.string().optional(), // the last lines that its program printed, masked, where it did not succeed
-    /** What the backup suffers from, where the step checked or restored one. */
+    reason: z.string().nullable(), // why the step failed
+    said: z.string().optional(), // last lines of masked output, if the program failed
+    /** What is wrong with the backup, if the step checked or restored one. */
     fault: ObservedFault.optional(),
   }),
-  defineEvent('step.retrying', { ...step, attempt: z.int(), delay_ms: z.int() }), // by rule `on_fail.retry`
-  /** Failed before anything was tried; `survivors` when it is a copy of the step that stands in the way. */
+  defineEvent('step.retrying', { ...step, attempt: z.int(), delay_ms: z.int() }), // automatic retry under `on_fail.retry`
+  /**
+   * The step failed before anything was executed. `survivors` is set if processes from an earlier attempt are blocking
+   * it.
+   */
   defineEvent('step.halted', { ...step, ...reason, survivors: z.array(Survivor).optional() }),
   defineEvent('step.unknown', {
     ...step,
@@ -266,10 +296,10 @@ export const RunEventBody = z.discriminatedUnion('type', [
     by: z.string(),
     verify: z.boolean().optional(),
     pasted: PastedOutput.optional(),
-    /** Its own program came to its end while Blackstart was stopped. */
+    /** The step's own program finished while Blackstart was not running. */
     by_itself: z.boolean().optional(),
     ...reason,
-  }), // by hand; `verify`: what must hold is judged next, on what was `pasted` as well
+  }), // done manually; with `verify`, the assertions are evaluated next, including against `pasted`
   defineEvent('step.skipped', {
     ...step,
     rule: z.enum(['person', 'when', 'mode', 'alternate', 'teardown']),
@@ -280,10 +310,13 @@ export const RunEventBody = z.discriminatedUnion('type', [
   defineEvent('step.overridden', { ...step, by: z.string(), ...reason }),
   defineEvent('step.goto', { ...step, to: StepPath, by: z.string(), ...reason }),
   defineEvent('step.retried', { ...step, by: z.string(), ...reason }),
-  defineEvent('step.repeated', { ...step, ...reason }), // what it had done is gone, so it is done again
-  /** A value that it uses has changed, so what people allowed is asked again. `approval_of`: an earlier step whose approval had covered it. */
+  defineEvent('step.repeated', { ...step, ...reason }), // the step's result no longer exists, so it runs again
+  /**
+   * A parameter that the step uses has changed, so it must be confirmed or approved again. `approval_of` is an earlier
+   * step whose approval covered it.
+   */
   defineEvent('step.reconsidered', { ...step, approval_of: StepPath.nullable() }),
-  // At a step that was interrupted.
+  // Records the inspection of an interrupted step.
   defineEvent('step.looked', {
     ...step,
     holds: z.boolean().nullable(),
@@ -291,26 +324,28 @@ export const RunEventBody = z.discriminatedUnion('type', [
     is_safe_to_retry: z.boolean().optional(),
   }),
   defineEvent('step.unreached', { ...step, ...reason }), // not executed
-  defineEvent('step.undone', { ...step, by: z.string(), ...reason }), // asked for; an `undo` intent and result follow
-  defineEvent('step.stopped', { ...step, by: z.string(), ...reason }), // a person stops what runs
-  defineEvent('step.blocked', { ...step, by: z.string(), ...reason }), // waits for a third party
+  defineEvent('step.undone', { ...step, by: z.string(), ...reason }), // undo requested; an `undo` intent and result follow
+  defineEvent('step.stopped', { ...step, by: z.string(), ...reason }), // the operator stopped a running step
+  defineEvent('step.blocked', { ...step, by: z.string(), ...reason }), // waiting for a third party
   defineEvent('step.unblocked', { ...step, by: z.string() }),
   defineEvent('step.service', {
     ...step,
     state: z.enum(['running', 'stopping', 'stopped', 'died']),
     detail: z.string(),
     left: z.object({ pids: z.array(z.int()), stop: z.array(z.string()) }).optional(),
-  }), // `left`: it goes on after the run; `stop`, masked, ends it
-  /** A person notified an audience, at no step's asking. `passed_over`: channels that stand before this one and are down. */
+  }), // `left`: the service keeps running after the run; `stop` is the masked command to stop it
+  /**
+   * The operator notified an audience outside of any step. `passed_over` lists the preferred channels that were down.
+   */
   defineEvent('comms.told', notification),
-  defineEvent('comms.tried', { audience: Id, channel: z.string(), whom: z.string(), by: z.string() }), // nobody was reached by it
+  defineEvent('comms.tried', { audience: Id, channel: z.string(), whom: z.string(), by: z.string() }), // a failed contact attempt
   defineEvent('comms.sent', { ...step, ...notification }),
 ]);
 export type RunEventBody = z.infer<typeof RunEventBody>;
 export type RunEventType = RunEventBody['type'];
 export type RunEventOf<T extends RunEventType> = Extract<RunEventBody, { type: T }>;
 
-/** What the journal adds. `wall` RFC 3339 UTC; `up` milliseconds since boot. */
+/** A run event with its journal metadata. `wall` is RFC 3339 UTC, and `up` is milliseconds since boot. */
 export type RunEvent = RunEventBody & { seq: number; wall: string; boot: string; up: number; actor: string };
 
 export interface StoredEvent {
@@ -323,7 +358,10 @@ export interface StoredEvent {
   data: unknown;
 }
 
-/** A journaled event of a run, or null for events that the run's state does not need (`run.key`, `clock.jump`, …). */
+/**
+ * Parses a stored run event. Returns null for events that do not affect the run state, such as `run.key` and
+ * `clock.jump`.
+ */
 export function readRunEvent(stored: StoredEvent): RunEvent | null {
   const body = RunEventBody.safeParse({ type: stored.type, data: stored.data });
   if (body.success)

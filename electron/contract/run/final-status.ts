@@ -1,4 +1,4 @@
-/** Which states of a step and of a run are final. Every part of the program asks here. */
+/** Defines which step and run states are final. All other code must use these functions. */
 import type { StepStatus } from '../run.ts';
 import type { RunStatus } from '../vocabulary.ts';
 
@@ -6,7 +6,7 @@ const STEP: Readonly<Record<StepStatus, boolean>> = {
   pending: false,
   waiting: false,
   running: false,
-  failed: false, // it can be tried again
+  failed: false, // can be retried
   deferred: false,
   unknown: false,
   succeeded: true,
@@ -19,12 +19,12 @@ export function isFinalStepStatus(status: StepStatus): boolean {
   return STEP[status];
 }
 
-/** Nothing more happens to the step, also because a `goto` left it behind. */
+/** Returns true if the step is in a final state or was abandoned by a `goto`. */
 export function isSettled({ state, abandonedByGoto }: { state: StepStatus; abandonedByGoto: boolean }): boolean {
   return abandonedByGoto || isFinalStepStatus(state);
 }
 
-/** Settled, or others went on without it. */
+/** Returns true if the step is settled or the run has bypassed it. */
 export function isStepOver(step: { state: StepStatus; abandonedByGoto: boolean; bypassed: boolean }): boolean {
   return isSettled(step) || step.bypassed;
 }

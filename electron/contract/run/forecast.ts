@@ -1,4 +1,7 @@
-/** When the run will end: the critical path over what is left, from measured times where there are any, else from budgets. */
+/**
+ * Estimates when a run will end from the critical path of the remaining steps. It uses measured times where available,
+ * and budgets otherwise.
+ */
 import { durationSeconds } from '../scalars.ts';
 import { isLineStep } from './lines.ts';
 import { stepTimeWindow } from './step-time-window.ts';
@@ -8,26 +11,26 @@ import type { ClockReading } from './clock-reading.ts';
 import { isSettled } from './final-status.ts';
 
 export interface Forecast {
-  /** Wall milliseconds, by step that is not over. */
+  /** Start and end of each unfinished step, in epoch milliseconds. */
   steps: ReadonlyMap<string, { start: number; end: number }>;
-  /** Null when the run is over, and while a step has failed: nobody knows how long that takes to mend. */
+  /** Null if the run has ended, or while a step is failed, because the time to fix it is unknown. */
   finish: number | null;
-  /** Of the step that restores service, else of the run. */
+  /** End of the step that restores service, or else the end of the run. */
   restored: number | null;
-  /** Milliseconds of work until then, also while a step has failed. */
+  /** Milliseconds of work remaining until `restored`. Also set while a step is failed. */
   workLeft: number | null;
 }
 
-/** The milliseconds that earlier runs or its budget give a step; null when there is neither. */
+/** Returns a step's duration in milliseconds from earlier runs or its budget, or null if it has neither. */
 function ownTimeMs(run: RunState, { block, sha256 }: PlannedStep): number | null {
-  if (block.kind === 'call') return 0; // its children count
+  if (block.kind === 'call') return 0; // the child steps carry the time
   if (block.modes?.[run.mode] === 'skip') return 0;
   return (
     run.plan.snapshot.measured[sha256] ?? (block.budget === undefined ? null : durationSeconds(block.budget) * 1000)
   );
 }
 
-/** Steps without a time of their own share what the others leave of the budget of their phase. */
+/** Steps without their own estimate share the remaining budget of their stage. */
 function expectedTimes(run: RunState): (step: PlannedStep) => number {
   const shares = new Map<string, number>();
   for (const { id, budget } of run.plan.phases) {
@@ -42,7 +45,7 @@ function expectedTimes(run: RunState): (step: PlannedStep) => number {
   return (step) => ownTimeMs(run, step) ?? (isLineStep(step.block) ? shares.get(step.phase) : undefined) ?? 0;
 }
 
-/** @param ruledOut whether a step that has not begun is known not to be needed, since its branch was not taken */
+/** @param ruledOut returns true for a pending step on a branch that was not taken */
 export function forecastRun(
   run: RunState,
   now: ClockReading,
@@ -71,25 +74,25 @@ export function forecastRun(
   const isStuck = run.order.some(
     ({ state, abandonedByGoto }) => (state === 'failed' || state === 'unknown') && !abandonedByGoto,
   );
-  // At the table the exercise clock decides how long a failure takes.
+  // In a tabletop, the exercise clock determines how long a failure takes.
   if (isStuck && run.exercise === null) return { steps, finish: null, restored: null, workLeft };
   return { steps, finish, restored: restored ?? finish, workLeft };
 }
 
 const FIRST = 0;
-/** Deferred steps are asked for again when nothing else is left. */
+/** Deferred steps are offered again after all other steps. */
 const WHEN_THE_OTHERS_ARE_OVER = 1;
-/** In a rehearsal; a live run leaves such steps out unless they say that they belong to it. */
+/** Applies to rehearsals. A live run skips teardown steps unless they opt in. */
 const TEARDOWN = 2;
 
-/** When a step's turn comes; null when it will not come. */
+/** Returns the round in which a step runs, or null if it will not run. */
 function turnOf({ mode }: RunState, { plan: { block }, state, reoffered }: StepState): number | null {
   if (block.teardown === true && mode === 'rehearsal') return TEARDOWN;
   if (block.teardown === true && mode === 'live' && block.modes?.live !== 'run') return null;
   return state === 'deferred' || reoffered ? WHEN_THE_OTHERS_ARE_OVER : FIRST;
 }
 
-/** @param from before which it does not begin */
+/** @param from the earliest start time */
 function windowOf(
   run: RunState,
   step: StepState,
@@ -110,7 +113,7 @@ function windowOf(
   return { start, end: start + expected };
 }
 
-/** A called runbook begins when the needs of its call are over. */
+/** A called runbook starts when the dependencies of its call step have finished. */
 function startOfCall(run: RunState, path: string, ends: ReadonlyMap<string, number>, now: ClockReading): number {
   const call = run.steps.get(path);
   return Math.max(now.wall, ...(call?.plan.needs ?? []).map((need) => ends.get(need) ?? now.wall));

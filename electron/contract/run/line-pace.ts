@@ -1,11 +1,13 @@
-/** Which lines of a run a person has started. It follows from what people did to their steps, so no event says it twice. */
+/**
+ * Tracks which stages the operator has started. This is derived from step events, so there is no separate event for it.
+ */
 import type { ClockReading } from './clock-reading.ts';
 import type { RunState, StepState } from './state.ts';
 
-/** Cleanup steps are in no line of the list, and start together like one. No phase has this id. */
+/** Cleanup steps belong to no stage but start together like one. This id cannot collide with a stage id. */
 export const CLEANUP_LINE = '(cleanup)';
 
-/** The runbook that was started decides, also for those that it calls. An exercise is walked step by step. */
+/** The root runbook sets the pace, including for called runbooks. A tabletop exercise always runs step by step. */
 export function hasLines({ plan, mode }: RunState): boolean {
   return plan.snapshot.root.runbook.front.pace === 'lines' && mode !== 'tabletop';
 }
@@ -26,13 +28,13 @@ export function isLineRunning(run: RunState, step: StepState): boolean {
   return goesByLines(run) && run.runningLines.has(lineIdOf(step));
 }
 
-/** @returns whether the line goes on by itself now, and did not before */
+/** Returns true if this call started the stage running automatically. */
 export function startLine(run: RunState, step: StepState, at: ClockReading): boolean {
   if (!hasAttendedLines(run) || step.plan.block.kind === 'notify') return false;
   const line = lineIdOf(step);
   const hasBegun = (other: StepState): boolean =>
     other !== step && lineIdOf(other) === line && other.attempts > 0 && other.plan.block.kind === 'run';
-  // Work by hand and a decision take the line's time before they are answered; the wait for a start does not.
+  // Time spent on a manual step or a decision counts toward the stage, but waiting for a start does not.
   if (step.waitingFor === 'start' && !run.lineStarts.has(line) && !run.order.some(hasBegun))
     run.lineStarts.set(line, at);
   if (!run.lineStarts.has(line)) run.lineStarts.set(line, null);
@@ -41,7 +43,7 @@ export function startLine(run: RunState, step: StepState, at: ClockReading): boo
   return true;
 }
 
-/** After a resume, a takeover or a new text, what a person started before counts no longer: the systems may have changed since. */
+/** Revokes earlier starts after a resume, takeover or runbook edit, because the systems may have changed since. */
 export function holdLines(run: RunState): void {
   run.runningLines.clear();
   if (!hasAttendedLines(run)) return;

@@ -1,11 +1,14 @@
-/** The operator's list. A line is a phase with work in it; notifications and cleanup steps stand outside the list. Pure. */
+/**
+ * Builds the operator's list of stages. A stage is listed if it has work steps; notifications and cleanup steps are
+ * excluded.
+ */
 import type { RunView, StepView } from '../run.ts';
 import type { Runbook, Step } from '../runbook.ts';
 import { durationSeconds } from '../scalars.ts';
 import { isFinalStepStatus } from './final-status.ts';
 
 interface Line<S> {
-  id: string; // of the phase
+  id: string; // id of the runbook section
   number: number;
   title: string;
   target_s: number | null;
@@ -18,7 +21,7 @@ export const LINE_STATUS_LABELS = {
   ready: 'Ready',
   running: 'Running',
   waiting: 'Needs you',
-  blocked: 'Waiting', // for a third party, or for another line
+  blocked: 'Waiting', // for a third party or another stage
   failed: 'Failed',
   unknown: 'Interrupted',
   done: 'Done',
@@ -29,15 +32,15 @@ export const LINE_STATUS_LABELS = {
 } as const;
 export type LineStatus = keyof typeof LINE_STATUS_LABELS;
 
-/** `steps` are those of the way that was taken, called runbooks included. */
+/** `steps` contains the steps on the branch that was taken, including those of called runbooks. */
 export interface RunLine extends Line<StepView> {
   status: LineStatus;
-  /** Null until the line has begun. Parallel steps count once. */
+  /** Null until the stage has started. Parallel steps count once. */
   elapsed_s: number | null;
   forecast_start: string | null;
 }
 
-/** Takes the block of a step, or its view. */
+/** Accepts a step block or a step view. */
 export function isLineStep({ kind, teardown }: { kind: string; teardown?: boolean | undefined }): boolean {
   return kind !== 'notify' && teardown !== true;
 }
@@ -54,7 +57,7 @@ export function linesOfRunbook({ phases, steps }: Pick<Runbook, 'phases' | 'step
   }));
 }
 
-/** @param now wall milliseconds, up to which open work counts; a run that is over has none */
+/** @param now epoch milliseconds up to which ongoing work is counted; not needed for a finished run */
 export function linesOfRun(
   { phases, steps, spans }: Pick<RunView, 'phases' | 'steps' | 'spans'>,
   now: number,
@@ -77,7 +80,9 @@ export function linesOfRun(
   });
 }
 
-/** What is still to be done in a line; a call stands for nothing but its steps, unless it asks itself. */
+/**
+ * Returns the remaining steps of a stage. A call is represented by its child steps, unless the call itself needs input.
+ */
 export function openSteps({ steps }: Pick<RunLine, 'steps'>): StepView[] {
   return steps.filter(
     (step) =>
@@ -87,7 +92,10 @@ export function openSteps({ steps }: Pick<RunLine, 'steps'>): StepView[] {
   );
 }
 
-/** Whether a line is known to stop at this step. A secret may be found without anybody. */
+/**
+ * Returns true if the stage is certain to pause at this step. A secret step is not, because the secret may resolve
+ * without a prompt.
+ */
 export function needsPerson(step: StepView): boolean {
   if (step.simulated) return false;
   const asks = step.asks !== null && step.asks.kind !== 'secret';
@@ -112,7 +120,7 @@ function statusOf(steps: readonly StepView[]): LineStatus {
   if (steps.length === 0) return 'not-needed';
   const asking = steps.filter(({ waiting_for }) => waiting_for !== null && waiting_for !== 'third-party');
   if (asking.some(({ state }) => state === 'failed')) return 'failed';
-  // A step of an interrupted run asks nothing yet; one that a `goto` left behind has an end.
+  // A step of an interrupted run is not prompting yet, and a step abandoned by a `goto` has a finish time.
   if (steps.some((step) => step.state === 'unknown' && (asking.includes(step) || step.finished_at === null)))
     return 'unknown';
   const work = steps.filter(({ kind, state }) => kind !== 'call' || state !== 'running');
@@ -125,7 +133,7 @@ function statusOf(steps: readonly StepView[]): LineStatus {
   return work.length < steps.length ? 'running' : endOf(steps);
 }
 
-/** Only a line whose every step really succeeded is done. */
+/** A stage is only done if all of its steps actually succeeded. */
 function endOf(steps: readonly StepView[]): LineStatus {
   const work = steps.filter(({ id }) => !steps.some((other) => other.id.startsWith(`${id}/`)));
   const isDone = ({ state, simulated }: StepView): boolean => state === 'succeeded' && !simulated;
@@ -136,7 +144,9 @@ function endOf(steps: readonly StepView[]): LineStatus {
   return work.some(({ simulated }) => simulated) ? 'simulated' : 'not-run';
 }
 
-/** The wait for the start of a line is not its time: the operator may have been busy with another one. */
+/**
+ * Time spent waiting for a stage to be started is excluded, because the operator may have been busy with another stage.
+ */
 function coveredSeconds(spans: RunView['spans'], startedAt: string | undefined, now: number): number {
   let covered = startedAt === undefined ? Number.NEGATIVE_INFINITY : Date.parse(startedAt);
   let total = 0;

@@ -1,4 +1,4 @@
-/** Which communications were sent, which are due next, and what they say. What is not known is said so; nothing is made up. */
+/** Lists sent and due messages and drafts their text. Unknown values are marked as unknown and never guessed. */
 import type { FrontMatter } from '../front-matter.ts';
 import type { RunView, StepStatus } from '../run.ts';
 import { durationSeconds } from '../scalars.ts';
@@ -12,7 +12,10 @@ import { type RunState, type StepState, valuesInScope } from './state.ts';
 import type { Mode } from '../vocabulary.ts';
 import { isFinalStepStatus } from './final-status.ts';
 
-/** What was sent, then what is due by itself. @param isWanted false for an audience whose condition says that it need not be told */
+/**
+ * Returns the sent messages of each audience, followed by its next scheduled one.
+ * @param isWanted returns false for an audience whose condition is not met
+ */
 export function messageSchedule(run: RunState, isWanted: (audience: Audience) => boolean): RunView['messages'] {
   return run.plan.snapshot.root.runbook.audiences.flatMap((audience): RunView['messages'] => {
     const sent = run.sent.filter((message) => message.audience === audience.id);
@@ -27,18 +30,18 @@ export function messageSchedule(run: RunState, isWanted: (audience: Audience) =>
   });
 }
 
-/** The moment at which a message is drafted. */
+/** The context in which a message is drafted. */
 export interface MessageContext {
   runState: RunState;
-  /** The step that asks for the message; null for one that is due by its audience's cadence. */
+  /** The step that requests the message, or null for a scheduled update. */
   step: StepState | null;
   audience: Audience | undefined;
-  /** Wall milliseconds on the clock of the run (`runClockAt`); so is the forecast. */
+  /** Epoch milliseconds on the run's clock (see `runClockAt`). The forecast uses the same clock. */
   now: number;
   forecast: Pick<Forecast, 'finish' | 'restored'>;
 }
 
-/** What a message can be filled with besides the names of the runbook, which come first. */
+/** Built-in message variables. The runbook's own variables take precedence. */
 const WORDS = {
   title: ({ runState }) => runState.created.title,
   system: ({ runState }) => frontOf(runState).system,
@@ -85,13 +88,13 @@ const MODE_WORDS: Readonly<Record<Mode, string>> = {
 
 export interface MessageDraft {
   draft: string;
-  /** Names in it that have no value: they stand there as not known. */
+  /** Variables that have no value and appear as placeholders in the draft. */
   unknown: string[];
 }
 
 /**
- * The message with what only the moment knows; names of the runbook are left for the person who fills it. A subject stands on a
- * line of its own before the text.
+ * Drafts a message with the built-in variables substituted. The runbook's own variables are left for the caller to
+ * substitute. The subject, if any, is on its own line before the body.
  */
 export function draftMessage(moment: MessageContext): MessageDraft {
   const { subject, text } = templateOf(moment);
@@ -106,12 +109,15 @@ export function draftMessage(moment: MessageContext): MessageDraft {
   }
 }
 
-/** For an audience whose runbook gives no text. */
+/** Used if the runbook defines no template for the audience. */
 const PLAIN = '{{title}}: {{status}}. {{progress}}. Forecast: {{forecast}}. Next update: {{next_update}}.';
 
 type Message = { subject?: string | undefined; text: string };
 
-/** The step's own, else the audience's; of several, the one that it names or that fits what it has heard so far. */
+/**
+ * Prefers the step's template over the audience's. If the audience has several, uses the one that the step names, or
+ * else the one that fits the messages sent so far.
+ */
 function templateOf({ runState, step, audience }: MessageContext): Message {
   const block = step?.plan.block;
   const several = audience?.templates;
@@ -125,13 +131,13 @@ function templateOf({ runState, step, audience }: MessageContext): Message {
   return fitting ?? several?.update ?? several?.initial ?? several?.resolved ?? { text: PLAIN };
 }
 
-/** Names that are filled later, whatever the runbook says. */
+/** Variables that are always substituted later, regardless of the runbook. */
 const FILLED_LATER = /^(?:runbook_dir|run_dir|data_dir|blackstart|scratch\..+)$/u;
 
-/** Stands in a draft until a person writes the value. */
+/** Returns the placeholder that stays in a draft until the user fills in the value. */
 export const unknownValueMark = (name: string): string => `‹${name}: not known›`;
 
-/** One pass: a value is never filled again, here or later, so a `{{` in it is doubled. */
+/** Substitutes in a single pass. `{{` in a value is escaped by doubling, so that it is not expanded again later. */
 function fillMoment(text: string, moment: MessageContext): MessageDraft {
   const own = valuesInScope(moment.runState, moment.step?.plan.scope ?? '');
   const words: Readonly<Record<string, (moment: MessageContext) => string>> = WORDS;
@@ -147,7 +153,7 @@ function fillMoment(text: string, moment: MessageContext): MessageDraft {
   return { draft, unknown: [...unknown] };
 }
 
-/** A value that is a time as programs write it, for a reader; null for any other value. */
+/** Formats an RFC 3339 timestamp for display. Returns null for any other value. */
 function plainTime(value: string): string | null {
   const isTime = /^\d{4}-\d\d-\d\dT[\d:.]+(?:Z|[+-]\d\d:\d\d)$/u.test(value) && !Number.isNaN(Date.parse(value));
   return isTime ? formatUtcDateTime(value) : null;
@@ -157,7 +163,7 @@ function frontOf(run: RunState): FrontMatter {
   return run.plan.snapshot.root.runbook.front;
 }
 
-/** The work that is going on, not the step that tells of it. */
+/** Returns the current work step rather than the notify step that reports on it. */
 function underWay(run: RunState, step: StepState | null): StepState | null {
   const open = run.order.filter(
     ({ plan, abandonedByGoto }) => plan.block.kind !== 'notify' && plan.block.kind !== 'call' && !abandonedByGoto,
@@ -166,19 +172,22 @@ function underWay(run: RunState, step: StepState | null): StepState | null {
   return at('running') ?? at('failed', 'unknown') ?? at('waiting') ?? step;
 }
 
-/** When service is back; once it is, when the rest is over. */
+/** Returns the estimated time when service is restored or, if it already is, when the run ends. */
 function forecastWords({ runState, forecast }: MessageContext): string {
   const at = runState.restoredAt === null ? forecast.restored : forecast.finish;
   return at === null ? 'not known yet' : `${formatUtcTime(iso(at)).slice(0, 5)} UTC`;
 }
 
-/** When service was back, on the clock of the run; null while it is not. */
+/** Returns when service was restored on the run's clock, or null if it is not restored yet. */
 function restoredMoment(run: RunState): number | null {
   if (run.restoredAt === null) return null;
   return run.exercise === null ? run.restoredAt.wall : outageStart(run) + (run.exercise.restored ?? 0);
 }
 
-/** The whole service, else those of its components whose steps or checks have succeeded in this run. */
+/**
+ * Describes what is restored: the whole service, or else the components whose steps or checks have succeeded in this
+ * run.
+ */
 function backWords({ runState }: MessageContext): string {
   const restored = restoredMoment(runState);
   if (restored !== null) return `the service, since ${formatUtcTime(iso(restored)).slice(0, 5)} UTC`;

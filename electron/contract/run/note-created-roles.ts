@@ -1,9 +1,9 @@
-/** Keeps the roles that an action of a `restore` step has created, and warns of them. */
+/** Tracks the roles that a `restore` step has created and adds a warning for each. */
 import { stageOrderOf } from '../step.ts';
 import { CREATED, describeCreatedRole, readCreatedRoles } from './created-roles.ts';
 import type { RunState, StepState } from './state.ts';
 
-/** A temporary server never has the roles, so a rehearsal says nothing. */
+/** Rehearsals produce no warning, because a temporary server never has the roles. */
 export function noteCreatedRoles(
   run: RunState,
   { plan }: StepState,

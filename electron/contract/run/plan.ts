@@ -1,23 +1,23 @@
-/** The steps of a run in one list: those of the runbook and, under their calling step, those of called runbooks. */
+/** Flattens a run into one list of steps. The steps of a called runbook follow their call step. */
 import type { Phase, Runbook, Step } from '../runbook.ts';
 import type { StepBlock } from '../step.ts';
 import type { RunSnapshot } from './snapshot.ts';
 
 export interface PlannedStep {
-  path: string; // id, or `parent/child`
-  index: number; // place in the list
-  /** Path of the call whose runbook this step is from; '' for the runbook itself. */
+  path: string; // the step id, or `parent/child`
+  index: number; // position in the list
+  /** Path of the call that this step belongs to, or '' for the root runbook. */
   scope: string;
   parent: string | null; // the calling step
   number: number;
-  lane: number; // 0 = main
+  lane: number; // 0 is the main lane
   phase: string;
   title: string;
   prose: string;
-  sha256: string; // of the block
+  sha256: string; // hash of the step's block
   needs: readonly string[];
   block: StepBlock;
-  /** Set when this step stands in for another one while something is down. */
+  /** Set if this step is the fallback for another step while a service is down. */
   standsInFor: string | null;
 }
 
@@ -41,7 +41,9 @@ export function planRun(snapshot: RunSnapshot): RunPlan {
   };
 }
 
-/** The runbook that a scope's steps are from. EngineError never: a missing scope is a broken snapshot. */
+/**
+ * Returns the runbook of a scope. A missing scope means that the snapshot is corrupt, so this throws a plain `Error`.
+ */
 export function runbookOf(plan: RunPlan, scope: string): Runbook {
   if (scope === '') return plan.snapshot.root.runbook;
   const called = plan.snapshot.calls[scope];
@@ -49,7 +51,7 @@ export function runbookOf(plan: RunPlan, scope: string): Runbook {
   return called.runbook;
 }
 
-/** What a person attests in a step, when its check, there or by name, is one that only somebody's word proves. */
+/** Returns the statement to attest if the step's check, inline or referenced by id, is a manual attestation. */
 export function attestationOf(
   plan: RunPlan,
   { block, scope }: PlannedStep,
@@ -87,7 +89,10 @@ function flatten(snapshot: RunSnapshot, runbook: Runbook, scope: string, callPha
   });
 }
 
-/** Whether the RTO clock stops with this step. Where the calling runbook says by itself when the service is back, that of the called one is only a part. */
+/**
+ * Returns true if this step stops the RTO clock. If a calling runbook has its own `restores_service` step, the one in
+ * the called runbook is ignored.
+ */
 export function restoresService(plan: RunPlan, { block, scope }: PlannedStep): boolean {
   if (block.restores_service !== true) return false;
   return callersOf(scope).every(
@@ -95,12 +100,12 @@ export function restoresService(plan: RunPlan, { block, scope }: PlannedStep): b
   );
 }
 
-/** The scopes around one: of `a/b` these are `a` and the run itself. */
+/** Returns the enclosing scopes. For `a/b`, these are the root scope and `a`. */
 function callersOf(scope: string): string[] {
   return scope === '' ? [] : scope.split('/').map((_, index, ids) => ids.slice(0, index).join('/'));
 }
 
-/** The path of a step that is named inside a scope. */
+/** Returns the full path of a step id within a scope. */
 export function pathInScope(scope: string, id: string): string {
   return scope === '' ? id : `${scope}/${id}`;
 }
@@ -112,8 +117,9 @@ interface Place {
 }
 
 /**
- * A step continues the lane of a need whose longest way on it is; else it takes the lowest lane on which nothing is left beside
- * it, or opens one. So the longest way stays on one lane, and of ways of the same length the first in the runbook.
+ * Assigns each step to a lane. A step continues the lane of a dependency if it is next on that dependency's longest
+ * path. Otherwise it takes the lowest free lane or opens a new one. This keeps the longest path on one lane, and
+ * runbook order breaks ties.
  */
 function laneOf(steps: readonly Unplaced[]): Map<string, number> {
   const places = placesOf(steps);
@@ -124,7 +130,7 @@ function laneOf(steps: readonly Unplaced[]): Map<string, number> {
     const isFree = (tail: Place, at: number): boolean => {
       const heir = heirs.get(tail.path);
       if (heir !== undefined && lanes.has(heir)) return true;
-      const ends = heir === undefined || tails.findIndex((other) => heirs.get(other.path) === heir) < at; // it is continued elsewhere
+      const ends = heir === undefined || tails.findIndex((other) => heirs.get(other.path) === heir) < at; // it continues on another lane
       return ends && tail.depth < place.depth;
     };
     const continued = tails.findIndex((tail) => heirs.get(tail.path) === place.path);
@@ -136,7 +142,7 @@ function laneOf(steps: readonly Unplaced[]): Map<string, number> {
   return lanes;
 }
 
-/** Depth: how many steps lie before it on the longest way; a teardown lies after everything. */
+/** The depth of a step is the length of the longest path to it. Teardown steps come after all others. */
 function placesOf(steps: readonly Unplaced[]): Place[] {
   const depths = new Map<string, number>();
   return steps.map(({ path, needs, parent, block }) => {
@@ -148,7 +154,7 @@ function placesOf(steps: readonly Unplaced[]): Place[] {
   });
 }
 
-/** Of each step the one after it from which the longest way goes on. */
+/** Maps each step to its successor on the longest path from it. */
 function heirsOf(places: readonly Place[]): Map<string, string> {
   const heirs = new Map<string, { path: string; reach: number }>();
   for (const { path, before } of places.toReversed()) {

@@ -1,6 +1,7 @@
 /**
- * A run as its events make it. `applyEvent` is the only thing that changes a `RunState`; the engine's rules and the page's
- * view both read it, so they cannot disagree. Folding is incremental: one event costs the same however long the run is.
+ * The reducer for run events. Only `applyEvent` mutates a `RunState`. The engine's rules and the renderer's view both
+ * read this state, so they cannot disagree. It is incremental: the cost of an event does not depend on the length of
+ * the run.
  */
 import { recordSentMessage } from './cadence.ts';
 import type { RunEventOf, RunEvent } from './events.ts';
@@ -32,8 +33,8 @@ import {
 } from './reduce-unplanned.ts';
 
 /**
- * @param event the run's `run.created`
- * @param readPlan for a run whose runbook may be edited while it is under way
+ * @param event the run's `run.created` event
+ * @param readPlan loads the new plan if the runbook is edited during the run
  */
 export function createRunState(
   id: string,
@@ -121,11 +122,11 @@ function despiteWords({ incident }: RunEventOf<'run.created'>['data']): string[]
   ];
 }
 
-/** Changes `runState` in place. Every event of the run goes in once, in order of seq. */
+/** Mutates `run`. Each event must be applied once, in `seq` order. */
 export function applyEvent(run: RunState, event: RunEvent): void {
   if (event.seq <= run.seq) return;
   run.seq = event.seq;
-  // It is no sign of life: a run that was cut off stays last seen when it was.
+  // These events do not show that the run is alive, so an interrupted run keeps its last-seen time.
   if (event.type === 'run.outage-corrected') return correctOutage(run, { ...event.data, at: event.wall });
   if (event.type === 'run.concluded') {
     run.closing = { ...event.data, at: event.wall };
@@ -144,7 +145,10 @@ export function applyEvent(run: RunState, event: RunEvent): void {
   if (run.exercise !== null) onExerciseClock(run, run.exercise, at);
 }
 
-/** Any step may have changed: a `goto` passes over others. A run that no process owns holds the clock where it was last seen. */
+/**
+ * Updates all steps, because a `goto` can skip any of them. If no process owns the run, the clock is paused at the
+ * last-seen time.
+ */
 function onExerciseClock(run: RunState, exercise: ExerciseState, at: ClockReading): void {
   for (const step of run.order) recordStepOnExerciseClock(exercise, step, at);
   if (run.restoredAt !== null) exercise.restored ??= exerciseClockAt(exercise, at);
@@ -275,7 +279,7 @@ function scratchGone(run: RunState, { name, checked, detail }: RunEventOf<'scrat
   if (!checked) run.lookout.push(`The temporary resource ${name} may still exist: ${detail}`);
 }
 
-/** A runbook has one `rpo_from`, but it may restore several backups. */
+/** A runbook has only one `rpo_from`, but it can restore several backups. */
 function measured(run: RunState, { step, newest_of, ...data }: RunEventOf<'rpo.measured'>['data']): void {
   const key = newest_of === undefined ? requireStep(run, step).plan.scope : step;
   run.rpos.set(key, { newestAt: data.newest_at, achievedMs: data.achieved_ms });
@@ -291,7 +295,7 @@ function resumed(run: RunState, data: RunEventOf<'run.resumed'>['data']): void {
     addPresentPerson(run, data.operator);
   }
   for (const step of run.order) {
-    // A service does not outlive the process that runs the run, unless it was adopted: it is started again.
+    // A service exits with the process that owns the run, so it must be restarted unless it was adopted.
     if (step.service === null || step.service === 'running' || step.state !== 'succeeded') continue;
     Object.assign(step, { state: 'pending', released: true, service: null, finishedAt: null });
   }
@@ -299,8 +303,9 @@ function resumed(run: RunState, data: RunEventOf<'run.resumed'>['data']): void {
 }
 
 /**
- * After a resume or a takeover. A table starts again where the work of its first rows may be gone: a rehearsal may have cleaned up.
- * @param isLeftBehind whether what a step made is on another laptop
+ * Prepares a run to continue after a resume or takeover. A table step restarts from its first row if the earlier work
+ * may be gone, for example after a rehearsal has cleaned up.
+ * @param isLeftBehind returns true if the step's results are on another laptop
  */
 export function prepareToContinue(run: RunState, isLeftBehind: (step: StepState) => boolean = () => false): void {
   for (const step of run.order) {
@@ -312,7 +317,7 @@ export function prepareToContinue(run: RunState, isLeftBehind: (step: StepState)
   holdLines(run);
 }
 
-/** Steps keep what is known of them; those that the new text does not have any more are over. */
+/** Existing steps keep their state. Steps that the new version no longer has are finished. */
 function edited(
   runState: RunState,
   { runbooks, snapshot, dropped, signature, by }: RunEventOf<'run.edited'>['data'],
@@ -339,7 +344,7 @@ function follow(run: RunState, plan: RunPlan): void {
   run.steps = new Map(run.order.map((step) => [step.plan.path, step]));
 }
 
-/** A teardown that ran because the run was left runs again when the run ends. */
+/** A teardown that ran because the run was left unfinished must run again when the run ends. */
 function resetTeardown(run: RunState): void {
   if (!run.teardown || run.aborted !== null) return;
   run.teardown = false;

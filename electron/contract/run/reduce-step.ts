@@ -1,4 +1,4 @@
-/** What the events of a step make of it. */
+/** The reducer for step events. */
 import type { StepStatus } from '../run.ts';
 import { stageOrderOf } from '../step.ts';
 import { recordSentMessage } from './cadence.ts';
@@ -66,7 +66,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       step.undoing = null;
       return halts(run, step, 'failed', event.data.reason, at);
     case 'step.unknown':
-      close(run, step, run.before); // nobody knows how long it went on
+      close(run, step, run.before); // it is unknown how long the step kept running
       step.survivors = event.data.survivors;
       step.output = event.data.output ?? step.output;
       step.undoing = null;
@@ -155,7 +155,10 @@ function toLook({ step: _, ...found }: RunEventOf<'step.looked'>['data']): StepS
   return found;
 }
 
-/** A start or an answer lets the line go on. Skipping a step does not start its line; stopping or undoing one holds it. */
+/**
+ * Starting or answering a step continues its stage. Skipping a step does not, and stopping or undoing one pauses the
+ * stage.
+ */
 function moveLine(run: RunState, step: StepState, { type }: StepEvent, at: ClockReading): void {
   if (type === 'step.stopped' || type === 'step.undone' || type === 'step.refused')
     run.runningLines.delete(lineIdOf(step));
@@ -164,19 +167,22 @@ function moveLine(run: RunState, step: StepState, { type }: StepEvent, at: Clock
   if (isAnswer || type === 'step.released' || type === 'step.retried') continueLine(run, step, at);
 }
 
-/** A `secret` step may first need another secret, such as the token for its program. That one does not end it. */
+/**
+ * A `secret` step may first need another secret, such as a token for its program. Providing that one does not complete
+ * the step.
+ */
 function isItsOwnSecret({ plan: { block } }: StepState, name: string): boolean {
   return block.kind === 'secret' && block.secret === name;
 }
 
-/** Parallel steps that waited for the same start are judged again. */
+/** Re-evaluates parallel steps that were waiting for the same start. */
 function continueLine(run: RunState, step: StepState, at: ClockReading): void {
   if (!startLine(run, step, at)) return;
   for (const other of run.order)
     if (other.waitingFor === 'start' && lineIdOf(other) === lineIdOf(step)) rest(run, other, 'pending', at);
 }
 
-/** Nothing of the step runs any more. */
+/** Updates a step after all of its processes have exited. */
 function outlived(step: StepState): void {
   if (step.state === 'unknown' && step.survivors.length > 0)
     step.reason = 'Blackstart stopped during this step; its processes have ended';
@@ -187,13 +193,16 @@ function stoodThere({ device, run, head, state }: RunEventOf<'step.inherited'>['
   return { device, run, head, state };
 }
 
-/** What the outage had taken lives again: who waited for nothing else goes on. */
+/** Unblocks steps whose required services are all up again. */
 export function unblockAfterOutage(run: RunState, at: ClockReading): void {
   for (const step of run.order)
     if (step.lacks.length > 0 && !step.lacks.some((name) => run.dead.includes(name))) rest(run, step, 'pending', at);
 }
 
-/** Every step that waited for this key goes on. It had been started already, so nobody is asked for that again. */
+/**
+ * Resumes all steps that were waiting for this host key. They were already started, so the operator is not prompted
+ * again.
+ */
 export function continueAfterHostKey(run: RunState, data: RunEventOf<'host.accepted'>['data'], at: ClockReading): void {
   const { host, fingerprint, former, by, unattended } = data;
   run.lookout.push(
@@ -214,7 +223,7 @@ function close(run: RunState, step: StepState, at: ClockReading): void {
   for (let i = run.stretches.length - 1; i >= 0; i -= 1) {
     const stretch = run.stretches[i];
     if (stretch !== undefined && stretch.step === step.plan.path) {
-      if (stretch.to !== null) return; // a step has one open stretch at most
+      if (stretch.to !== null) return; // a step has at most one open interval
       stretch.to = at;
     }
   }
@@ -227,7 +236,7 @@ function begin(run: RunState, step: StepState, at: ClockReading): void {
   step.reason = null;
 }
 
-/** Nothing is asked and nothing runs; the step is in `state`. */
+/** Sets the step to `state`, with no pending prompt and nothing running. */
 function rest(run: RunState, step: StepState, state: StepStatus, at: ClockReading): void {
   close(run, step, at);
   step.state = state;
@@ -316,7 +325,7 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
   }
   step.fault = data.fault ?? null;
   step.said = data.said ?? null;
-  if (step.byHand !== null) step.searched = undefined; // The program was run elsewhere, so its absence is not the cause.
+  if (step.byHand !== null) step.searched = undefined; // The program ran elsewhere, so its absence here is not the cause.
   step.survivors = data.survivors.map((pid) => ({ pid, what: 'it could not be ended' }));
   if (!data.ok && step.byHand !== null)
     return halts(run, step, 'failed', `${step.byHand}; but ${data.reason ?? 'it did not succeed'}`, at);
@@ -340,7 +349,7 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
   finish(run, step, 'succeeded', step.byHand, at);
 }
 
-/** A person's word, and how much of it was proven. */
+/** Describes a manually completed step and how much of it was verified. */
 function handWords(step: StepState): string {
   const open =
     step.unjudged.length === 0 ? '' : `; not checked, because its program did not run: ${step.unjudged.join('; ')}`;
@@ -387,7 +396,7 @@ function finish(run: RunState, step: StepState, state: StepStatus, reason: strin
   if (state === 'succeeded' && restoresService(run.plan, step.plan)) run.restoredAt ??= at;
 }
 
-/** A person's part is over; when the step has something to verify, that is left. */
+/** Completes the operator's part of a step. Any `verify` assertions still have to run. */
 function personDid(run: RunState, step: StepState, at: ClockReading): void {
   if (step.attempts === 0 || step.confirmed === false) step.attempts += 1;
   if (step.plan.block.verify === undefined || step.simulated) return finish(run, step, 'succeeded', step.byHand, at);
@@ -440,7 +449,7 @@ function approves(run: RunState, step: StepState, event: RunEvent & { type: 'ste
   else rest(run, step, 'pending', at);
 }
 
-/** One approval had covered them all, so one does again. */
+/** One approval originally covered all of these steps, so one new approval releases them all. */
 function freeOthers(run: RunState, approved: StepState, at: ClockReading): void {
   for (const step of run.order) {
     if (step === approved || step.askedAgain?.again_of !== approved.askedAgain?.again_of) continue;
@@ -451,7 +460,7 @@ function freeOthers(run: RunState, approved: StepState, at: ClockReading): void 
 
 function reconsidered(run: RunState, step: StepState, earlier: string | null, at: ClockReading): void {
   Object.assign(step, { approvals: [], typed: false, released: false, commands: null });
-  // The rows of a table are separate work, and what is done of it stays done.
+  // Table rows are independent, so completed rows stay completed.
   if (!('for_each' in step.plan.block)) step.rowsDone = [];
   const rule = earlier === null ? null : approvalRequirement(requireStep(run, earlier));
   if (rule !== null && earlier !== null) step.askedAgain = { ...rule, again_of: earlier };
@@ -472,7 +481,10 @@ function retried(run: RunState, step: StepState, at: ClockReading): void {
   step.survivors = [];
 }
 
-/** The person who approved or started it did so for this very work, so nobody is asked a second time; but no line starts unasked. */
+/**
+ * The original approval or start still applies, so the operator is not prompted again. A stage still never starts by
+ * itself.
+ */
 function repeats(run: RunState, step: StepState, reason: string, at: ClockReading): void {
   rest(run, step, 'pending', at);
   Object.assign(step, {
@@ -495,7 +507,7 @@ function repeats(run: RunState, step: StepState, reason: string, at: ClockReadin
   if (restoresService(run.plan, step.plan)) run.restoredAt = null;
 }
 
-/** A step that had begun, and that the edited runbook does not have any more. */
+/** Skips a started step that the edited runbook no longer contains. */
 export function dropRemovedStep(run: RunState, step: StepState, at: ClockReading): void {
   finish(run, step, 'skipped', 'The edited runbook no longer has this step', at);
 }
@@ -507,10 +519,10 @@ function unblocked(run: RunState, step: StepState, at: ClockReading): void {
   step.waitingSince = null;
   if (step.state === 'failed' || step.state === 'unknown') open(run, step, 'halted', at);
   else if (step.effect !== null) open(run, step, 'tool', at);
-  else if (step.state === 'waiting') rest(run, step, 'pending', at); // it is asked again
+  else if (step.state === 'waiting') rest(run, step, 'pending', at); // the operator is prompted again
 }
 
-/** A step that did not succeed is left as it is, for a later one. */
+/** Abandons a step that did not succeed and continues at a later step. */
 function abandon(
   run: RunState,
   step: StepState,
@@ -527,7 +539,7 @@ function abandon(
   jump(run, step, to, at);
 }
 
-/** Goes forward to `target`; what lies between and has not begun is not executed. */
+/** Jumps forward to `target`. Steps in between that have not started are marked as not executed. */
 function jump(run: RunState, from: StepState, target: string, at: ClockReading): void {
   const to = requireStep(run, target);
   to.jumpedTo = true;

@@ -1,4 +1,4 @@
-/** What changed values, chosen copies, unplanned commands and status updates make of a run. */
+/** The reducer for parameter changes, restore point selections, ad-hoc commands and status updates. */
 import type { RunEvent } from './events.ts';
 import { requireStep, type RunState, type StepState } from './state.ts';
 
@@ -50,14 +50,14 @@ function changeCommand(run: RunState, number: number, change: Partial<RunState['
   run.commands = run.commands.map((one) => (one.number === number ? { ...one, ...change } : one));
 }
 
-/** A terminal may stay open for long, so an approval that opens meanwhile marks it too. */
+/** A terminal can stay open for a long time, so it is also flagged if an approval becomes pending meanwhile. */
 export function markRunningCommand(run: RunState, { waitingFor, plan: { path } }: StepState): void {
   const last = run.commands.at(-1);
   if (waitingFor === 'approval' && last?.state === 'running' && !last.open_approvals.includes(path))
     changeCommand(run, last.number, { open_approvals: [...last.open_approvals, path] });
 }
 
-/** Another process takes the run up, and nobody knows how a command ended that was running. */
+/** When another process resumes the run, the outcome of any running command is unknown. */
 export function forgetRunningCommands(run: RunState): void {
   run.commands = run.commands.map((one) => (one.state === 'running' ? { ...one, state: 'unknown' } : one));
 }

@@ -1,8 +1,8 @@
-/** What JSON output and stored summaries say of a run: its view without what only the window needs. */
+/** Converts a run view to JSON output and stored summaries by dropping the fields that only the window needs. */
 import type { RunDocument, RunStepDocument, RunView, StepView } from '../run.ts';
 import type { RunSummary } from './summary.ts';
 
-/** Exactly the JSON document `RUN`. */
+/** Returns exactly the fields of the `RUN` JSON document. */
 export function toRunDocument(view: RunView): RunDocument {
   const { incident, taken_over, left_running, left_behind, server_isolated, tabletop } = view;
   return {

@@ -1,7 +1,10 @@
 import type { RunView, StepView } from '../run.ts';
 import type { ValueView } from './unplanned.ts';
 
-/** The likeliest to be wrong first: one that the step uses, that has not worked in another step, and that its error names. */
+/**
+ * Sorts parameters by how likely they are to be wrong: used by the step, not used by a successful step, and mentioned
+ * in the error.
+ */
 export function sortValues({ values, steps }: Pick<RunView, 'values' | 'steps'>, step: StepView | null): ValueView[] {
   const said = `${step?.said ?? ''} ${step?.reason ?? ''}`;
   const rank = ({ used_by, value }: ValueView): number => {

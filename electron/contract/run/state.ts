@@ -1,4 +1,4 @@
-/** The state of a run and of its steps, and what can be read off it. Only `reduce-run.ts` changes it. */
+/** The run and step state, with read-only helpers. Only `reduce-run.ts` mutates it. */
 import type { AssertionResult } from '../assertion.ts';
 import type { StepStatus, StepOrigin } from '../run.ts';
 import type { ObservedFault } from '../suspect.ts';
@@ -48,7 +48,7 @@ export interface ApprovalRule {
   again_of?: string;
 }
 
-/** A text of an event: there, or in a blob. */
+/** Event data that is stored either inline or in a blob. */
 export type InlineOrBlob<T> = { inline: T } | { blob: BlobReference };
 
 export interface StepState {
@@ -58,55 +58,58 @@ export interface StepState {
   waitingFor: WaitingFor | null;
   waitingSince: ClockReading | null;
   waitingDetail: string | null;
-  hostKey?: HostKey | undefined; // the last that it has waited for
-  lacks: readonly string[]; // what it needs to be up and is down, while it waits for that
-  released: boolean; // a person said start
-  typed: boolean; // … and typed the id of a point of no return
-  confirmed: boolean; // a person did their part; `verify` is left
+  hostKey?: HostKey | undefined; // the last host key that it waited for
+  lacks: readonly string[]; // required services that are down, while it waits for them
+  released: boolean; // the operator started it
+  typed: boolean; // the operator also typed the id to confirm a point of no return
+  confirmed: boolean; // the manual part is done; only `verify` remains
   simulated: boolean;
-  jumpedTo: boolean; // the target of a goto: its needs are waived
-  bypassed: boolean; // a goto went past it: others may go on
+  jumpedTo: boolean; // destination of a goto, so its dependencies are waived
+  bypassed: boolean; // skipped by a goto, so dependent steps can proceed
   isSkippedByPerson: boolean;
-  offPath: boolean; // left out by a condition, a decision or a fallback: nothing is missing
-  abandonedByGoto: boolean; // failed, and a goto left it behind
-  reoffered: boolean; // deferred, and asked again at the end
-  byHand: string | null; // why a person did it instead of its program
-  pasted: PastedOutput | null; // what its program printed on another machine
-  unjudged: readonly string[]; // what must hold and could not be judged, since nothing was printed
-  retryable: boolean; // it failed by itself, so that a rule may try again
-  stopped: boolean; // a person ended what ran
-  called: Readonly<Record<string, string>> | null; // params of a call that has begun
+  offPath: boolean; // intentionally excluded by a condition, decision or fallback
+  abandonedByGoto: boolean; // failed, then abandoned by a goto
+  reoffered: boolean; // deferred, then offered again at the end
+  byHand: string | null; // why the step was done manually
+  pasted: PastedOutput | null; // output of the command from another machine
+  unjudged: readonly string[]; // assertions that could not be evaluated without output
+  retryable: boolean; // failed on its own, so an automatic retry is allowed
+  stopped: boolean; // the operator stopped it
+  called: Readonly<Record<string, string>> | null; // parameters of a started call
   attempts: number;
-  automatic: number; // retries by rule since a person last decided
+  automatic: number; // automatic retries since the operator's last decision
   effect: ActiveExecution | null;
   retrying: { since: ClockReading; delayMs: number } | null;
-  undoing: string | null; // why, while it is being taken back
+  undoing: string | null; // reason for the undo in progress
   service: 'running' | 'stopping' | 'stopped' | 'died' | null;
-  leftRunning: { pids: readonly number[]; stop: readonly string[] } | null; // a service that goes on without the run
+  leftRunning: { pids: readonly number[]; stop: readonly string[] } | null; // a service that outlives the run
   startedAt: ClockReading | null;
   finishedAt: ClockReading | null;
   exitCodes: readonly number[];
-  said: string | null; // the last that its program printed, where it did not succeed
-  fault: ObservedFault | null; // of the backup, as the last try found it
+  said: string | null; // last lines of output, if the program failed
+  fault: ObservedFault | null; // backup fault found by the last attempt
   assertions: InlineOrBlob<AssertionResult[]> | null;
   output: BlobReference | null;
   commands: InlineOrBlob<string[][]> | null;
   rowsDone: readonly string[];
-  repeated: boolean; // what it had done was gone when the run was resumed
-  missing: readonly string[]; // programs that this laptop did not have at the last try
-  searched?: readonly string[] | undefined; // where the first of them was looked for, if no file has its name
+  repeated: boolean; // its result no longer existed when the run was resumed
+  missing: readonly string[]; // programs not found on the last attempt
+  searched?: readonly string[] | undefined; // folders searched for the first missing program, if none had a match
   captures: Readonly<Record<string, string>>;
   approvals: StepApproval[];
-  /** The approval of an earlier step, which this one needs once more since a value has changed. */
+  /** An earlier step's approval that this step needs again because a parameter has changed. */
   askedAgain: ApprovalRule | null;
   looked: { holds: boolean | null; words: string; is_safe_to_retry?: boolean | undefined } | null;
   quietSince: ClockReading | null;
   survivors: readonly { pid: number; what: string }[];
   option: string | null;
-  there: StepOrigin | null; // how it stood on the laptop from which the run was taken over
+  there: StepOrigin | null; // its state on the original laptop before a takeover
 }
 
-/** `due` and `moment`: wall milliseconds on the clock of the run, which in a tabletop is that of the exercise; `due` is null where nothing was. */
+/**
+ * `due` and `moment` are epoch milliseconds on the run's clock (the exercise clock in a tabletop). `due` is null if the
+ * message had no due time.
+ */
 export interface SentMessage {
   audience: string;
   channel: string;
@@ -120,23 +123,23 @@ export interface SentMessage {
 export interface RunState {
   id: string;
   plan: RunPlan;
-  /** Reads the plan that an edited runbook gave; null where the plan stays as it was handed in. */
+  /** Loads the plan of an edited runbook. Null if the initial plan never changes. */
   readPlan: ((snapshot: BlobReference) => RunPlan) | null;
-  /** Its `outage_at` is the corrected one. */
+  /** `outage_at` reflects any corrections. */
   created: RunEventOf<'run.created'>['data'];
-  first: number; // seq of that event
+  first: number; // `seq` of the `run.created` event
   createdAt: ClockReading;
   outageCorrections: readonly OutageCorrection[];
   mode: Mode;
   pace: RunPace;
-  stepByStep: boolean; // a person chose so, though the runbook has lines
-  runningLines: Set<string>; // their steps start by themselves
-  lineStarts: Map<string, ClockReading | null>; // when a line was first started; null where it began with a question
+  stepByStep: boolean; // the operator chose single steps instead of stages
+  runningLines: Set<string>; // stages whose steps start automatically
+  lineStarts: Map<string, ClockReading | null>; // first start of each stage; null if it began with a prompt
   engine: { pid: number; start_time: string | null; boot: string };
   operator: { id: string; name: string; role: string } | null;
   seq: number;
   last: ClockReading;
-  before: ClockReading; // of the event before the last: when a process died is not known, when it last spoke is
+  before: ClockReading; // time of the previous event, the best estimate of when a process died
   steps: Map<string, StepState>;
   order: StepState[];
   stretches: TimeInterval[];
@@ -145,34 +148,43 @@ export interface RunState {
   teardown: boolean;
   finished: { state: 'succeeded' | 'aborted'; at: ClockReading } | null;
   restoredAt: ClockReading | null;
-  /** Milliseconds by which the wall clock was set back since the run began, less what it was set forward. */
+  /** Net milliseconds by which the wall clock was set back since the run started. */
   clockSetBack: { inAll: number; untilRestored: number };
-  /** What was measured, by the scope whose runbook says from what, or by `restore` step: a recovery is as old as the oldest of its parts. */
+  /**
+   * Data loss measurements, keyed by scope (for `rpo_from`) or by `restore` step. The oldest one counts for the whole
+   * recovery.
+   */
   rpos: Map<string, { newestAt: string; achievedMs: number }>;
-  /** By step. */
+  /** Keyed by step path. */
   restoredCopies: Map<string, RunEventOf<'backup.restored'>['data']>;
-  /** By the value that chooses it. */
+  /** Keyed by the parameter that selects the restore point. */
   chosenCopies: Map<string, ChosenCopy>;
-  /** Restore points that were replaced by another choice, oldest first. `done`: when each step had succeeded by then. */
+  /**
+   * Restore points that were replaced by a later selection, oldest first. `done` records when each step had succeeded
+   * up to that point.
+   */
   replacedCopies: { copy: ChosenCopy; done: ReadonlyMap<string, number> }[];
-  /** Of a live run. They stay when their step is tried again, which then finds them there. */
+  /** Live runs only. Entries survive a retry of their step, because the retry finds that the roles already exist. */
   createdRoles: CreatedRole[];
   changedValues: ChangedValue[];
-  /** What counts in place of a frozen value, by `NAME` or `CALL/NAME`. */
+  /** Overrides of frozen parameters, keyed by `NAME` or `CALL/NAME`. */
   ownValues: Map<string, string>;
   commands: UnplannedCommand[];
   statusUpdates: SentStatus[];
-  /** How often its process ended without a word. */
+  /** Number of times that the owning process exited unexpectedly. */
   interruptions: number;
   closing: Closing | null;
   dead: readonly string[];
-  /** The newest first. */
+  /** Latest first. */
   pins: RunEventOf<'place.pinned'>['data'][];
   scratch: Map<
     string,
     { kind: string; values: Readonly<Record<string, string>>; gone: boolean; checked: boolean; left?: string }
-  >; // `left`: what was still there, in words
-  /** Whether every temporary database server ran in a sandbox. Absent without one, and for runs of older versions. */
+  >; // `left` describes what was not removed
+  /**
+   * Whether all temporary database servers ran in a sandbox. Absent if there were none, and in runs from older
+   * versions.
+   */
   serverIsolated?: boolean;
   present: { id: string; name: string; role: string }[];
   notes: { at: string; by: string; text: string; step: string | null }[];
@@ -186,7 +198,7 @@ export interface RunState {
     statement: BlobReference;
   }[];
   injects: string[];
-  exercise: ExerciseState | null; // of a tabletop
+  exercise: ExerciseState | null; // tabletop exercises only
   lookout: string[];
 }
 
@@ -248,7 +260,7 @@ export function toClockReading({ wall, boot, up }: { wall: string; boot: string;
   return { wall: Date.parse(wall), boot, up };
 }
 
-/** Milliseconds from one instant to another. */
+/** Returns the milliseconds between two readings, using uptime if both are from the same boot. Never negative. */
 export function elapsedMs(from: ClockReading, to: ClockReading): number {
   return Math.max(0, from.boot === to.boot ? to.up - from.up : to.wall - from.wall);
 }
@@ -259,24 +271,24 @@ export function requireStep(runState: RunState, path: string): StepState {
   return step;
 }
 
-/** The step, and the calls that it is a part of. */
+/** Returns the step and its enclosing call steps. */
 export function stepAndCallers(run: RunState, step: StepState): StepState[] {
   const { parent } = step.plan;
   return parent === null ? [step] : [step, ...stepAndCallers(run, requireStep(run, parent))];
 }
 
-/** What a step's gate asks for, or null when it has none. */
+/** Returns the step's approval rule, or null if it needs no approval. */
 export function approvalRequirement({ plan: { block }, askedAgain }: StepState): ApprovalRule | null {
   if (block.kind === 'approve') return { by: block.by, quorum: block.quorum, not_self: block.not_self };
   return block.approve ?? askedAgain;
 }
 
-/** Distinct people who approved and whom no refusal followed. */
+/** Returns the distinct people who have approved since the last rejection. */
 export function approvers(step: StepState): string[] {
   return countedApprovers(step.approvals);
 }
 
-/** Values by name that a step of this scope can see: params, decisions, captures. Unset names are absent. */
+/** Returns the parameters, decisions and captures that are visible in a scope. Unset names are absent. */
 export function valuesInScope(run: RunState, scope: string): Record<string, string> {
   const frozen = scope === '' ? run.plan.snapshot.root.params : (requireStep(run, scope).called ?? {});
   const values = { ...frozen };
@@ -288,7 +300,7 @@ export function valuesInScope(run: RunState, scope: string): Record<string, stri
   return values;
 }
 
-/** A step as its runbook names it, for example in `goto`. */
+/** Resolves a step id, such as a `goto` destination, within the scope of `step`. */
 export function siblingPath(step: PlannedStep, id: string): string {
   return pathInScope(step.scope, id);
 }

@@ -1,11 +1,14 @@
-/** What the operator tells others during a run: what is down, since when, what is lost, and when they hear more. Pure. */
+/** Drafts status updates during a run: what is down, since when, the data loss, and the time of the next update. */
 import { secondsLostWith } from '../copies.ts';
 import { roundedDuration, timeInOutage } from '../outage-words.ts';
 import type { RunView } from '../run.ts';
 import { markExerciseMessage } from '../tabletop/mask-contacts.ts';
 import { systemName, toSentence } from '../wording.ts';
 
-/** Measured once the data is back; before that, from the copies that were chosen. Null where it is not known. */
+/**
+ * Returns the measured data loss once the data is restored, or before that an estimate from the selected restore
+ * points. Returns null if unknown.
+ */
 export function findDataLoss({
   rpo,
   copies,
@@ -50,7 +53,7 @@ export function draftStatus(
   return view.mode === 'live' ? text : markExerciseMessage(text);
 }
 
-/** Null when no audience waits for a notification. */
+/** Returns null if no audience is due a notification. */
 export function describeDueAudiences({ audiences }: RunView): string | null {
   const due = audiences.filter(({ due_at }) => due_at !== null).map(({ title }) => title);
   return due.length === 0

@@ -1,18 +1,18 @@
-/** Windows of steps, `due: {after, by}`, counted from the outage: what has to have happened by when. */
+/** Computes step deadlines from `due: {after, by}`, relative to the incident start. */
 import { durationSeconds } from '../scalars.ts';
 import { exerciseClockAt } from '../tabletop/state.ts';
 import type { RunState, StepState } from './state.ts';
 import type { ClockReading } from './clock-reading.ts';
 
-/** Wall milliseconds. A window is reported and measured; it neither holds a step back nor starts it. */
+/** Times are epoch milliseconds. A window is only measured and reported; it never delays or starts a step. */
 export interface StepTimeWindow {
   after: number | null;
   by: number | null;
-  /** Whether it was over in time; null while that is open, and for a step that is not to be done any more. */
+  /** Whether the step finished in time. Null if that is not decided yet or the step will no longer run. */
   met: boolean | null;
 }
 
-/** Null for a step without a window. */
+/** Returns null if the step has no time window. */
 export function stepTimeWindow(
   run: RunState,
   { plan, state, finishedAt }: StepState,
@@ -32,7 +32,7 @@ export function stepTimeWindow(
   return { after, by, met: present > by ? false : null };
 }
 
-/** Wall milliseconds; in an exercise as its own clock would have them, where H+0:00 is the outage. */
+/** Returns epoch milliseconds. In a tabletop they follow the exercise clock, where H+0:00 is the incident start. */
 function momentsOf(
   run: RunState,
   path: string,

@@ -1,4 +1,4 @@
-/** Which steps a person may do again after changing a value. Pure. */
+/** Finds the steps that the operator can rerun after changing a parameter. */
 import type { RunView, StepView } from '../run.ts';
 import type { ValueView } from './unplanned.ts';
 

@@ -1,4 +1,4 @@
-/** A run in a list: everything of it but its steps. */
+/** The summary of a run for lists. It contains everything except the steps. */
 import { z } from 'zod';
 import { Id, Sha256, Timestamp } from '../scalars.ts';
 import { Mode, RunStatus } from '../vocabulary.ts';
@@ -7,7 +7,7 @@ import { TabletopSummary } from '../tabletop/result.ts';
 
 const Seconds = z.number().nullable();
 
-/** `despite`: the person who let it begin before the systems that it depends on were back. */
+/** `despite` records who allowed the run to start before its dependencies were recovered. */
 export const RunIncident = z.object({
   id: z.string(),
   despite: z.object({ by: z.string(), reason: z.string(), lacking: z.array(Id) }).nullable(),
@@ -16,21 +16,21 @@ export type RunIncident = z.infer<typeof RunIncident>;
 
 /** Where a run was taken over from, by whom and why. */
 export const TakeoverOrigin = z.object({
-  run: z.string(), // its id there
+  run: z.string(), // run id on the original laptop
   device: z.string(),
   vkey: z.string(),
-  known: z.boolean(), // whether that laptop's key was trusted here
+  known: z.boolean(), // whether that laptop's key was trusted
   bundle: Sha256,
-  head: z.object({ size: z.int(), hash: z.string() }), // of that laptop's record, as the bundle proves it
-  at: Timestamp, // of the last that was recorded of it there
-  operator: z.string().nullable(), // who ran it there
+  head: z.object({ size: z.int(), hash: z.string() }), // head of that laptop's audit log, verified by the bundle
+  at: Timestamp, // time of the run's last event on that laptop
+  operator: z.string().nullable(), // the operator on that laptop
   by: z.string(),
   reason: z.string(),
-  /** `bundle`: this laptop had no runbook of the same digest, so the one in the bundle was used. */
+  /** `bundle` means that this laptop had no runbook with the same digest, so the one from the bundle was used. */
   runbook: z.enum(['same', 'bundle']),
-  acknowledged: z.string().nullable(), // why the bundle's runbook will do
-  stranger: z.string().nullable(), // why a laptop that is not known here is believed
-  params: z.array(z.string()), // given again
+  acknowledged: z.string().nullable(), // reason for accepting the bundle's runbook
+  stranger: z.string().nullable(), // reason for trusting an unknown laptop
+  params: z.array(z.string()), // parameters that were entered again
 });
 export type TakeoverOrigin = z.infer<typeof TakeoverOrigin>;
 
@@ -43,19 +43,19 @@ export const RunHead = z.object({
   outage_corrections: z.array(OutageCorrection).optional(), // oldest first
   declared_at: z.string().nullable(),
   finished_at: z.string().nullable(),
-  /** Services that a live run started and left running, with the command that ends each. */
+  /** Services that a live run started and left running, each with its stop command. */
   left_running: z
     .array(z.object({ step: z.string(), pids: z.array(z.int()), command: z.string(), stop: z.array(z.string()) }))
     .optional(),
-  left_behind: z.array(z.string()).optional(), // of a rehearsal that is over: scratch resources that may still be there
-  server_isolated: z.boolean().optional(), // of a rehearsal with a temporary database server: whether it ran in a sandbox
+  left_behind: z.array(z.string()).optional(), // temporary resources that a finished rehearsal may not have removed
+  server_isolated: z.boolean().optional(), // whether a rehearsal's temporary database server ran in a sandbox
   rto: z.object({ target_s: Seconds, achieved_s: Seconds, met: z.boolean().nullable() }),
   rpo: z.object({
     target_s: Seconds,
     achieved_s: Seconds,
     met: z.boolean().nullable(),
     newest_at: z.string().nullable(),
-    has_late_copy: z.literal(true).optional(), // a restored copy was made after the outage began
+    has_late_copy: z.literal(true).optional(), // a restored backup was taken after the incident started
   }),
   clocks: z.object({ tool_s: z.number(), human_s: z.number(), blocked_s: z.number() }),
   forecast_finish: z.string().nullable(),
@@ -67,7 +67,7 @@ export const RunHead = z.object({
 export const RunSummary = RunHead.extend({ title: z.string(), system: z.string() });
 export type RunSummary = z.infer<typeof RunSummary>;
 
-/** A tabletop only talks, and a run whose steps were all skipped has no recovery time. */
+/** Excludes tabletop exercises, which run nothing, and runs in which all steps were skipped. */
 export function isMeasuredRecovery({ mode, state, rto }: RunSummary): boolean {
   return mode !== 'tabletop' && state === 'succeeded' && rto.achieved_s !== null;
 }

@@ -1,6 +1,7 @@
 /**
- * A run that goes on with one of another laptop: the other run's events make the state, then everything that only that laptop
- * could answer for (what ran there, what a person was about to do there) becomes a question here. Pure.
+ * Builds the state of a run that was taken over from another laptop. The original run's events are replayed first.
+ * Anything that only that laptop could resolve, such as running commands and pending actions, then becomes a prompt for
+ * the operator.
  */
 import type { BlobReference, RunEvent, RunEventBody } from './events.ts';
 import { applyEvent, prepareToContinue, createRunState } from './reduce-run.ts';
@@ -8,15 +9,15 @@ import type { RunPlan } from './plan.ts';
 import { type RunState, type StepState, toClockReading, addPresentPerson } from './state.ts';
 import type { ClockReading } from './clock-reading.ts';
 
-/** Between a person's role and the laptop on which they had it. */
+/** Separator between a person's role and the laptop on which they held it. */
 export const ON_OTHER_LAPTOP = ', on ';
 
 type Created = RunEvent & { type: 'run.created' };
 
 /**
- * @param event the run's own `run.created`
- * @param entries the events of the run that it goes on with, the first being its `run.created`
- * @param readPlan as `createRunState`; what was edited on the other laptop is in `plan` already
+ * @param event this run's `run.created` event
+ * @param entries the events of the original run, starting with its `run.created`
+ * @param readPlan see `createRunState`; `plan` already includes edits made on the other laptop
  */
 export function createRunStateWithTakeover(
   id: string,
@@ -30,7 +31,7 @@ export function createRunStateWithTakeover(
   const [first, ...rest] = entries(taken.events);
   if (first?.type !== 'run.created')
     throw new Error(`what was taken over with the run ${id} does not begin with its creation`);
-  const runState = createRunStateWithTakeover(id, plan, first, entries); // that one may have been taken over itself
+  const runState = createRunStateWithTakeover(id, plan, first, entries); // the original may itself be a takeover
   for (const there of rest) applyEvent(runState, there);
   return Object.assign(takeUp(runState, event, taken.device), { readPlan });
 }
@@ -53,10 +54,10 @@ function takeUp(runState: RunState, event: Created, device: string): RunState {
     operator: data.operator,
     parked: null,
   });
-  // The values at the top were frozen here as they stood there last, or were given again.
+  // Root parameters were frozen at the takeover with their latest or re-entered values.
   for (const path of runState.ownValues.keys()) if (!path.includes('/')) runState.ownValues.delete(path);
   prepareToContinue(runState, (step) => usedScratch(runState, step));
-  // The person who was there is not here, unless it is the one who goes on.
+  // People at the other laptop do not count as present, except for the new operator.
   runState.present = runState.present
     .filter(({ id }) => id !== data.operator?.id)
     .map((person) => ({
@@ -75,7 +76,7 @@ function takeUp(runState: RunState, event: Created, device: string): RunState {
   return runState;
 }
 
-/** What was under way keeps its effect: that its outcome is unknown is recorded (`unresolvedOutcomeEvents`). */
+/** A running step keeps its `effect`, so that `unresolvedOutcomeEvents` can record its outcome as unknown. */
 function ask(run: RunState, step: StepState, at: ClockReading): void {
   const { state } = step;
   if (step.effect !== null) return;
@@ -106,7 +107,7 @@ function ask(run: RunState, step: StepState, at: ClockReading): void {
     );
   if (state === 'succeeded' && step.service !== null)
     Object.assign(step, { state: 'pending', service: null, finishedAt: null });
-  // The person who approved or started it saw the other laptop's command: it is asked for here again.
+  // The approval or start applied to the command on the other laptop, so it must be given again.
   if (step.state === 'pending') Object.assign(step, { released: false, typed: false, approvals: [] });
 }
 
@@ -114,7 +115,7 @@ function names({ plan: { block } }: StepState, what: string): boolean {
   return JSON.stringify(block).includes(`{{${what}`);
 }
 
-/** Whether a step worked in scratch places, by itself or by a param that is filled from them. */
+/** Returns true if a step used temporary resources, directly or through a parameter. */
 function usedScratch(run: RunState, step: StepState): boolean {
   const { root, calls } = run.plan.snapshot;
   const frozen = step.plan.scope === '' ? root : calls[step.plan.scope];
@@ -123,7 +124,10 @@ function usedScratch(run: RunState, step: StepState): boolean {
   );
 }
 
-/** What is recorded of every step that had begun there. @param there the run as it stood on that laptop */
+/**
+ * Returns the events to record for each step that had started on the original laptop.
+ * @param there the run's state on that laptop
+ */
 export function inheritedStepEvents(
   there: RunState,
   taken: { run: string; device: string; head: { hash: string } },
@@ -142,7 +146,10 @@ export function inheritedStepEvents(
     }));
 }
 
-/** What only a person can say: how that ended which was under way there, and what to do about what lies in scratch places there. */
+/**
+ * Returns events for the steps that the operator must resolve: those that were running on the other laptop, and those
+ * whose results are in temporary resources there.
+ */
 export function unresolvedOutcomeEvents(run: RunState): RunEventBody[] {
   const device = run.created.taken_over?.device ?? '';
   return run.order.flatMap((step): RunEventBody[] => {

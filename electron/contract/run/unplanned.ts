@@ -1,4 +1,4 @@
-/** What people do in a run beyond its runbook: they change a value, run a command or a terminal, and say how it stands. */
+/** Operator actions outside the runbook: parameter changes, ad-hoc commands, terminals and status updates. */
 import { z } from 'zod';
 import { ChosenCopy } from '../copies.ts';
 import { Sha256 } from '../scalars.ts';
@@ -7,7 +7,7 @@ import { StepPath } from './step-path.ts';
 
 const Blob = z.object({ sha256: Sha256, size: z.int() });
 
-/** `name` is `CALL/NAME` for a value of a called runbook. `step`: the one that had failed. */
+/** `name` is `CALL/NAME` for a parameter of a called runbook. `step` is the step that had failed. */
 const ValueChange = z.object({
   name: z.string(),
   label: z.string(),
@@ -18,28 +18,31 @@ const ValueChange = z.object({
   reason: z.string(),
 });
 
-/** `sql`: the text goes to the client of a database. `shell`: to `sh`. */
+/** With `sql`, the text is sent to the database client. With `shell`, it is sent to `sh`. */
 export const CommandTarget = z.object({ id: z.string(), title: z.string(), language: z.enum(['shell', 'sql']) });
 export type CommandTarget = z.infer<typeof CommandTarget>;
 
 const CommandStart = z.object({
   number: z.int(),
-  /** Empty for a terminal: what is typed there is not recorded. */
+  /** Empty for a terminal, because terminal input is not recorded. */
   text: z.string(),
   terminal: z.literal(true).optional(),
   target: CommandTarget,
   step: StepPath.nullable(),
   by: z.string(),
   with_password: z.boolean(),
-  /** The steps that waited for an approval at its start. The state of the run adds those that began to wait while it ran. */
+  /**
+   * Steps that were waiting for approval when the command started. The reducer adds those that start waiting while it
+   * runs.
+   */
   open_approvals: z.array(StepPath),
 });
 
-/** The output is not in the record, so its digest does not have the shape of a blob. */
+/** The output is not stored in the audit log, so its digest is not a blob reference. */
 const CommandEnd = z.object({
   number: z.int(),
   exit_code: z.int().nullable(),
-  /** Null when it ended well. */
+  /** Null if the command succeeded. */
   problem: z.string().nullable(),
   output_sha256: Sha256,
   output_bytes: z.int(),
@@ -56,7 +59,7 @@ const StatusUpdate = z.object({
 
 export const UNPLANNED_EVENTS = [
   defineEvent('value.changed', ValueChange.shape),
-  /** A call that has begun gets what follows from a changed value. */
+  /** Propagates a parameter change to a call that has already started. */
   defineEvent('value.passed', { call: StepPath, params: z.record(z.string(), z.string()) }),
   defineEvent('copy.chosen', ChosenCopy.shape),
   defineEvent('command.started', CommandStart.shape),
@@ -75,34 +78,36 @@ export type SentStatus = z.infer<typeof SentStatus>;
 
 export const UnplannedCommand = CommandStart.extend({
   ...at,
-  /** `unknown`: Blackstart was stopped while it ran. */
+  /** `unknown` means that Blackstart stopped while the command was running. */
   state: z.enum(['running', 'succeeded', 'failed', 'unknown']),
   end: CommandEnd.omit({ number: true }).nullable(),
   kept: Blob.nullable(),
 });
 export type UnplannedCommand = z.infer<typeof UnplannedCommand>;
 
-/** `output`: its end, as long as this process has it or the record keeps it. */
+/** `output` is the tail of the output, if it is still in memory or stored in the audit log. */
 export const CommandView = UnplannedCommand.extend({ output: z.string().nullable() });
 export type CommandView = z.infer<typeof CommandView>;
 
-/** A value of a run, as it can be changed. */
+/** A run parameter as shown for editing. */
 export const ValueView = z.object({
   name: z.string(),
   label: z.string(),
   value: z.string(),
   choices: z.array(z.string()).nullable(),
-  /** It chooses the copy of a backup. */
+  /** The parameter selects a restore point. */
   is_copy: z.boolean(),
   used_by: z.array(StepPath),
-  /** Why it cannot be changed now. */
+  /** Why the parameter cannot be changed now. */
   refusal: z.string().nullable(),
 });
 export type ValueView = z.infer<typeof ValueView>;
 
 export const LONGEST_COMMAND = 3000;
 
-/** The output and the keys of an unplanned terminal travel like those of a step, under this name. No step can have it. */
+/**
+ * Returns the pseudo step path that carries an ad-hoc terminal's input and output. It cannot collide with a real step.
+ */
 export const terminalName = (number: number): string => `_terminal/${number}`;
 export const StepOrTerminal = z.union([StepPath, z.string().regex(/^_terminal\/\d+$/u)]);
 
@@ -110,13 +115,13 @@ const Cells = z.int().min(1).max(10_000);
 export const TerminalSize = z.object({ columns: Cells, rows: Cells });
 export type TerminalSize = z.infer<typeof TerminalSize>;
 
-/** What a command is called in a list. */
+/** Returns the label of a command in a list. */
 export function describeCommand({ terminal, text, target }: UnplannedCommand): string {
   return terminal === true ? `Terminal on ${target.title}` : text;
 }
 
 export const UNPLANNED_COMMANDS = [
-  /** `step` is tried again. `repeat`: steps that are done, and are done again with the new value. */
+  /** Retries `step`. `repeat` lists completed steps to rerun with the new value. */
   z.object({
     do: z.literal('change'),
     name: z.string(),
@@ -125,7 +130,10 @@ export const UNPLANNED_COMMANDS = [
     step: StepPath.nullable(),
     repeat: z.array(StepPath),
   }),
-  /** In the text, `$PASSWORD` stands for `password`. With `terminal` it has neither, and takes keys until it ends. */
+  /**
+   * `$PASSWORD` in the text is replaced with `password`. With `terminal`, neither is used, and the terminal accepts
+   * input until it exits.
+   */
   z.object({
     do: z.literal('command'),
     target: z.string(),

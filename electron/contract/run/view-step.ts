@@ -1,4 +1,4 @@
-/** A step as the window and the terminal show it. */
+/** Builds the step view that the window and the terminal show. */
 import type { Assertion } from '../assertion.ts';
 import type { Audience } from '../runbook.ts';
 import type { RunStepDocument, TimelineSpan, StepView } from '../run.ts';
@@ -29,36 +29,36 @@ import { describeHostKey } from '../host-key.ts';
 
 export interface RunViewSources {
   now: ClockReading;
-  /** Whether the process that runs the run lives; without it an unfinished, unparked run is interrupted. */
+  /** Whether the owning process is alive. If not, a run that is neither finished nor parked is interrupted. */
   alive: boolean;
-  /** Text of a blob; null when it is missing. */
+  /** Returns the text of a blob, or null if it is missing. */
   load(blob: BlobReference): string | null;
-  /** Fills the templates of human text; by default it stays as written. */
+  /** Expands templates in display text. By default the text is left unchanged. */
   fill?(step: StepState, text: string): string;
-  /** The command of a step that has not run yet. */
+  /** Returns the command of a step that has not run yet. */
   preview?(step: StepState): string[][];
   rows?(step: StepState): Pick<StepView, 'rows'>;
-  /** What a step sets in its program's environment, masked; by default as written. */
+  /** Returns the step's environment variables, with secrets masked. Defaults to the values as written. */
   environment?(step: StepState): Readonly<Record<string, string>>;
-  /** Secrets that a person typed for a step, as their prompts name them. */
+  /** Returns the prompt labels of the secrets that the user typed for a step. */
   typedSecrets?(step: StepState): string[];
-  /** The params with what they wait for filled in, as far as it is known; by default as they were frozen. */
+  /** Returns the parameters with deferred references resolved where possible. Defaults to the frozen values. */
   params?(): Readonly<Record<string, string>>;
-  /** Whether a step that has not begun is known not to be needed. */
+  /** Returns true if a pending step is known to be unnecessary. */
   ruledOut?(step: StepState): boolean;
-  /** By default every branch counts: only the engine can evaluate conditions. */
+  /** By default all branches are included, because only the engine can evaluate conditions. */
   forecast?: Forecast;
-  /** Whether the condition of an audience holds; null while that is open, and by default. */
+  /** Evaluates an audience's condition. Returns null if it cannot be evaluated yet, which is also the default. */
   wanted?(audience: Audience): boolean | null;
-  /** Whether a step that waits will only be talked through. */
+  /** Returns true if a waiting step will only be simulated. */
   simulates?(step: StepState): boolean;
-  /** What a step would destroy, in a few words. */
+  /** Returns a short description of what a step would destroy. */
   destroys?(step: StepState): string | null;
-  /** An assertion in words, before it is judged. */
+  /** Returns the description of an assertion before it is evaluated. */
   words?(step: StepState, assertion: Assertion): string;
-  /** When a running step last printed something, RFC 3339. */
+  /** Returns the RFC 3339 time of a running step's last output. */
   lastOutput?(step: StepState): string | null;
-  /** The end of what an unplanned command has printed, as long as this process has it. */
+  /** Returns the tail of an ad-hoc command's output, if it is still in memory. */
   commandOutput?(number: number): string | null;
   checkpointWords?: string | null;
 }
@@ -74,7 +74,9 @@ interface StepSources {
   spans: readonly TimeInterval[];
 }
 
-/** What a line of progress shows of a step. Unlike the whole view it needs no forecast, so no look at the other steps. */
+/**
+ * The step fields needed for a progress line. Unlike the full view, they need no forecast and therefore no other steps.
+ */
 export type StepProgress = RunStepDocument &
   Pick<StepView, 'title' | 'waiting_for' | 'commands' | 'rows' | 'place' | 'off_path' | 'looked'>;
 
@@ -183,14 +185,17 @@ export function viewStep(run: RunState, step: StepState, given: StepSources): St
   };
 }
 
-/** A line says before its start which of its steps will only be talked through. */
+/**
+ * When pacing by stage, pending steps are also marked, so that the operator sees what will be simulated before
+ * starting.
+ */
 function isAboutToBeSimulated(run: RunState, step: StepState, sources: RunViewSources): boolean {
   const isAhead = step.state === 'waiting' || (step.state === 'pending' && hasLines(run));
   return isAhead && sources.simulates?.(step) === true;
 }
 
 function isNotNeeded(step: StepState, sources: RunViewSources): boolean {
-  // A mode skips a step before its condition is asked.
+  // The mode skips a step before its condition is evaluated.
   const isUnasked = step.state === 'pending' || (step.state === 'skipped' && !step.offPath && !step.jumpedTo);
   return isUnasked && sources.ruledOut?.(step) === true;
 }
@@ -202,7 +207,7 @@ function placeInRun(
 ): Pick<StepView, 'not_needed' | 'off_path' | 'teardown'> {
   const chain = stepAndCallers(run, step);
   const isSkippedByMode = ({ plan }: StepState): boolean => plan.block.modes?.[run.mode] === 'skip';
-  // A live run lacks nothing without the steps for drills. And the mode skips a step before its condition is looked at.
+  // Exercise-only steps are off the path of a live run. The mode also skips a step before its condition is evaluated.
   const isOffPathToo = (one: StepState): boolean =>
     isSkippedByMode(one) && (run.mode === 'live' || sources.ruledOut?.(one) === true);
   return {
@@ -233,14 +238,14 @@ function typedSecrets(step: StepState, sources: RunViewSources): Pick<StepView, 
   return typed.length === 0 ? {} : { typed_secrets: typed };
 }
 
-/** Messages are filled like the runbook's own steps; any of them does, since all see the same names. */
+/** Expands messages in the root scope. Any root step can be used for this, because they all see the same variables. */
 export function fillAtRoot(run: RunState, sources: RunViewSources): (text: string) => string {
   const step = run.order.find(({ plan }) => plan.scope === '');
   const filled = (text: string): string => (step === undefined ? text : (sources.fill?.(step, text) ?? text));
   return run.exercise === null ? filled : (text) => maskContacts(filled(text));
 }
 
-/** A failed step waits for a decision, an interrupted one for its outcome. */
+/** A failed step waits for a decision, and an interrupted step waits for its outcome to be confirmed. */
 function waitedFor({ waitingFor, state, abandonedByGoto }: StepState): StepView['waiting_for'] {
   if (waitingFor !== null || abandonedByGoto) return waitingFor;
   if (state === 'unknown') return 'outcome';
@@ -268,7 +273,7 @@ function dueView(run: RunState, step: StepState, now: ClockReading): Pick<RunSte
   return due === null ? {} : { due: { after: moment(due.after), by: moment(due.by), met: due.met } };
 }
 
-/** How a step goes without what it needs, and without its program. */
+/** Describes the step's fallback for when a service that it needs is down. */
 function otherWayOf(run: RunState, { plan }: StepState, fill: (text: string) => string): StepView['other_way'] {
   const { alternate } = plan.block;
   if (alternate === undefined) return null;
@@ -291,7 +296,7 @@ function whatRuns(step: StepState, sources: RunViewSources): Pick<StepView, 'com
   };
 }
 
-/** A step without a place may name its server in variables, which its command does not show. */
+/** A step without a target may set its server in environment variables, which are not visible in the command. */
 function serverIn(env: Readonly<Record<string, string>>): string | undefined {
   const { PGHOST, PGPORT, PGUSER, MYSQL_HOST, MYSQL_TCP_PORT } = env;
   const address = [PGHOST ?? MYSQL_HOST, PGPORT ?? MYSQL_TCP_PORT].filter((part) => part !== undefined).join(':');
@@ -299,7 +304,10 @@ function serverIn(env: Readonly<Record<string, string>>): string | undefined {
   return PGUSER === undefined ? address : `${address} as ${PGUSER}`;
 }
 
-/** Causes that the runbook names for this step, with what this run's checks say for and against them; those that a backup's fault speaks for first. */
+/**
+ * Returns the likely causes that the runbook lists for this step, with evidence from this run's checks. Causes that
+ * match a backup fault come first.
+ */
 function suspectsOf(run: RunState, step: StepState): StepView['suspects'] {
   const { symptoms } = runbookOf(run.plan, step.plan.scope);
   const named = (step.plan.block.suspects ?? []).flatMap((id) => symptoms.find((row) => row.id === id) ?? []);
@@ -322,7 +330,7 @@ function suspectsOf(run: RunState, step: StepState): StepView['suspects'] {
     });
 }
 
-/** What the run's own checks say of a symptom that names one. */
+/** Returns this run's results for the check that a symptom refers to. */
 function standing(run: RunState, check: string | undefined): StepView['suspects'][number]['evidence'] {
   if (check === undefined) return [];
   return run.order
@@ -333,7 +341,10 @@ function standing(run: RunState, check: string | undefined): StepView['suspects'
     });
 }
 
-/** The fault of the backup that a failed step works on: found by the step, else by a skipped check before it, else by readiness. */
+/**
+ * Returns the backup fault behind a failed step. It is taken from the step itself, else from an earlier skipped check,
+ * else from the readiness checks.
+ */
 function faultBehind(run: RunState, step: StepState): ObservedFault | null {
   if (step.state !== 'failed' && step.state !== 'unknown') return null;
   const before = run.order
@@ -342,7 +353,10 @@ function faultBehind(run: RunState, step: StepState): ObservedFault | null {
   return step.fault ?? before?.fault ?? readinessFault(run, step);
 }
 
-/** A check that has held since says nothing any more; one that has a suspect in common with the step is likelier to be about the same backup. */
+/**
+ * Ignores checks that have passed since. Prefers a check that shares a suspect with the step, because it is more likely
+ * to cover the same backup.
+ */
 function readinessFault(run: RunState, { plan: { block } }: StepState): ObservedFault | null {
   const held = run.order.flatMap(({ plan: { block: other }, state }) =>
     other.kind === 'check' && typeof other.check === 'string' && state === 'succeeded' ? [other.check] : [],
@@ -356,7 +370,9 @@ function readinessFault(run: RunState, { plan: { block } }: StepState): Observed
   return open.find(({ check }) => shares(check)) ?? open[0] ?? null;
 }
 
-/** Where a failed step may go on: the step that the runbook names first, then every later one. */
+/**
+ * Returns the steps at which a failed step can continue: the one that the runbook names, followed by all later steps.
+ */
 function gotosOf(run: RunState, step: StepState): string[] {
   if (step.abandonedByGoto || (step.state !== 'failed' && step.state !== 'unknown')) return [];
   const named = step.plan.block.on_fail?.goto;
@@ -368,7 +384,7 @@ function gotosOf(run: RunState, step: StepState): string[] {
   return [...new Set([...first, ...later])];
 }
 
-/** Not while programs of the step still run: they would work against the other way. */
+/** No fallback is offered while the step's processes are still running, because they would conflict with it. */
 function fallbackOf(run: RunState, { plan, state, abandonedByGoto, survivors }: StepState): Pick<StepView, 'fallback'> {
   const named = plan.block.on_fail?.goto;
   if (named === undefined || state !== 'failed' || abandonedByGoto || survivors.length > 0) return {};
@@ -376,7 +392,7 @@ function fallbackOf(run: RunState, { plan, state, abandonedByGoto, survivors }: 
   return target?.state === 'pending' || target?.state === 'waiting' ? { fallback: target.plan.path } : {};
 }
 
-/** Any kind of step may need a secret first, and may be done by hand while what it needs is down. */
+/** Any step kind may need a secret first, and may be done manually while a service that it needs is down. */
 function asksOf(
   run: RunState,
   step: StepState,

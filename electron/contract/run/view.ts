@@ -1,4 +1,7 @@
-/** What others see of a run: the stable document of the command line, and the richer view of the page. */
+/**
+ * Builds the external views of a run: the stable JSON document for the command line and the richer view for the
+ * renderer.
+ */
 import type { RunDocument, RunView } from '../run.ts';
 import { durationSeconds } from '../scalars.ts';
 import { iso, formatUtcTime } from '../wording.ts';
@@ -34,7 +37,7 @@ export function runStatusOf(run: RunState, isOwned: boolean): RunStatus {
 
 export function viewRun(run: RunState, sources: RunViewSources): RunView {
   const forecast = sources.forecast ?? forecastRun(run, sources.now);
-  const now = sources.alive ? sources.now : run.last; // nobody works on an interrupted run: its clocks stand
+  const now = sources.alive ? sources.now : run.last; // the clocks of an interrupted run are stopped
   const spans = spansByStep(run.stretches);
   const { front } = run.plan.snapshot.root.runbook;
   const rto = measureRto(run);
@@ -146,7 +149,7 @@ function head(
   };
 }
 
-/** A rehearsal that left something behind is not green, whatever its steps proved. */
+/** A rehearsal that left temporary resources behind does not pass, even if all of its steps succeeded. */
 function leftBehind({ mode, finished, scratch }: RunState): Pick<RunDocument, 'left_behind'> {
   if (mode !== 'rehearsal' || finished === null) return {};
   const left = [...scratch]
@@ -180,7 +183,7 @@ function takenOver({ created: { taken_over } }: RunState): Pick<RunDocument, 'ta
   return { taken_over: shown };
 }
 
-/** What a list says of a run. */
+/** Returns the summary of a run for lists. */
 export function summariseRun(
   run: RunState,
   { now, alive, forecast }: Pick<RunViewSources, 'now' | 'alive' | 'forecast'>,
@@ -203,13 +206,13 @@ function spansByStep(stretches: readonly TimeInterval[]): Map<string, TimeInterv
   return byStep;
 }
 
-/** A statement whose file is missing says so; the record's check names it. */
+/** Returns placeholder text if the blob is missing. Verifying the audit log reports which one. */
 function handoverWords(text: string | null): HandoverNotes {
   const missing = 'not in the record any more';
   return text === null ? { done: missing, running: missing, worries: missing } : HandoverNotes.parse(JSON.parse(text));
 }
 
-/** What stands at the top because a person should know it; missed windows follow from the clock, so no event says them. */
+/** Returns the run's warnings. Missed deadlines have no event, so they are derived from the clock. */
 function lookoutOf(run: RunState, now: ClockReading): string[] {
   const late = run.order.flatMap((step) => {
     const due = stepTimeWindow(run, step, now);
@@ -221,13 +224,15 @@ function lookoutOf(run: RunState, now: ClockReading): string[] {
   return [...run.lookout.filter((text) => !mended.some((warning) => text.endsWith(warning))), ...late];
 }
 
-/** The step that the operator should look at: what failed, what asks, what runs, what comes next. */
+/**
+ * Returns the step that needs the operator's attention. The priority is failed, waiting for input, running, then next.
+ */
 function currentStep(run: RunState): string | null {
   const first = (test: (step: StepState) => boolean): string | null => run.order.find(test)?.plan.path ?? null;
   const isAsked = (step: StepState): boolean => step.state === 'waiting' && step.waitingFor !== 'third-party';
   return (
     first((step) => (step.state === 'failed' || step.state === 'unknown') && !step.abandonedByGoto) ??
-    // With lines the work is started first, and messages are sent while it runs.
+    // When pacing by stage, work is started first and messages are sent while it runs.
     (hasLines(run) ? (first((step) => isAsked(step) && step.waitingFor !== 'message') ?? first(isAsked)) : null) ??
     first((step) => step.state === 'waiting') ??
     first((step) => step.state === 'running' && step.plan.block.kind !== 'call') ??

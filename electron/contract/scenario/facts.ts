@@ -1,7 +1,7 @@
-/** The facts of a company that a scenario can name, as `{{system}}`. */
+/** Facts about the organisation that a scenario can refer to, such as `{{system}}`. */
 import { z } from 'zod';
 
-/** People can give these. All others are measured or recorded, so nobody can type them in. */
+/** Facts that the user can enter. All others are measured or recorded and cannot be entered. */
 export const AskedFact = z.enum(['organisation', 'system', 'administrator', 'region', 'supplier', 'insurer']);
 export type AskedFact = z.infer<typeof AskedFact>;
 
@@ -23,7 +23,7 @@ export const FactName = z.enum([
 ]);
 export type FactName = z.infer<typeof FactName>;
 
-/** Each completes "This laptop does not know …". */
+/** Each label is a noun phrase that is used in sentences and as a field label. */
 export const FACT_LABELS: Readonly<Record<FactName, string>> = {
   organisation: 'the name of your organisation',
   system: 'your main system',
@@ -46,7 +46,7 @@ export const FACT_LABELS: Readonly<Record<FactName, string>> = {
   open_items: 'the open action items',
 };
 
-/** A fact that is not known is absent. */
+/** Unknown facts are absent. */
 export const Facts = z.partialRecord(FactName, z.string());
 export type Facts = z.infer<typeof Facts>;
 

@@ -1,4 +1,4 @@
-/** A whole scenario with the facts of a company in it. Pure. */
+/** Substitutes an organisation's facts throughout a scenario. */
 import { expectationsOf } from '../runbook.ts';
 import { type ExerciseInject, parseExerciseTime } from '../tabletop/plan.ts';
 import { FactName, type Facts } from './facts.ts';
@@ -11,7 +11,7 @@ function fillList(texts: readonly string[], facts: Facts): string[] {
   return texts.map((text) => fillText(text, facts)).filter((text) => text !== '');
 }
 
-/** In the order in which they come. An inject of whose text nothing is left does not come. */
+/** Returns the injects in firing order. Injects whose text is empty after substitution are dropped. */
 export function listComingInjects({ injects }: Scenario, facts: Facts): ExerciseInject[] {
   const time = ({ at }: ExerciseInject): number => parseExerciseTime(at) ?? Number.MAX_SAFE_INTEGER;
   return injects

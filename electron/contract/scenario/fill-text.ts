@@ -1,4 +1,7 @@
-/** Puts facts into the texts of a scenario. A sentence whose fact is unknown is left out whole, unless it has other words for it. */
+/**
+ * Substitutes facts into scenario text. A sentence with an unknown fact is dropped entirely, unless the placeholder has
+ * fallback text.
+ */
 import { FactName, type Facts } from './facts.ts';
 
 export interface TextPiece {
@@ -9,7 +12,7 @@ export interface TextPiece {
 export interface Placeholder {
   written: string;
   name: string;
-  /** What stands behind the `|`. */
+  /** The fallback text after the `|`. */
   otherwise: string | undefined;
 }
 
@@ -29,7 +32,10 @@ const QUOTATION = /“[^“”]*”|"[^"]*"/gu;
 const SENTENCE_END = /[.!?][)”’"]* +(?=[\p{Lu}\d])/gu;
 const ABBREVIATION = /(?:^|[\s(.])(?:\p{L}|\d{1,2}|Art|Dr|Mr|Mrs|Ms|No|Prof|St|ca|vs)\. +$/u;
 
-/** In doubt two sentences stay one, since half a sentence must never be left. No placeholder or quotation is cut. */
+/**
+ * Errs on the side of not splitting, so that half a sentence is never left over. Placeholders and quotations are never
+ * split.
+ */
 function splitSentences(line: string): string[] {
   const masked = line
     .replace(PLACEHOLDER, (written) => 'X'.repeat(written.length))
@@ -45,7 +51,7 @@ function splitSentences(line: string): string[] {
   return [...sentences, line.slice(from)];
 }
 
-/** A fact is put in once and never read again, so braces in a name stay text. */
+/** Substitutes in a single pass, so braces in a fact stay literal. */
 function fillSentence(sentence: string, facts: Facts): TextPiece[] {
   const pieces: TextPiece[] = [];
   for (const [index, part] of sentence.split(/(\{\{[^{}]*\}\})/u).entries()) {

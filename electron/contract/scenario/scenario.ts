@@ -1,4 +1,4 @@
-/** A scenario: the story of a tabletop that needs no runbook. And what the window asks about scenarios. */
+/** Schemas and RPC methods for scenarios. A scenario is the script of a tabletop exercise that needs no runbook. */
 import { z } from 'zod';
 import { ErrorEnvelope } from '../errors.ts';
 import { none } from '../method-shapes.ts';
@@ -10,7 +10,7 @@ import { Facts, GivenFacts } from './facts.ts';
 export const SCENARIO_SUFFIX = '.scenario.md';
 export const USUAL_MINUTES = 60;
 
-/** Its texts still name their facts, as `{{system}}` or `{{system|other words}}`. */
+/** The texts contain unresolved placeholders, such as `{{system}}` or `{{system|fallback text}}`. */
 export const Scenario = z.strictObject({
   title: z.string(),
   summary: z.string(),
@@ -24,10 +24,10 @@ export type Scenario = z.infer<typeof Scenario>;
 
 export const ScenarioEntry = z.object({
   id: Id,
-  /** `edited`: one's own version of a ready one, which it replaces on this laptop. */
+  /** `edited` is the user's version of a built-in scenario, which it overrides on this laptop. */
   source: z.enum(['ready', 'edited', 'own']),
   path: z.string(),
-  /** Null when the file is invalid; `error` says why. */
+  /** Null if the file is invalid, in which case `error` has the reason. */
   scenario: Scenario.nullable(),
   error: ErrorEnvelope.nullable(),
 });
@@ -35,7 +35,7 @@ export type ScenarioEntry = z.infer<typeof ScenarioEntry>;
 
 const Participants = z.array(Participant).max(100);
 
-/** What a facilitator has typed before the day. It is no part of the record. */
+/** What the facilitator entered while preparing the exercise. It is not part of the audit log. */
 export const Preparation = z.object({
   given: GivenFacts.default({}),
   scenario: Id.optional(),
@@ -44,11 +44,11 @@ export const Preparation = z.object({
 });
 export type Preparation = z.infer<typeof Preparation>;
 
-/** What this laptop can put into a scenario. */
+/** The data on this laptop that can be substituted into a scenario. */
 export const CompanyView = z.object({
   facts: Facts,
   systems: z.array(z.object({ id: z.string(), name: z.string() })),
-  /** Those who can be invited. `role` is empty where none is known. */
+  /** People who can be invited. `role` is empty if unknown. */
   people: z.array(z.object({ name: z.string(), role: z.string() })),
   last_tabletop_at: z.string().nullable(),
   preparation: Preparation,
@@ -69,7 +69,7 @@ export const SCENARIO_METHODS = {
   'scenario.list': { params: none, result: z.object({ scenarios: z.array(ScenarioEntry) }) },
   'scenario.company': { params: none, result: CompanyView },
   'scenario.prepare': { params: Preparation, result: none },
-  /** Without an id it becomes a new one. */
+  /** Creates a new scenario if `id` is null. */
   'scenario.save': { params: z.strictObject({ id: Id.nullable(), scenario: Scenario }), result: id },
   'scenario.remove': { params: id, result: none },
   'scenario.import': { params: z.strictObject({ path: z.string() }), result: id },
@@ -78,6 +78,6 @@ export const SCENARIO_METHODS = {
     params: TabletopRequest.extend({ paper: ExercisePaper }),
     result: z.object({ html: z.string() }),
   },
-  /** Makes the run and starts its clock. */
+  /** Creates the run and starts the exercise clock. */
   'scenario.start': { params: TabletopRequest, result: z.object({ run: z.string() }) },
 } as const;

@@ -1,6 +1,6 @@
 /**
- * The events of an exercise. Each says when it was on the exercise clock (`h_ms`, milliseconds since H+0:00); when it really
- * was stands in every event of the journal.
+ * Tabletop exercise events. `h_ms` is the time on the exercise clock, in milliseconds since H+0:00. The real time is in
+ * the journal metadata of each event.
  */
 import { z } from 'zod';
 import { defineEvent } from '../run/define-event.ts';
@@ -18,7 +18,7 @@ export const EXERCISE_EVENTS = [
     presence: Presence,
     reason: z.string().nullable(),
   }),
-  /** From here on the clock shows `h_ms` and goes on with `speed` thousandths of real speed; 0 holds it. */
+  /** Sets the clock to `h_ms` and its speed to `speed` thousandths of real time. A speed of 0 pauses it. */
   defineEvent('exercise.clock', { ...when, speed: z.int(), why: z.enum(['start', 'hold', 'go', 'speed', 'jump']) }),
   defineEvent('inject.added', { ...when, inject: ExerciseInject }),
   defineEvent('inject.edited', { ...when, inject: ExerciseInject }),

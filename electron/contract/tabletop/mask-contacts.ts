@@ -1,10 +1,13 @@
 import type { Mode } from '../vocabulary.ts';
-/** Ways to reach people, made useless in an exercise: nobody dials a real number because a drill showed it. */
+/** Masks contact details during an exercise, so that no real person is called by mistake. */
 
-/** Links that a device would dial or write to. */
+/** Matches links that would start a call or a message. */
 const LINK = /\b(?:tel|sms|mailto|callto|sip|skype):[^\s<>")\]]+/giu;
 const ADDRESS = /[\w.+-]+@[\w-]+(?:\.[\w-]+)+/gu;
-/** International, or national with its zero: at least seven digits with the usual separators. No dates, no addresses of machines. */
+/**
+ * Matches international numbers and national numbers with a leading zero: at least seven digits with common separators.
+ * Dates and IP addresses do not match.
+ */
 const NUMBER =
   /(?<![\w.:/-])(?:\+|00)\d(?:[ ()/-]{0,3}\d){6,14}(?![\w.:-]*\d)|(?<![\w.:/+-])\(?0\d{1,5}\)?(?:[ /-]\d{2,}){1,4}(?![\w.:-]*\d)/gu;
 
@@ -16,17 +19,23 @@ export function maskContacts(text: string): string {
 
 const BANNER = 'EXERCISE EXERCISE EXERCISE';
 
-/** A message that is drafted in a tabletop is marked and names no way to reach anybody. */
+/** Marks a tabletop draft as an exercise and masks all contact details. */
 export function markTabletopDraft(draft: string): string {
   return markExerciseMessage(maskContacts(draft));
 }
 
-/** What leaves the console in a drill says what it is, also when somebody has taken the marks out of the draft. */
+/**
+ * Checks for the exercise banners, which outgoing exercise messages must have even if the user deleted them from the
+ * draft.
+ */
 export function isMarkedAsExercise(text: string): boolean {
   return text.startsWith(BANNER) && text.trimEnd().endsWith(BANNER);
 }
 
-/** The words as they leave the console: in a drill marked, whatever was done to the draft, and in a tabletop without a way to reach anybody. */
+/**
+ * Prepares a message for export. Exercise messages are always marked, regardless of edits to the draft. Tabletop
+ * messages also have their contact details masked.
+ */
 export function markOutgoingMessage(mode: Mode, subject: string, text: string): { subject: string; text: string } {
   if (mode === 'live') return { subject, text };
   const clean = (words: string): string => (mode === 'tabletop' ? maskContacts(words) : words);
@@ -34,7 +43,7 @@ export function markOutgoingMessage(mode: Mode, subject: string, text: string): 
   return { subject: clean(head), text: isMarkedAsExercise(text) ? clean(text) : markExerciseMessage(clean(text)) };
 }
 
-/** A message of a drill says so first, last and in its subject. */
+/** Marks a message as an exercise in its subject and in its first and last lines. */
 export function markExerciseMessage(draft: string): string {
   const [, subject, text] = /^Subject: ([^\n]*)\n\n([\s\S]*)$/u.exec(draft) ?? [];
   if (subject === undefined || text === undefined) return `${BANNER}\n\n${draft}\n\n${BANNER}`;

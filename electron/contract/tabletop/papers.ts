@@ -1,5 +1,5 @@
 import { z } from 'zod';
 
-/** What a tabletop is held from without a projector: the facilitator's sheet, and the handout for the participants. */
+/** Printouts for running a tabletop without a projector: the facilitator's sheet and the participant handout. */
 export const ExercisePaper = z.enum(['sheet', 'handout']);
 export type ExercisePaper = z.infer<typeof ExercisePaper>;

@@ -1,10 +1,10 @@
-/** What an exercise is planned to be: its head, who takes part, and the injects that are added to those of the runbook. */
+/** The exercise plan: its settings, its participants, and the injects added to those of the runbook. */
 import { z } from 'zod';
 import { InjectBlock } from '../runbook.ts';
 import { Day, durationSeconds, Id } from '../scalars.ts';
 import { parseTypedDuration } from '../typed-duration.ts';
 
-/** The most that the head of a plan or an inject may take, as UTF-8 JSON: it stands in one event of the journal. */
+/** Maximum size of the plan settings or of one inject, as UTF-8 JSON. Each must fit in a single journal event. */
 export const MAX_PLAN_BYTES = 12 * 1024;
 
 const MAX_EXERCISE_MS = 999 * 3_600_000;
@@ -12,7 +12,7 @@ const MAX_EXERCISE_MS = 999 * 3_600_000;
 export const Objective = z.strictObject({ id: Id, text: z.string().min(1).max(1000) });
 export type Objective = z.infer<typeof Objective>;
 
-/** HSEEP: performed without challenges, with some, with major challenges, unable to be performed. */
+/** The HSEEP rating scale. See `RATING_LABELS` for the meanings. */
 export const Rating = z.enum(['P', 'S', 'M', 'U']);
 export type Rating = z.infer<typeof Rating>;
 export const RATING_LABELS: Readonly<Record<Rating, string>> = {
@@ -22,7 +22,7 @@ export const RATING_LABELS: Readonly<Record<Rating, string>> = {
   U: 'Unable to be performed',
 };
 
-/** The same in short, as the room and the report say it. */
+/** Short labels for the exercise screen and the report. */
 export const RATING_WORDS: Readonly<Record<Rating, string>> = {
   P: 'Met',
   S: 'Met, some challenges',
@@ -30,42 +30,45 @@ export const RATING_WORDS: Readonly<Record<Rating, string>> = {
   U: 'Not met',
 };
 
-/** `H+0:45` or `H+0:45:30`, on the exercise clock. */
+/** A time on the exercise clock, such as `H+0:45` or `H+0:45:30`. */
 export const ExerciseTime = z
   .string()
   .regex(/^H\+\d{1,3}:[0-5]\d(?::[0-5]\d)?$/u, 'write an exercise time as H+0:45 or H+0:45:30');
 
 export const ExercisePlan = z.strictObject({
   title: z.string().min(1).max(200),
-  /** Read aloud at the start; without it, the scenario of the runbook. */
+  /** Read aloud at the start. Defaults to the runbook's scenario. */
   story: z.string().max(4000).optional(),
-  /** The id of the scenario; a tabletop of a runbook has none. */
+  /** Scenario id. Absent for a tabletop that is based on a runbook. */
   scenario: Id.optional(),
-  /** Of a scenario: the systems of this laptop that its story names. */
+  /** For a scenario, the systems on this laptop that its story mentions. */
   systems: z.array(Id).max(100).optional(),
   organisation: z.string().max(200).optional(),
-  /** Only the facilitator sees it. */
+  /** Only visible to the facilitator. */
   note: z.string().max(4000).optional(),
   scope: z.string().max(2000).default(''),
   excluded: z.array(z.string().max(300)).max(20).default([]),
   objectives: z.array(Objective).max(20).default([]),
   rules: z.array(z.string().max(500)).max(20).default([]),
-  /** When it is over: at a time of the exercise clock, and in words. */
+  /** When the exercise ends: a time on the exercise clock, and a free-text condition. */
   end: z.strictObject({ at: ExerciseTime.optional(), when: z.string().max(500).default('') }).default({ when: '' }),
-  /** Share of the points that passes. */
+  /** Percentage of the points that is required to pass. */
   pass_percent: z.int().min(1).max(100).default(75),
   facilitator: z.string().max(200).optional(),
   observers: z.array(z.string().max(200)).max(20).default([]),
-  /** The run whose plan this was. */
+  /** The run that this plan was copied from. */
   reused_from: z.string().optional(),
 });
 export type ExercisePlan = z.infer<typeof ExercisePlan>;
 
-/** In the room; simulated as not to be reached; really not there any more; invited, and did not come. */
+/**
+ * `here`: present. `absent`: simulated as unreachable. `gone`: has actually left. `missing`: invited but did not
+ * attend.
+ */
 export const Presence = z.enum(['here', 'absent', 'gone', 'missing']);
 export type Presence = z.infer<typeof Presence>;
 
-/** Somebody at the table. Names and roles only: an exercise carries no way to reach anybody. */
+/** A participant has only a name and roles, because an exercise stores no contact details. */
 export const Participant = z.strictObject({
   name: z.string().trim().min(1).max(200),
   role: z.string().min(1).max(100),
@@ -73,29 +76,29 @@ export const Participant = z.strictObject({
 });
 export type Participant = z.infer<typeof Participant>;
 
-/** An inject of an exercise; `stock` names the one of the library that it was made of. */
+/** `stock` is the id of the built-in inject that this one is based on. */
 export const ExerciseInject = InjectBlock.extend({ stock: Id.optional() });
 export type ExerciseInject = z.infer<typeof ExerciseInject>;
 
 export const ExpectationVerdict = z.enum(['met', 'partly', 'missed']);
 export type ExpectationVerdict = z.infer<typeof ExpectationVerdict>;
-/** An answer of the table; a remark; a gap, which is an action item if it has an owner; what was decided; what went well. */
+/** A `lesson` is a gap, which becomes an action item if it has an owner. A `strength` is something that went well. */
 export const NoteKind = z.enum(['answer', 'observation', 'lesson', 'decision', 'strength']);
 export type NoteKind = z.infer<typeof NoteKind>;
 
 const words = z.string().max(2000);
 
-/** What a facilitator does. Times are milliseconds of the exercise clock. */
+/** Facilitator actions. Times are in milliseconds on the exercise clock. */
 export const FacilitatorAction = z.discriminatedUnion('act', [
   z.strictObject({ act: z.literal('plan'), plan: ExercisePlan }),
-  /** Takes over plan, people, added injects and moved times of an earlier exercise. */
+  /** Copies the plan, participants, added injects and rescheduled times from an earlier exercise. */
   z.strictObject({ act: z.literal('reuse'), run: z.string() }),
   z.strictObject({ act: z.literal('person'), ...Participant.shape, presence: Presence, reason: words.optional() }),
-  /** `held`: the clock stands until somebody lets it go. */
+  /** With `held`, the clock starts paused. */
   z.strictObject({ act: z.literal('start'), held: z.boolean().optional() }),
   z.strictObject({ act: z.literal('hold') }),
   z.strictObject({ act: z.literal('go') }),
-  /** Thousandths of real speed. */
+  /** In thousandths of real time. */
   z.strictObject({ act: z.literal('speed'), speed: z.int().min(100).max(120_000) }),
   z.strictObject({
     act: z.literal('jump'),
@@ -103,11 +106,11 @@ export const FacilitatorAction = z.discriminatedUnion('act', [
   }),
   z.strictObject({ act: z.literal('fire'), inject: Id }),
   z.strictObject({ act: z.literal('add'), inject: ExerciseInject }),
-  /** Replaces the inject of this id, which has not come yet. */
+  /** Replaces the inject with this id. It must not have fired yet. */
   z.strictObject({ act: z.literal('edit'), inject: ExerciseInject }),
-  /** Adds an inject of the stock library; `at` in place of its own time. */
+  /** Adds a built-in inject. `at` overrides its default time. */
   z.strictObject({ act: z.literal('stock'), stock: Id, at: InjectBlock.shape.at.optional() }),
-  /** A new time; null: by hand. */
+  /** Reschedules an inject. A null time means that it is fired manually. */
   z.strictObject({
     act: z.literal('move'),
     inject: Id,
@@ -115,7 +118,7 @@ export const FacilitatorAction = z.discriminatedUnion('act', [
     reason: words.optional(),
   }),
   z.strictObject({ act: z.literal('withdraw'), inject: Id, reason: words }),
-  /** `verdict` null takes it back. `seen_ms`: when the action was seen; default now. */
+  /** A null `verdict` clears the score. `seen_ms` is when the action was observed, and defaults to now. */
   z.strictObject({
     act: z.literal('score'),
     inject: Id,
@@ -134,18 +137,18 @@ export const FacilitatorAction = z.discriminatedUnion('act', [
     owner: z.string().max(200).optional(),
     due: Day.optional(),
   }),
-  /** During the debrief no inject comes, and the participants see ratings, decisions, strengths and lessons. */
+  /** During the debrief, no injects fire, and participants see the ratings, decisions, strengths and lessons. */
   z.strictObject({ act: z.literal('debrief'), open: z.boolean() }),
   z.strictObject({ act: z.literal('rate'), objective: Id, rating: Rating, reason: words.optional() }),
-  /** Somebody at the table approves a step; no credential, since nothing runs. */
+  /** A participant approves a step. No credential is required, because nothing is executed. */
   z.strictObject({ act: z.literal('approve'), step: z.string().max(400), person: z.string() }),
   z.strictObject({ act: z.literal('end'), reason: words.optional() }),
-  /** A real emergency: the exercise is over at once. */
+  /** Ends the exercise immediately because of a real emergency. */
   z.strictObject({ act: z.literal('stop'), reason: words.optional() }),
 ]);
 export type FacilitatorAction = z.infer<typeof FacilitatorAction>;
 
-/** Milliseconds of `H+0:45`; null for `manual`. */
+/** Converts a time such as `H+0:45` to milliseconds. Returns null for `manual`. */
 export function parseExerciseTime(at: string): number | null {
   const [, hours, minutes, seconds = '0'] = /^H\+(\d+):(\d\d)(?::(\d\d))?$/u.exec(at) ?? [];
   return hours === undefined || minutes === undefined
@@ -153,7 +156,10 @@ export function parseExerciseTime(at: string): number | null {
     : (Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds)) * 1000;
 }
 
-/** Milliseconds of a time as people type it: `45`, `45 min`, `1 h 30 min`, `1:30` or `H+1:30`. Null if it is none of these. */
+/**
+ * Parses user input such as `45`, `45 min`, `1 h 30 min`, `1:30` or `H+1:30` to milliseconds. Returns null if it is
+ * invalid.
+ */
 export function parseTypedExerciseTime(typed: string): number | null {
   const text = typed.trim().replace(/^h\+/iu, '');
   if (/^\d{1,3}:[0-5]\d(?::[0-5]\d)?$/u.test(text)) return parseExerciseTime(`H+${text}`);
@@ -162,7 +168,7 @@ export function parseTypedExerciseTime(typed: string): number | null {
   return ms === null || ms > MAX_EXERCISE_MS ? null : ms;
 }
 
-/** `H+0:45`, `H+1:10:05`: seconds where there are any. */
+/** Formats a time as `H+0:45` or `H+1:10:05`. By default, seconds are only shown if they are not zero. */
 export function formatExerciseTime(ms: number, seconds: 'always' | 'if-any' | 'never' = 'if-any'): string {
   const total = Math.floor(Math.max(0, ms) / 1000);
   const pad = (n: number): string => String(n).padStart(2, '0');

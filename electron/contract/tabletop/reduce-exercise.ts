@@ -1,4 +1,4 @@
-/** What the events of an exercise make of it. */
+/** The reducer for tabletop exercise events. */
 import type { RunEvent } from '../run/events.ts';
 import type { RunState, StepState } from '../run/state.ts';
 import type { ClockReading } from '../run/clock-reading.ts';
@@ -69,7 +69,7 @@ export function applyExerciseEvent(run: RunState, event: ExerciseEvent, at: Cloc
       return changeInject(exercise, event.data.inject, (one) => {
         one.moved = { ...twice, from_ms: one.due_ms, reason: event.data.reason };
         one.due_ms = event.data.due_ms;
-        one.withdrawn = null; // a new time puts it back
+        one.withdrawn = null; // rescheduling reinstates a withdrawn inject
       });
     case 'inject.withdrawn':
       return changeInject(exercise, event.data.inject, (one) => {
@@ -84,7 +84,7 @@ export function applyExerciseEvent(run: RunState, event: ExerciseEvent, at: Cloc
   }
 }
 
-/** Who fires what comes by itself. */
+/** The actor that is recorded for injects that fire automatically. */
 export const SCHEDULER_ACTOR = 'schedule';
 
 function changeInject(exercise: ExerciseState, id: string, change: (one: InjectState) => void): void {
@@ -110,7 +110,7 @@ function person(
   });
 }
 
-/** A step as the exercise clock saw it; called after each of its events. */
+/** Records a step's timing on the exercise clock. It is called after each event for the step. */
 export function recordStepOnExerciseClock(
   exercise: ExerciseState,
   { plan: { path }, state }: StepState,

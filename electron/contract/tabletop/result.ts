@@ -1,9 +1,12 @@
-/** Whether a tabletop passed. The report, `drill score`, every list, the due dates and the year's page all ask here. */
+/**
+ * Determines whether a tabletop exercise passed. The report, `drill score`, all lists, the due dates and the annual
+ * report use this result.
+ */
 import { z } from 'zod';
 import { pluralize } from '../wording.ts';
 import type { Rating } from './plan.ts';
 
-/** `held`: it had neither objectives nor points. `not-judged`: it had some, and nobody judged them. */
+/** `held`: the exercise had no objectives and no points. `not-judged`: it had some, but they were not evaluated. */
 export const ExerciseOutcome = z.enum([
   'passed',
   'passed-with-gaps',
@@ -25,11 +28,14 @@ export const OUTCOME_WORDS: Readonly<Record<ExerciseOutcome, string>> = {
   unfinished: 'Not finished',
 };
 
-/** `summary`: why, in one or two sentences. */
+/** `summary` explains the outcome in one or two sentences. */
 export const ExerciseResult = z.object({ outcome: ExerciseOutcome, summary: z.string() });
 export type ExerciseResult = z.infer<typeof ExerciseResult>;
 
-/** What a list says of a tabletop. `systems`: only of a scenario, which belongs to no runbook: those that it was about. */
+/**
+ * Summary of a tabletop for lists. `systems` is only set for a scenario, which has no runbook, and lists the systems
+ * that it covered.
+ */
 export const TabletopSummary = ExerciseResult.extend({ title: z.string(), systems: z.array(z.string()).optional() });
 export type TabletopSummary = z.infer<typeof TabletopSummary>;
 
@@ -54,13 +60,13 @@ export function judgeExercise(exercise: JudgedExercise, isAborted: boolean): Exe
   return { outcome, summary };
 }
 
-/** Null where there is no verdict. */
+/** Returns null if the outcome is neither a pass nor a fail. */
 export function isPassed(outcome: ExerciseOutcome): boolean | null {
   if (outcome === 'passed' || outcome === 'passed-with-gaps') return true;
   return outcome === 'failed' ? false : null;
 }
 
-/** A tabletop that is due stays due until one passes, or one is held that had nothing to judge. */
+/** A tabletop stays due until one passes, or until one with nothing to evaluate is held. */
 export function movesDueDate(outcome: ExerciseOutcome): boolean {
   return outcome === 'held' || isPassed(outcome) === true;
 }
@@ -75,7 +81,8 @@ function outcomeOf({ objectives, score, plan }: JudgedExercise): ExerciseOutcome
   const isOutOfReach = score.points + score.come - score.judged < score.pass;
   if (has('U') || isOutOfReach) return 'failed';
   if (objectives.length === 0) return score.come === 0 ? 'held' : isShort ? 'not-judged' : 'passed';
-  // With rated objectives nobody has to score the expected actions, but those that were scored must be good enough.
+  // Scoring the expected actions is optional if the objectives are rated, but any scored actions must reach the pass
+  // mark.
   if (has(null) || (isShort && score.points * 100 < score.judged * plan.pass_percent)) return 'not-judged';
   return has('M') ? 'passed-with-gaps' : 'passed';
 }

@@ -1,20 +1,23 @@
-/** What the answers of a table are worth. */
+/** Scores the participants' responses in a tabletop exercise. */
 import { expectationsOf, type InjectExpectation } from '../runbook.ts';
 import { durationSeconds } from '../scalars.ts';
 import type { ExerciseState, InjectState, ScoreState } from './state.ts';
 
 export interface ScoredExpectation {
   expectation: InjectExpectation;
-  /** Milliseconds of the exercise clock by which it had to be seen; null without a limit, or before the inject came. */
+  /** Deadline in milliseconds on the exercise clock. Null if there is no time limit or the inject has not fired. */
   due_ms: number | null;
   given: ScoreState | null;
-  /** Met, but after its time. */
+  /** The expectation was met after its deadline. */
   late: boolean;
   points: number;
   possible: number;
 }
 
-/** Whole points for what is met in time; half, rounded down, for what is met late or partly; none for what is missed. */
+/**
+ * Awards full points if an expectation is met on time, half (rounded down) if it is met late or partly, and none if it
+ * is missed.
+ */
 export function scoreInject({ inject, fired, scores }: InjectState): ScoredExpectation[] {
   return expectationsOf(inject).map((expectation, index) => {
     const due_ms =
@@ -42,13 +45,19 @@ function pointsOf(given: ScoreState | null, late: boolean, possible: number): nu
 
 export interface ExerciseScore {
   points: number;
-  /** Of what was judged so far, of what has come, and of all that is planned; withdrawn injects count nowhere. */
+  /**
+   * Points available from the expectations scored so far, from fired injects, and from all planned injects. Withdrawn
+   * injects are excluded.
+   */
   judged: number;
   come: number;
   possible: number;
-  /** Points that pass: a share of those of the injects that came once the exercise is over, of all before. */
+  /**
+   * Points required to pass. This is a percentage of all planned points during the exercise, and of the fired injects'
+   * points once it has ended.
+   */
   pass: number;
-  /** Expectations of injects that came and are not judged yet. */
+  /** Number of unscored expectations of fired injects. */
   open: number;
 }
 

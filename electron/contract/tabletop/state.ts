@@ -1,4 +1,7 @@
-/** The state of an exercise, as its events make it. Milliseconds of the exercise clock unless an `ClockReading` says otherwise. */
+/**
+ * The state of a tabletop exercise, derived from its events. Times are milliseconds on the exercise clock unless they
+ * are a `ClockReading`.
+ */
 import type { Runbook } from '../runbook.ts';
 import type { ClockReading } from '../run/clock-reading.ts';
 import {
@@ -12,7 +15,7 @@ import {
   type ExpectationVerdict,
 } from './plan.ts';
 
-/** A moment on both clocks. */
+/** A point in time on both the exercise clock and the real clock. */
 export interface ExerciseMoment {
   h_ms: number;
   at: ClockReading;
@@ -27,9 +30,9 @@ export interface ScoreState extends ExerciseMoment {
 
 export interface InjectState {
   inject: ExerciseInject;
-  /** The facilitator changed what it says. */
+  /** The facilitator edited the inject's content. */
   edited?: true;
-  /** When it comes by itself; null: by hand. */
+  /** When the inject fires automatically, or null if it is fired manually. */
   due_ms: number | null;
   moved: (ExerciseMoment & { from_ms: number | null; reason: string | null }) | null;
   fired: (ExerciseMoment & { timed: boolean; order: number }) | null;
@@ -57,22 +60,22 @@ export interface ExerciseNote extends ExerciseMoment {
 export interface ExerciseState {
   plan: ExercisePlan | null;
   planned: ExerciseMoment | null;
-  /** `since` is the moment at which the clock showed `shown`; it goes on with `speed` thousandths of real speed. */
+  /** The clock showed `shown` at `since`, and advances at `speed` thousandths of real time. */
   clock: { shown: number; since: ClockReading; speed: number };
   started: ExerciseMoment | null;
-  /** What the facilitator did to the clock. */
+  /** History of the facilitator's clock changes. */
   changes: (ExerciseMoment & { speed: number; why: string })[];
   injects: InjectState[];
   people: Map<string, ParticipantState>;
   notes: ExerciseNote[];
   ratings: Map<string, ExerciseMoment & { rating: Rating; reason: string | null }>;
   inDebrief: boolean;
-  /** When a step began and was over. */
+  /** Start and end time of each step. */
   steps: Map<string, { from: number; to: number | null }>;
-  /** When the service was back, and when the newest step was over. */
+  /** `restored` is when service was restored, and `lastOver` is when the latest step finished. */
   restored: number | null;
   lastOver: number | null;
-  /** `whole`: every step was over by then. */
+  /** `whole` is true if all steps had finished when the exercise ended. */
   ended: (ExerciseMoment & { why: 'over' | 'real-emergency'; reason: string; whole: boolean }) | null;
 }
 
@@ -99,23 +102,23 @@ export function newInjectState(inject: ExerciseInject): InjectState {
   return { inject, due_ms: parseExerciseTime(inject.at), moved: null, fired: null, withdrawn: null, scores: new Map() };
 }
 
-/** What the exercise clock shows. */
+/** Returns the time on the exercise clock at `now`. */
 export function exerciseClockAt({ clock }: ExerciseState, now: ClockReading): number {
   const real = Math.max(0, clock.since.boot === now.boot ? now.up - clock.since.up : now.wall - clock.since.wall);
   return clock.shown + Math.floor((real * clock.speed) / 1000);
 }
 
-/** Stops the clock where it stands at `at`. */
+/** Pauses the exercise clock as of `at`. */
 export function pauseExerciseClock(exercise: ExerciseState, at: ClockReading): void {
   exercise.clock = { shown: exerciseClockAt(exercise, at), since: at, speed: 0 };
 }
 
-/** Whether it goes on until a facilitator ends it: it has begun. */
+/** Returns true if the exercise has started and the facilitator has not ended it. */
 export function isExerciseRunning(exercise: ExerciseState | null): boolean {
   return exercise !== null && exercise.started !== null && exercise.ended === null;
 }
 
-/** Timed injects that have neither come nor been withdrawn, the earliest first; none during the debrief. */
+/** Returns the timed injects that have not fired or been withdrawn, earliest first. Returns none during the debrief. */
 export function pendingTimedInjects({ injects, inDebrief }: ExerciseState): (InjectState & { due_ms: number })[] {
   if (inDebrief) return [];
   return injects
@@ -126,7 +129,7 @@ export function pendingTimedInjects({ injects, inDebrief }: ExerciseState): (Inj
     .sort((a, b) => a.due_ms - b.due_ms);
 }
 
-/** Fired ones in the order in which they came, without those that were withdrawn. */
+/** Returns the fired injects in firing order, excluding withdrawn ones. */
 export function activeInjects({ injects }: ExerciseState): InjectState[] {
   return injects
     .filter(({ fired, withdrawn }) => fired !== null && withdrawn === null)

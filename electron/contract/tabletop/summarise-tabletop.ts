@@ -1,4 +1,4 @@
-/** What lists, due dates and the year's page need to know of an exercise. */
+/** Summarises a tabletop exercise for lists, due dates and the annual report. */
 import type { RunState } from '../run/state.ts';
 import { judgeExercise, type TabletopSummary } from './result.ts';
 import type { ExerciseState } from './state.ts';

@@ -1,4 +1,4 @@
-/** From the state of an exercise to what its facilitator and its participants see. */
+/** Builds the facilitator's and the participants' views from the exercise state. */
 import type { RunView } from '../run.ts';
 import type { Runbook } from '../runbook.ts';
 import { durationSeconds } from '../scalars.ts';
@@ -20,7 +20,7 @@ import type {
 } from './view.ts';
 import { isFinalStepStatus } from '../run/final-status.ts';
 
-/** @param restored wall milliseconds at which service is expected back, when it is known */
+/** @param restored when service is expected to be restored, in epoch milliseconds, if known */
 export function viewExercise(
   run: RunState,
   exercise: ExerciseState,
@@ -81,7 +81,7 @@ export function viewExercise(
   };
 }
 
-/** A plan before anybody wrote one: what the runbook says of its tabletops. */
+/** Returns the default plan, which is based on the runbook's tabletop exercise definition. */
 export function defaultExercisePlan({ front }: Runbook): ExercisePlan {
   const drill = front.drills?.find(({ kind }) => kind === 'tabletop');
   const texts = [...(drill?.objective === undefined ? [] : [drill.objective]), ...(drill?.success ?? [])];
@@ -182,7 +182,7 @@ function isOverBefore({ steps }: ExerciseState, path: string, h_ms: number): boo
   return to !== null && to <= h_ms;
 }
 
-/** What an inject forces: steps by their id, and the steps of a check by its id or its kind. */
+/** Returns the steps whose outcome an inject forces. They are matched by step id, check id or check kind. */
 export function stepsAffectedBy(
   { plan }: RunState,
   { inject }: InjectState,
@@ -204,13 +204,13 @@ export function stepsAffectedBy(
   });
 }
 
-/** The step after which an inject comes. A time that the facilitator gives it takes the place of that step. */
+/** Returns the step that triggers an inject. A time set by the facilitator overrides that trigger. */
 export function findStepBefore({ plan }: RunState, { inject, moved }: InjectState): PlannedStep | undefined {
   if (moved !== null || inject.after === undefined) return undefined;
   return plan.byPath.get(inject.after) ?? plan.steps.find(({ block }) => block.id === inject.after);
 }
 
-/** The names under which an inject can mean a step. */
+/** Returns the ids by which an inject can refer to a step. */
 export function injectTargetNames({ block }: PlannedStep): string[] {
   return [block.id, ...(block.kind === 'check' && typeof block.check === 'string' ? [block.check] : [])];
 }
@@ -231,7 +231,7 @@ function viewExpectation({ expectation, due_ms, given, late, points, possible }:
   };
 }
 
-/** Everything that the runbooks of a run name as needed alive, as replaced while dead, or as lost. */
+/** Returns all services that the run's runbooks require, have a fallback for, or list as lost. */
 function lifelines({ plan }: RunState): string[] {
   const { snapshot } = plan;
   const runbooks = [snapshot.root, ...Object.values(snapshot.calls)].map(({ runbook }) => runbook);
@@ -255,7 +255,7 @@ function viewDebrief({ objectives, notes }: ExerciseView): DebriefView {
   };
 }
 
-/** Of the facilitator's view only what participants may know. */
+/** Reduces the facilitator's view to what participants are allowed to see. */
 export function viewParticipants(view: RunView, exercise: ExerciseView): ParticipantsView {
   const current = view.steps.find(({ id }) => id === view.current);
   return {

@@ -1,10 +1,10 @@
-/** An exercise as its facilitator sees it, and as participants may: the shapes that cross a boundary. */
+/** Schemas for the facilitator's and the participants' views of an exercise. */
 import { z } from 'zod';
 import { Id } from '../scalars.ts';
 import { NoteKind, ExercisePlan, Presence, Rating, ExpectationVerdict } from './plan.ts';
 
 const Ms = z.int();
-/** `h_ms` on the exercise clock, `at` RFC 3339 in earnest. */
+/** `h_ms` is the time on the exercise clock, and `at` is the real time in RFC 3339. */
 const twice = { h_ms: Ms, at: z.string(), by: z.string() };
 const Twice = z.object(twice);
 
@@ -33,12 +33,15 @@ export const InjectView = z.object({
   note: z.string().nullable(),
   stock: z.string().nullable(),
   state: z.enum(['to-come', 'fired', 'withdrawn']),
-  due_ms: Ms.nullable(), // null: by hand
-  after: z.object({ id: z.string(), title: z.string() }).nullable(), // the step that brings it, unless its time is earlier
-  planned_ms: Ms.nullable(), // as the runbook or the plan has it
-  fired: Twice.extend({ timed: z.boolean(), order: z.int(), early_ms: Ms.nullable() }).nullable(), // `early_ms`: before its time; negative when late
+  due_ms: Ms.nullable(), // null if fired manually
+  after: z.object({ id: z.string(), title: z.string() }).nullable(), // the step that triggers it, unless it is due earlier
+  planned_ms: Ms.nullable(), // original time from the runbook or the plan
+  fired: Twice.extend({ timed: z.boolean(), order: z.int(), early_ms: Ms.nullable() }).nullable(), // `early_ms` is negative if it fired late
   withdrawn: Twice.extend({ reason: z.string() }).nullable(),
-  /** What it forces, and on what: steps and checks with their titles, and whether a step was over before it came. */
+  /**
+   * The outcome that the inject forces. `affects` lists the steps and checks, and whether each had finished before it
+   * fired.
+   */
   outcome: z.enum(['fail', 'unknown']).nullable(),
   affects: z.array(z.object({ id: z.string(), title: z.string(), over: z.boolean() })),
   dead: z.array(z.string()),
@@ -76,7 +79,7 @@ export const ObjectiveView = z.object({
   reason: z.string().nullable(),
 });
 
-/** The clock when the view was made: it goes on with `speed` thousandths of real speed. */
+/** The clock at the time the view was built. It advances at `speed` thousandths of real time. */
 const ExerciseClockView = z.object({
   h_ms: Ms,
   at: z.string(),
@@ -89,10 +92,10 @@ export type ExerciseClockView = z.infer<typeof ExerciseClockView>;
 export const ExerciseView = z.object({
   plan: ExercisePlan,
   scenario: z.string(),
-  is_planned: z.boolean(), // somebody wrote the plan; else it is drawn from the runbook
+  is_planned: z.boolean(), // false if the plan is the default from the runbook
   clock: ExerciseClockView,
   changes: z.array(z.object({ ...twice, speed: z.int(), why: z.string() })),
-  end_ms: Ms.nullable(), // the planned end
+  end_ms: Ms.nullable(), // planned end time
   in_debrief: z.boolean(),
   target_ms: Ms.nullable(),
   forecast_ms: Ms.nullable(),
@@ -107,15 +110,15 @@ export const ExerciseView = z.object({
     possible: z.int(),
     pass: z.int(),
     open: z.int(),
-    passed: z.boolean().nullable(), // of the whole exercise, with its objectives; null until it is over
+    passed: z.boolean().nullable(), // overall result, including objectives; null until the end
   }),
   steps: z.array(z.object({ id: z.string(), from_ms: Ms, to_ms: Ms.nullable() })),
-  alive: z.array(z.string()), // what the runbook depends on and is not dead
+  alive: z.array(z.string()), // the runbook's dependencies that are up
   ended: z.object({ ...twice, why: z.enum(['over', 'real-emergency']), reason: z.string() }).nullable(),
 });
 export type ExerciseView = z.infer<typeof ExerciseView>;
 
-/** What the table has found, as the participants see it. */
+/** The debrief results as shown to participants. */
 const DebriefView = z.object({
   objectives: z.array(z.object({ text: z.string(), rating: Rating.nullable() })),
   decisions: z.array(z.string()),
@@ -125,8 +128,8 @@ const DebriefView = z.object({
 export type DebriefView = z.infer<typeof DebriefView>;
 
 /**
- * What the projector shows: story, clock, current step, injects that came, the debrief. No answers, observations, hints, expected
- * actions or notes for the facilitator, and no names of what is still to come.
+ * The projector view: story, clock, current step, fired injects and debrief. It must not contain answers, observations,
+ * hints, expected actions, facilitator notes or the names of anything still to come.
  */
 export const ParticipantsView = z.object({
   run: z.string(),
@@ -151,11 +154,11 @@ export const ParticipantsView = z.object({
       h_ms: Ms,
       withdrawn: z.boolean(),
     }),
-  ), // the newest last
+  ), // latest last
   dead: z.array(z.string()),
   alive: z.array(z.string()),
-  unknown: z.array(z.string()), // steps of which nobody knows the outcome
-  absent: z.array(z.string()), // names of those who are not to be reached
+  unknown: z.array(z.string()), // steps whose outcome is unknown
+  absent: z.array(z.string()), // names of the people who are simulated as unreachable
   ended: z.object({ why: z.enum(['over', 'real-emergency']), h_ms: Ms, at: z.string() }).nullable(),
 });
 export type ParticipantsView = z.infer<typeof ParticipantsView>;

@@ -1,4 +1,4 @@
-/** From the view of an inject back to the form in which it is written, to edit or to print it. */
+/** Converts an inject view back to its source form, for editing or printing. */
 import { type ExerciseInject, formatExerciseTime } from './plan.ts';
 import type { InjectView } from './view.ts';
 
