@@ -1,2 +1,2 @@
-/** Decided when the shell is built (scripts/vite.shell.config.ts); what it guards is not even present in the packaged app. */
+/** Set at build time (scripts/vite.shell.config.ts). Code that it guards is removed from the packaged app. */
 declare const __UNPACKAGED__: boolean;

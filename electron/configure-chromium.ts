@@ -1,26 +1,26 @@
-/** What Chromium must be told on its command line. */
+/** Sets Chromium's command-line switches. */
 import { app } from 'electron';
 
-/** Before `ready`, once. */
+/** Must be called once, before the `ready` event. */
 export function configureChromium(): void {
-  // As root Chromium runs with --no-sandbox, and enabling the sandbox on top of that kills every child process.
+  // As root, Chromium runs with --no-sandbox. Enabling the sandbox in that case kills every child process.
   if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox();
-  // A dying GPU process on a machine without one has hung starts; nothing here needs it.
+  // The app does not need a GPU, and a crashing GPU process has hung startup on machines without one.
   app.disableHardwareAcceleration();
-  // Nor a stand-in for it: nothing is drawn in three dimensions, and setting it up costs every start.
+  // The software fallback is not needed either: there is no 3D rendering, and initialising it slows every startup.
   app.commandLine.appendSwitch('disable-software-rasterizer');
-  // Chromium's own errands. Nothing in the console needs a network.
+  // Disable Chromium's background traffic. The console does not need a network.
   app.commandLine.appendSwitch('disable-background-networking');
   app.commandLine.appendSwitch('disable-component-update');
   app.commandLine.appendSwitch('disable-domain-reliability');
   app.commandLine.appendSwitch('no-pings');
-  // Room for what a start allocates (MiB), in the window and in the page: the collector need not run before Home stands.
+  // Size the young generation (in MiB) of both processes to avoid a garbage collection before Home has rendered.
   addTo('js-flags', '--min-semi-space-size=16', ' ');
-  // No process of its own for a network that nothing here uses: one less to wait for at the start. Tried on Linux.
+  // Run the unused network service in-process, which saves a process launch at startup. Tested on Linux.
   if (process.platform === 'linux') addTo('enable-features', 'NetworkServiceInProcess2', ',');
 }
 
-/** Beside what the command line names itself: such a switch counts once. */
+/** Appends to any value from the command line, because Chromium uses only one occurrence of a switch. */
 function addTo(list: string, item: string, between: string): void {
   const named = app.commandLine.getSwitchValue(list);
   app.commandLine.appendSwitch(list, named === '' ? item : `${named}${between}${item}`);

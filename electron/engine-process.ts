@@ -1,4 +1,4 @@
-/** The engine's utility process, as the shell sees it: started, started again when it dies, and given the ports of pages. */
+/** Supervises the engine's utility process: starts it, restarts it after a crash, and passes renderer ports to it. */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { app, utilityProcess, type MessagePortMain, type UtilityProcess } from 'electron';
@@ -9,21 +9,23 @@ import { PROGRAM_FOLDER } from './engine/base/platform/app-layout.ts';
 import { findDataDir } from './engine/base/platform/data-dir.ts';
 import { withoutInjectingVariables } from './security.ts';
 
-/** How long an engine may take to end by itself before it is killed. Its journal is safe either way. */
+/** Grace period before a stopping engine is killed. The journal is safe in either case. */
 const END_MS = 5_000;
-/** How long an engine may stay silent after its start before it is killed and started again; each time it gets twice as long. */
+/** Startup timeout. An engine that has not responded by then is killed and restarted, and the timeout doubles. */
 const SILENT_MS = 20_000;
-/** So many deaths without having been ready in between, and it is not started again. */
+/** The engine is not restarted after this many consecutive exits without becoming ready. */
 const MAX_FAILED_STARTS = 3;
 
 export type EngineStatus = { state: 'starting' } | { state: 'ready' } | { state: 'failed'; error: ErrorEnvelope };
 
-/** The folder with `build/`; in a package it is beside the archive, because a plain Node cannot read inside one. */
+/**
+ * Returns the folder that contains `build/`. In a package it is outside the asar archive, which plain Node cannot read.
+ */
 export function programRoot(): string {
   return app.isPackaged ? join(process.resourcesPath, PROGRAM_FOLDER) : join(__dirname, '..', '..');
 }
 
-/** Tests lose patience sooner. */
+/** Tests can set a shorter timeout. */
 function startTimeoutMs(): number {
   return __UNPACKAGED__ ? Number(process.env['BLACKSTART_ENGINE_PATIENCE_MS'] ?? SILENT_MS) : SILENT_MS;
 }
@@ -31,15 +33,15 @@ function startTimeoutMs(): number {
 function forkEngine(options: EngineProcessOptions): UtilityProcess {
   return utilityProcess.fork(join(programRoot(), 'build', 'engine', 'engine-host.mjs'), [JSON.stringify(options)], {
     serviceName: 'Blackstart engine',
-    // Electron would take every file named *.asar for a folder, also one in a backup.
+    // Otherwise Electron treats every *.asar file as a folder, including one inside a backup.
     env: { ...withoutInjectingVariables(process.env), ELECTRON_NO_ASAR: '1' },
     stdio: 'inherit',
   });
 }
 
-/** @returns the data folder that command line and environment name */
+/** Resolves the data folder from the command line and the environment. */
 export function dataDirFromCommandLine(): string {
-  // With no display server Chromium knows no `--data-dir=…` of ours, but keeps it for us.
+  // Chromium does not recognise `--data-dir=…` but preserves it, even without a display server.
   const named = app.commandLine.getSwitchValue('data-dir');
   return findDataDir(named === '' ? undefined : named, {
     platform: process.platform,
@@ -59,7 +61,7 @@ export class EngineSupervisor {
   #ending = false;
   #ended: (() => void) | undefined;
   #nextPage = 1;
-  /** Whether a run is under way. */
+  /** True while a run is in progress. */
   keepAwake = false;
   onKeepAwake: (keep: boolean) => void = () => undefined;
 
@@ -75,7 +77,7 @@ export class EngineSupervisor {
     this.#statusListeners.push(listener);
   }
 
-  /** Once Electron is ready. */
+  /** Must be called after Electron is ready. */
   start(): void {
     if (this.#running !== undefined || this.#ending) return;
     const node = findNodeForChildren();
@@ -94,21 +96,21 @@ export class EngineSupervisor {
     this.#silence = setTimeout(() => running.kill(), startTimeoutMs() * 2 ** this.#deaths);
   }
 
-  /** After a failure: forget the deaths and try once more. */
+  /** Resets the crash count after a failure and tries again. */
   retry(): void {
     this.#deaths = 0;
     if (this.#running === undefined) {
       this.start();
       return;
     }
-    // It said that it cannot start but has not ended yet; its death starts the next one.
+    // The engine reported a startup failure but is still running. Its exit triggers the restart.
     this.#setStatus({ state: 'starting' });
     this.#running.kill();
   }
 
   /**
-   * @param watch a run, for a page that only listens to it
-   * @returns the page's number, or null when no engine serves pages now
+   * @param watch the run ID, for a page that only observes that run
+   * @returns the page number, or null if the engine is not ready
    */
   connect(port: MessagePortMain, watch?: string): number | null {
     if (this.#running === undefined || this.#status.state !== 'ready') return null;
@@ -121,7 +123,7 @@ export class EngineSupervisor {
     this.#send({ page, state: 'closed' });
   }
 
-  /** Asks the engine to end in order, kills it when it does not; resolves when it is gone. */
+  /** Requests a graceful shutdown and kills the engine on timeout. Resolves when the process has exited. */
   stop(): Promise<void> {
     this.#ending = true;
     const running = this.#running;

@@ -1,4 +1,4 @@
-/** The page that stands in when no engine starts: plain words, no scripts, and the way on. */
+/** Static fallback page that is shown if the engine fails to start. It has no scripts and explains how to continue. */
 import type { ErrorEnvelope } from './contract/errors.ts';
 import { ORIGIN } from './security.ts';
 
@@ -24,7 +24,7 @@ ${body}
 </main></body></html>`;
 }
 
-/** @param command how the command line is called on this machine */
+/** @param command the command that starts the CLI on this machine */
 export function failurePage(error: ErrorEnvelope, dataDir: string, command: string): string {
   const message = `<p role="alert">${escapeHtml(error.message)}</p>${error.hint === undefined ? '' : `<p>${escapeHtml(error.hint)}</p>`}`;
   return page(

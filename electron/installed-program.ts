@@ -1,4 +1,4 @@
-/** The command line that belongs to this window, and the newer version that a kit may have brought. */
+/** Locates this installation's CLI, and delegates to a newer version if one was installed from a kit. */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { app } from 'electron';
@@ -8,13 +8,16 @@ import { isCheckout } from './engine/base/platform/checkout.ts';
 import { commandLineOf, findSuccessor, readProgramChoice } from './engine/base/platform/chosen-program.ts';
 import { findProgramsDir } from './engine/base/platform/data-dir.ts';
 
-/** As a person calls it. */
+/** Returns the command that the user types to start the CLI. */
 export function commandLine(): string {
   if (app.isPackaged) return join(process.resourcesPath, fromResources('commandLine', process.platform));
   return isCheckout(programRoot()) ? 'npm run -s blackstart --' : 'blackstart';
 }
 
-/** A click on the installed app does not pass the command line, which would do this. @returns whether this process must end */
+/**
+ * Launching the app from the desktop bypasses the CLI, which normally does this handover.
+ * @returns true if this process must exit
+ */
 export function handOverToChosenVersion(dataDir: string): boolean {
   if (!app.isPackaged) return false;
   const choice = readProgramChoice(findProgramsDir({ platform: process.platform, env: process.env, home: homedir() }));

@@ -1,4 +1,7 @@
-/** The shell's start: one console a data folder, the engine beside it, one window that can come and go. */
+/**
+ * Electron entry point. Each data folder has one app instance, one engine process and one window that can be closed and
+ * reopened.
+ */
 import { mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -34,22 +37,22 @@ import {
 } from './security.ts';
 import { bringToFront, openConsoleWindow, printTargetOf, setMenu, windowPreferences } from './windows.ts';
 
-/** A live-reloading page, on a developer's machine only; a shipping bundle does not know the variable. */
+/** Live-reload server for development. Release builds ignore the variable. */
 const devServer = __UNPACKAGED__ ? (process.env['BLACKSTART_DEV_SERVER'] ?? null) : null;
 
-/** The window's own files lie in the data folder, so that the one-console lock is a lock on that folder. */
+/** Electron's user data is stored in the data folder, so the single-instance lock applies per data folder. */
 function settleUserData(dataDir: string): void {
   const folder = join(dataDir, 'window');
   try {
     mkdirSync(folder, { recursive: true, mode: 0o700 });
     app.setPath('userData', folder);
   } catch {
-    // The engine will say what is wrong with the data folder; the window must open to show it.
+    // The engine reports what is wrong with the data folder, but the window must open to display the error.
     app.setPath('userData', mkdtempSync(join(tmpdir(), 'blackstart-window-')));
   }
 }
 
-/** The page as it comes in the light theme: from its first moment, as there is no flash of the dark one then. */
+/** Returns index.html with the light theme preset, which avoids a flash of the dark theme. */
 function inLight(): string {
   return readFileSync(join(__dirname, '..', 'renderer', 'index.html'), 'utf8').replace(
     'data-theme="dark"',
@@ -62,9 +65,9 @@ class Console {
   readonly #engine: EngineSupervisor;
   #session: Session | undefined;
   #window: BrowserWindow | undefined;
-  /** The page's connection; a page has one, and a new document gets a new one. */
+  /** ID of the page's engine connection. Each new document gets a new one. */
   #page: number | null = null;
-  /** Whether the present document asked for the engine; it may have done so before the engine was ready. */
+  /** True if the current document has requested a connection, possibly before the engine was ready. */
   #greeted = false;
   #blocker: number | null = null;
   #quitting = false;
@@ -117,14 +120,14 @@ class Console {
     this.#window = window;
     window.on('close', () => savePreferences(app.getPath('userData'), windowPreferences(window)));
     window.on('closed', () => this.#forget(window));
-    // The engine lives on in its own process: a new page finds everything as it was.
+    // The engine runs in its own process, so reloading the page loses no state.
     window.webContents.on('render-process-gone', (_event, { reason }) => {
       if (!this.#quitting && reason !== 'clean-exit' && reason !== 'launch-failed') this.#load();
     });
     this.#load();
   }
 
-  /** Decides on a navigation that the page began: it may only ask for another try. */
+  /** Handles a navigation started by the page. Only the retry link is acted on. */
   follow(url: string): boolean {
     if (url === RETRY_URL) {
       this.#engine.retry();
@@ -142,7 +145,7 @@ class Console {
     this.#dropPage();
     const failed = this.#engine.status.state === 'failed';
     const address = failed ? FAILURE_PAGE_URL : devServer === null ? CONSOLE_PAGE_URL : `${devServer}/index.html`;
-    // A load that another one overtakes rejects; the one that overtook it is what is wanted.
+    // A load rejects if a newer one supersedes it, which is expected.
     this.#window?.loadURL(address).catch(() => undefined);
   }
 
@@ -156,7 +159,7 @@ class Console {
       new Notification({ title: 'The recovery goes on', body: 'Start Blackstart again to see it.' }).show();
   }
 
-  /** Only the console's own page, in the window's own top frame. */
+  /** Accepts only the console's own page in the window's top frame. */
   #isOurs(event: IpcMainEvent | IpcMainInvokeEvent): boolean {
     const frame = event.senderFrame;
     if (
@@ -230,7 +233,7 @@ class Console {
   }
 }
 
-/** The engine ends first: it has a journal to close. */
+/** Stops the engine before quitting, so it can close the journal. */
 function quitInOrder(console: Console): void {
   let state: 'open' | 'ending' | 'ended' = 'open';
   app.on('before-quit', (event) => {
@@ -251,7 +254,7 @@ function start(dataDir: string): void {
   restrictNavigation(app, (_contents, url) => console.follow(url));
   app.on('second-instance', () => console.show());
   app.on('activate', () => console.show());
-  // Closing the window is the console's affair: a run may be under way.
+  // `Console` decides whether to quit when the window closes, because a run may be in progress.
   app.on('window-all-closed', () => undefined);
   quitInOrder(console);
   void app.whenReady().then(() => {

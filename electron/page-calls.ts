@@ -1,4 +1,4 @@
-/** The shell calls of `ShellBridge`: those that need a window. What the page sends is parsed like any stranger's input. */
+/** Handles the `ShellBridge` calls that need a window. Renderer input is untrusted and is always validated. */
 import { basename } from 'node:path';
 import { BrowserWindow, dialog, ipcMain, type IpcMainInvokeEvent, type Session } from 'electron';
 import { OpenFileRequest, SaveFileRequest, PrintPdfRequest, type ChosenPath } from './contract/bridge.ts';
@@ -31,7 +31,7 @@ async function print(window: BrowserWindow, document: PrintPdfRequest, session: 
   return path;
 }
 
-/** @param isOurs whether a call comes from the console's own page; anything else is refused */
+/** @param isOurs returns true if a call is from the console's own page; all other calls are rejected */
 export function servePageCalls(isOurs: (event: IpcMainInvokeEvent) => boolean, session: Session): void {
   const serve = <Q>(
     channel: string,

@@ -1,4 +1,4 @@
-/** The door of the participants' page: it hears, and has no way to say anything. What it exposes is `ParticipantsBridge`. */
+/** Preload script for the participants' page. It exposes `ParticipantsBridge`, which can only receive messages. */
 import { contextBridge, ipcRenderer } from 'electron';
 import type { ConnectionState, ParticipantsBridge } from './contract/bridge.ts';
 

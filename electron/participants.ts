@@ -1,6 +1,6 @@
 /**
- * The participants' window, for the projector. It only listens: its preload exposes nothing to send with, and the engine
- * serves its port with one run's situation and reads no frame that comes back.
+ * The participants' window, shown on a projector. It is receive-only: its preload script exposes no way to send, and
+ * the engine sends it the state of one run and ignores any incoming frames.
  */
 import { join } from 'node:path';
 import {
@@ -17,7 +17,7 @@ import { OpenParticipantsRequest, type ParticipantsWindowState } from './contrac
 import { bringToFront, showWhenReady, WEB_PREFERENCES, WINDOW_COLOUR } from './windows.ts';
 
 export interface ParticipantsConnector {
-  /** Connects a listening page. Null when no engine serves pages now. */
+  /** Connects a receive-only page. Returns null if the engine is not ready. */
   connect(port: MessagePortMain, run: string): number | null;
   disconnect(page: number): void;
 }
@@ -32,7 +32,7 @@ export class ParticipantsWindow {
   #page: number | null = null;
   #greeted = false;
 
-  /** @param tell hears of every change of what is shown */
+  /** @param tell called whenever the displayed state changes */
   constructor(
     engine: ParticipantsConnector,
     session: Session,
@@ -45,7 +45,7 @@ export class ParticipantsWindow {
     this.#tell = tell;
   }
 
-  /** @param isOurs whether a call comes from the console's own page */
+  /** @param isOurs returns true if a call is from the console's own page */
   serve(isOurs: (event: IpcMainInvokeEvent) => boolean): void {
     ipcMain.handle('open-participants', (event, given: unknown) => {
       if (!isOurs(event)) throw new Error('This page may not ask for that.');
@@ -84,7 +84,7 @@ export class ParticipantsWindow {
     this.#window?.close();
   }
 
-  /** When the engine serves pages, and the page has asked. */
+  /** Connects once the engine is ready and the page has requested a connection. */
   connect(): void {
     if (this.#window === undefined || this.#run === null || !this.#greeted || this.#page !== null) return;
     const { port1, port2 } = new MessageChannelMain();
@@ -92,15 +92,15 @@ export class ParticipantsWindow {
     if (this.#page !== null) this.#window.webContents.postMessage('engine-port', null, [port2]);
   }
 
-  /** The engine is gone; what is on the wall is from before. */
+  /** Notifies the page that the engine has exited and the display is stale. */
   lose(): void {
     this.#page = null;
     this.#window?.webContents.send('engine-lost');
   }
 
   /**
-   * On the second screen where there is one, full screen; else beside the console. On Wayland a program cannot place its
-   * windows, and a full screen would cover the console. There the title asks the person to move the window.
+   * Opens full screen on the second display if there is one, and next to the console otherwise. On Wayland, an app
+   * cannot position its windows and full screen would cover the console, so the title asks the user to move the window.
    */
   #open(): BrowserWindow {
     const isWayland = app.commandLine.getSwitchValue('ozone-platform') === 'wayland';
@@ -131,7 +131,7 @@ export class ParticipantsWindow {
 
   #load(window: BrowserWindow): void {
     this.#drop();
-    window.loadURL(this.#address).catch(() => undefined); // a load that another one overtakes rejects
+    window.loadURL(this.#address).catch(() => undefined); // A superseded load rejects.
   }
 
   #drop(): void {

@@ -1,6 +1,6 @@
 /**
- * The window's preferences, in a small file beside the window's own ones: the page's session is in memory, so nothing that
- * Chromium would keep lasts. A file that cannot be read counts as none, and one that cannot be written is no reason to stop.
+ * Stores window preferences in a small file in Electron's user data folder. The renderer's session is in memory, so
+ * Chromium persists nothing. Read and write errors are ignored.
  */
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { Preferences } from './contract/preferences.ts';
 
 const FILE = 'preferences.json';
 
-/** @param folder the window's own, below the data folder */
+/** @param folder the window's folder inside the data folder */
 export function readPreferences(folder: string): Preferences {
   try {
     const read = Preferences.safeParse(JSON.parse(readFileSync(join(folder, FILE), 'utf8')));
@@ -18,7 +18,7 @@ export function readPreferences(folder: string): Preferences {
   }
 }
 
-/** Only what changes; the rest stays as it was. */
+/** Merges `change` into the saved preferences. */
 export function savePreferences(folder: string, change: Preferences): void {
   const before = readPreferences(folder);
   const after = { ...before, ...change };
@@ -29,6 +29,6 @@ export function savePreferences(folder: string, change: Preferences): void {
     writeFileSync(fresh, `${JSON.stringify(after)}\n`, { mode: 0o600 });
     renameSync(fresh, join(folder, FILE));
   } catch {
-    // the choice lasts as long as the window
+    // The preference then lasts only until the window closes.
   }
 }

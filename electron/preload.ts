@@ -1,4 +1,7 @@
-/** The page's only door. It runs sandboxed, before the page, in a world of its own; what it exposes is `ShellBridge`. */
+/**
+ * Preload script that exposes `ShellBridge`, the page's only interface to the outside. It runs sandboxed, in an
+ * isolated world, before the page loads.
+ */
 import { contextBridge, ipcRenderer, webUtils } from 'electron';
 import type {
   OpenFileRequest,
@@ -14,7 +17,7 @@ let port: MessagePort | undefined;
 let state: ConnectionState = 'starting';
 let onFrame: ((frame: unknown) => void) | undefined;
 let onEngine: ((state: ConnectionState) => void) | undefined;
-/** Frames that came before the page listened. */
+/** Frames received before the page subscribed. */
 let early: unknown[] = [];
 let wall: ParticipantsWindowState = { run: null };
 let onWall: ((state: ParticipantsWindowState) => void) | undefined;

@@ -1,4 +1,7 @@
-/** What the page may not do: everything except showing itself and talking through the preload. Refusals are silent to the page. */
+/**
+ * Locks down the renderer, so it can only render and communicate through the preload script. Anything else is blocked
+ * silently.
+ */
 import { readFile } from 'node:fs/promises';
 import { extname, resolve, sep } from 'node:path';
 import type { App, Session, WebContents } from 'electron';
@@ -6,10 +9,13 @@ import type { App, Session, WebContents } from 'electron';
 export const ORIGIN = 'app://blackstart';
 export const CONSOLE_PAGE_URL = `${ORIGIN}/index.html`;
 export const PARTICIPANTS_PAGE_URL = `${ORIGIN}/participants.html`;
-/** In memory: no `persist:`, so cookies, storage and caches end with the process. */
+/** Without the `persist:` prefix, the session is in memory. Cookies, storage and caches are discarded on exit. */
 export const SESSION_PARTITION = 'blackstart';
 
-/** `unsafe-inline` for styles alone: the terminal writes its colours in a style element. Fonts as data: a report carries its own. Scripts come from the bundle only. */
+/**
+ * `unsafe-inline` is allowed only for styles, because the terminal sets its colours in a style element. `data:` fonts
+ * are allowed because reports embed theirs. Scripts load only from the bundle.
+ */
 export const CONTENT_SECURITY_POLICY = [
   "default-src 'none'",
   "script-src 'self'",
@@ -22,7 +28,7 @@ export const CONTENT_SECURITY_POLICY = [
   "frame-ancestors 'none'",
   "base-uri 'none'",
 ].join('; ');
-/** For a document to print: nothing runs in it and nothing is fetched for it. */
+/** Policy for printed documents: no scripts and no external resources. */
 const PRINT_POLICY = "default-src 'none'; style-src 'unsafe-inline'; img-src data:; font-src data:";
 
 const TYPES: Record<string, string> = {
@@ -39,7 +45,7 @@ const TYPES: Record<string, string> = {
   '.txt': 'text/plain; charset=utf-8',
 };
 
-/** @returns the file below `folder` that the address names, or null when it names none or one outside */
+/** Resolves a URL to a file inside `folder`. Returns null if the URL is invalid or points outside it. */
 export function resolvePageFile(folder: string, address: string): string | null {
   const url = new URL(address);
   if (`${url.protocol}//${url.host}` !== ORIGIN) return null;
@@ -54,7 +60,7 @@ export function resolvePageFile(folder: string, address: string): string | null 
   return file.startsWith(folder + sep) ? file : null;
 }
 
-/** Addresses that the shell answers itself, without a file. */
+/** Returns pages that the shell generates instead of reading them from a file. */
 export type GeneratedPages = (path: string) => { html: string; print: boolean } | null;
 
 interface Reply {
@@ -96,15 +102,18 @@ async function find(folder: string, address: string, answers: GeneratedPages): P
   }
 }
 
-/** Serves the page's bundle, and nothing else, under `app://blackstart`. */
+/** Serves only the renderer bundle under `app://blackstart`. */
 export function servePageFiles(session: Session, folder: string, answers: GeneratedPages): void {
-  // Its successor, `protocol.handle`, speaks in Request and Response; Node takes 30 ms to load those, before the page has a byte.
+  // The newer `protocol.handle` uses Request and Response, which take Node 30 ms to load and would delay the first
+  // byte.
   session.protocol.registerBufferProtocol('app', (request, respond) => {
     void find(folder, request.url, answers).then(respond);
   });
 }
 
-/** No permission is ever granted, and no request leaves the machine. `allowed` is a development server's origin, if there is one. */
+/**
+ * Denies all permissions and blocks all external requests. `allowed` is the origin of the development server, if any.
+ */
 export function restrictSession(session: Session, allowed: string | null): void {
   session.setPermissionRequestHandler((_contents, _permission, answer) => answer(false));
   session.setPermissionCheckHandler(() => false);
@@ -121,7 +130,7 @@ export function restrictSession(session: Session, allowed: string | null): void 
   });
 }
 
-/** `mayGo` decides on the few addresses that the shell itself offers as links. */
+/** Blocks navigation. `mayGo` handles the few links that the shell itself provides. */
 export function restrictNavigation(app: App, mayGo: (contents: WebContents, url: string) => boolean): void {
   app.on('web-contents-created', (_event, contents) => {
     contents.setWindowOpenHandler(() => ({ action: 'deny' }));
@@ -136,7 +145,7 @@ export function restrictNavigation(app: App, mayGo: (contents: WebContents, url:
   });
 }
 
-/** Variables that make a program load or run something else; none reaches the engine. */
+/** Variables that can inject code. They are never passed to the engine. */
 const INJECTING =
   /^(NODE_(?!EXTRA_CA_CERTS$).*|LD_PRELOAD|LD_LIBRARY_PATH|LD_AUDIT|DYLD_.*|ELECTRON_.*|BLACKSTART_\w+_NODE)$/i;
 

@@ -1,4 +1,4 @@
-/** The console's window, the hidden one that prints, and what all windows have in common. */
+/** Creates the console window and the hidden print window, and holds the settings that all windows share. */
 import { randomUUID } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -6,10 +6,10 @@ import { BrowserWindow, Menu, screen, type Session } from 'electron';
 import type { Preferences } from './contract/preferences.ts';
 import { ORIGIN } from './security.ts';
 
-/** What a window shows before its page is drawn. */
+/** Background colour before the page has rendered. */
 export const WINDOW_COLOUR = { dark: '#0f1216', light: '#f6f7f9' } as const;
 
-/** What every page of ours is held in. A countdown must stay right while its window is behind another one. */
+/** Applied to every window. Background throttling is disabled, so countdowns stay accurate in a covered window. */
 export const WEB_PREFERENCES = {
   contextIsolation: true,
   sandbox: true,
@@ -24,7 +24,7 @@ export function openConsoleWindow(
   session: Session,
   { theme, zoom, width = 1280, height = 800 }: Preferences,
 ): BrowserWindow {
-  const { workAreaSize } = screen.getPrimaryDisplay(); // the display may be another one than last time
+  const { workAreaSize } = screen.getPrimaryDisplay(); // The display may have changed since the last launch.
   const window = new BrowserWindow({
     width: Math.min(width, Math.max(workAreaSize.width, 1280)),
     height: Math.min(height, Math.max(workAreaSize.height, 800)),
@@ -42,14 +42,14 @@ export function openConsoleWindow(
   return window;
 }
 
-/** On Wayland a hidden window may never be said to be ready; one that has loaded is shown all the same. */
+/** On Wayland, `ready-to-show` may never fire for a hidden window, so it is also shown once it has loaded. */
 export function showWhenReady(window: BrowserWindow, how: 'show' | 'showInactive'): void {
   const show = (): void => void (window.isDestroyed() || window.isVisible() || window[how]());
   window.once('ready-to-show', show);
   window.webContents.once('did-finish-load', show);
 }
 
-/** What of a window is worth keeping; a maximized one comes back at the size that it had before. */
+/** Returns the window state to persist. The size is not saved while maximised, so the previous size is restored. */
 export function windowPreferences(window: BrowserWindow): Preferences {
   const zoom = window.webContents.getZoomLevel();
   if (window.isMaximized() || window.isFullScreen() || window.isMinimized()) return { zoom };
@@ -63,7 +63,7 @@ export function bringToFront(window: BrowserWindow): void {
   window.focus();
 }
 
-/** Editing and zoom keys only: no reload, no developer tools, outside of development. */
+/** Provides only editing and zoom shortcuts. Reload and developer tools are available only in development. */
 export function setMenu(development: boolean): void {
   Menu.setApplicationMenu(
     Menu.buildFromTemplate([
@@ -85,14 +85,14 @@ export function setMenu(development: boolean): void {
   );
 }
 
-/** Documents waiting for the hidden window, by path. */
+/** Documents queued for the print window, keyed by URL path. */
 const toPrint = new Map<string, string>();
 
 export function printTargetOf(path: string): string | null {
   return toPrint.get(path) ?? null;
 }
 
-/** Prints a self-contained document to a file. Scripts are off in the hidden window, and it reaches nothing. */
+/** Prints a self-contained document to a file, using a hidden window with no scripts or network access. */
 export async function printToFile(html: string, file: string, session: Session): Promise<void> {
   const path = `/print/${randomUUID()}`;
   const window = new BrowserWindow({

@@ -1,6 +1,7 @@
 #!/usr/bin/env node
-// `blackstart` as npm installs it. The Node that starts this may be too old for the engine; Linux gets one with the package.
-// Installations keep a link to this path, so the file must not move.
+// Entry point of `blackstart` when installed from npm. The invoking Node may be too old for the engine, so the Linux
+// package bundles one.
+// Existing installations link to this path, so do not move this file.
 import { runCommandLine } from '../../scripts/run-child.mjs';
 
 process.exitCode = await runCommandLine(process.argv.slice(2));

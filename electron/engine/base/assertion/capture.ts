@@ -1,4 +1,4 @@
-/** Takes a value out of a tool's output, for conditions, texts and later steps. */
+/** Extracts a value from a tool's output for use in conditions, templates and later steps. */
 import { isNestedTooDeeply, NESTED_TOO_DEEPLY } from '../../../contract/nesting.ts';
 import type { Capture } from '../../../contract/step.ts';
 import { containsMask } from '../secrets/create-redactor.ts';
@@ -9,25 +9,27 @@ import { matchPattern } from './match-pattern.ts';
 import { parseStrictInteger, parseStrictNumber } from './strict-number.ts';
 import { parseJson } from '../platform/attempt.ts';
 
-/** `text` is the value in one writing: integers and numbers in decimal, times in UTC as RFC 3339 with milliseconds. */
+/** `text` is the canonical form: decimal for numbers, and RFC 3339 in UTC with milliseconds for timestamps. */
 export interface CapturedValue {
   value: string | number | boolean;
   text: string;
-  /** False when a secret was masked in it: it is not what the tool said, and may not be used in an argv. */
+  /**
+   * False if the value contains a masked secret. It then differs from the real output and must not be used in an argv.
+   */
   usableInArgv: boolean;
 }
 
 export type CaptureResult = CapturedValue | { problem: string };
 export type CaptureType = Capture['type'];
 
-/** A problem is a value: the step fails with it in words. */
+/** Returns a problem instead of throwing. The step fails with that message. */
 export async function captureValue(output: CapturedText, spec: Capture): Promise<CaptureResult> {
   if (output.truncated) return { problem: 'The output is too large to take a value from.' };
   const source = await sourceOf(output.text, spec);
   return typeof source === 'string' ? parseCapturedValue(source, spec.type) : source;
 }
 
-/** Reads a text as a value of a type. Also for the answer of a query. */
+/** Parses a string as the given capture type. Also used for query results. */
 export function parseCapturedValue(text: string, type: CaptureType): CaptureResult {
   const value = valueOf(text, type);
   if (value === null) return { problem: `${JSON.stringify(shorten(text))} is not ${NOUNS[type]}.` };
@@ -57,7 +59,7 @@ function fromJson(text: string, pointer: string): string | { problem: string } {
   return typeof pointed.value === 'string' ? pointed.value : JSON.stringify(pointed.value);
 }
 
-/** The first group counts, or the whole match where there is none. */
+/** Uses the first capture group, or the entire match if the pattern has no groups. */
 async function fromPattern(text: string, pattern: string): Promise<string | { problem: string }> {
   const result = await matchPattern(pattern, text);
   switch (result.kind) {
@@ -89,7 +91,7 @@ function valueOf(text: string, type: CaptureType): string | number | boolean | n
   }
 }
 
-/** `t` and `f` are how PostgreSQL prints them. */
+/** PostgreSQL prints booleans as `t` and `f`. */
 const BOOLEANS: ReadonlyMap<string, boolean> = new Map([
   ['true', true],
   ['t', true],
@@ -98,7 +100,9 @@ const BOOLEANS: ReadonlyMap<string, boolean> = new Map([
 ]);
 const INSTANT = /^(\d{4}-\d{2}-\d{2})[T ](\d{2}:\d{2}:\d{2}(?:\.\d{1,9})?) ?(Z|UTC|[+-]\d{2}(?::?\d{2})?)$/iu;
 
-/** RFC 3339 or as PostgreSQL prints it; without a time zone it is no instant, and a guess would falsify the RPO. */
+/**
+ * Accepts RFC 3339 or PostgreSQL's output format. A time zone is required, because a wrong guess would distort the RPO.
+ */
 function instantOf(text: string): string | null {
   const match = INSTANT.exec(text);
   if (match === null) return null;
@@ -106,7 +110,7 @@ function instantOf(text: string): string | null {
   const offset = /^(?:z|utc)$/iu.test(zone) ? 'Z' : `${zone.slice(0, 3)}:${zone.slice(3).replace(':', '') || '00'}`;
   const instant = new Date(`${day}T${time.slice(0, 12)}${offset}`);
   if (Number.isNaN(instant.getTime())) return null;
-  // Date rolls 30 February over into March; the day in its own zone must be the one that was written.
+  // Date rolls 30 February over into March, so check that the date round-trips.
   return new Date(`${day}T00:00:00Z`).toISOString().startsWith(day) ? instant.toISOString() : null;
 }
 

@@ -1,8 +1,8 @@
-/** RFC 6901. */
+/** Resolves JSON Pointers (RFC 6901). */
 
 export type PointerResult = { found: true; value: unknown } | { found: false };
 
-/** @param pointer `''` is the whole document; anything else begins with `/` */
+/** @param pointer `''` for the whole document; any other pointer starts with `/` */
 export function resolveJsonPointer(document: unknown, pointer: string): PointerResult {
   if (pointer === '') return { found: true, value: document };
   if (!pointer.startsWith('/')) return { found: false };

@@ -1,4 +1,4 @@
-/** Judges a file on disk. */
+/** Evaluates file assertions. */
 import { createHash } from 'node:crypto';
 import { createReadStream, type Stats } from 'node:fs';
 import { stat } from 'node:fs/promises';
@@ -10,8 +10,8 @@ import { errorMessage, errorCode } from '../platform/attempt.ts';
 import { fails, holds, type TestVerdict } from './verdict.ts';
 
 /**
- * @param folder relative paths are relative to it
- * @param now milliseconds since 1970
+ * @param folder base for relative paths
+ * @param now Unix time in milliseconds
  */
 export async function judgeFileAssertion(assertion: FileAssertion, folder: string, now: number): Promise<TestVerdict> {
   const path = resolve(folder, assertion.file);
@@ -40,7 +40,7 @@ async function judgeDigest(path: string, expected: string): Promise<TestVerdict>
   }
 }
 
-/** Null when there is nothing; a text when it cannot be known, which is not the same. */
+/** Returns null if the path does not exist, or an error message if that cannot be determined. */
 async function look(path: string): Promise<Stats | string | null> {
   try {
     return await stat(path);

@@ -1,4 +1,4 @@
-/** Judges a tool's output as a text, as a number, as JSON. */
+/** Evaluates text, number and JSON assertions against a tool's output. */
 import semver from 'semver';
 import type { CapturedText } from '../tool/tool.ts';
 import { type JsonAssertion, type NumberRule, type TextRule, quote } from '../../../contract/describe-assertion.ts';
@@ -11,7 +11,7 @@ import { parseJson } from '../platform/attempt.ts';
 
 const MEBIBYTE = 1024 * 1024;
 
-/** Every part of the test must hold; the first that does not is told. */
+/** All conditions must pass. The first failure is reported. */
 export async function judgeTextTest(test: TextRule, output: CapturedText): Promise<TestVerdict> {
   if (output.truncated) return outputTooLarge(output);
   const text = removeLastNewline(output.text);
@@ -36,7 +36,7 @@ export function judgeNumberTest(test: NumberRule, output: CapturedText): TestVer
   return { ok: inRange(boundsOf(test), value), actual: String(value) };
 }
 
-/** A bound whose value was no number is met by nothing. */
+/** A non-numeric bound becomes NaN, which no value satisfies. */
 function boundsOf(test: NumberRule): Record<string, number> {
   return Object.fromEntries(
     Object.entries(test).flatMap(([name, bound]) => (bound === undefined ? [] : [[name, Number(bound)]])),
@@ -89,7 +89,7 @@ async function judgePattern(pattern: string, text: string, wanted: boolean): Pro
   }
 }
 
-/** The first version in the text counts: `pg_restore (PostgreSQL) 15.8 (Debian …)` is 15.8.0. */
+/** Uses the first version in the text: `pg_restore (PostgreSQL) 15.8 (Debian …)` is 15.8.0. */
 export function judgeVersionRange(range: string, text: string): TestVerdict {
   if (semver.validRange(range) === null) return fails(`${quote(range)} is not a version range`);
   const dotted = /\d+\.\d+(?:\.\d+)?/u.exec(text)?.[0];
@@ -98,7 +98,7 @@ export function judgeVersionRange(range: string, text: string): TestVerdict {
   return { ok: semver.satisfies(version, range), actual: version.version };
 }
 
-/** One, as most tools end their output with it; the others are content. */
+/** Strips only one newline, which most tools print at the end. Any others are part of the content. */
 export function removeLastNewline(text: string): string {
   return text.replace(/\r?\n$/u, '');
 }

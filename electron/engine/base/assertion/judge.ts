@@ -1,4 +1,4 @@
-/** Judges assertions. Exit code 0 is no evidence; these are. */
+/** Evaluates a step's assertions. Exit code 0 alone does not show that a step worked. */
 import type { Assertion, AssertionResult, QueryAssertion } from '../../../contract/assertion.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Redactor } from '../secrets/redactor.ts';
@@ -17,23 +17,23 @@ import { judgeFileAssertion } from './judge-file.ts';
 import { judgeJsonAssertion, judgeNumberTest, judgeTextTest } from './judge-text.ts';
 import { fails, holds, type TestVerdict } from './verdict.ts';
 
-/** What assertions are judged on. Templates in them are filled before. */
+/** Inputs for evaluating assertions. Templates in the assertions have already been expanded. */
 export interface AssertionContext {
-  /** Of the step's own program; masked. */
+  /** Output of the step's program, with secrets masked. */
   stdout: CapturedText;
   stderr: CapturedText;
-  /** Relative paths of `file` are relative to it. */
+  /** Base for relative paths in `file`. */
   folder: string;
   clock: Pick<Clock, 'now'>;
   redactor: Redactor;
-  /** Runs the program of a `run` item, with exit code 0 as the only allowed one. */
+  /** Runs the program of a `run` assertion. Only exit code 0 counts as success. */
   run: (argv: readonly string[]) => Promise<ToolOutcome>;
 }
 
-/** Longer texts are cut for the eye; the whole output is stored anyway. */
+/** Longer text is truncated for display. The full output is stored separately. */
 const SHOWN = 500;
 
-/** In order, one by one, all of them: a person wants to see everything that does not hold. */
+/** Evaluates all assertions in order and does not stop at a failure, so the operator sees every failure at once. */
 export async function judgeAssertions(
   assertions: readonly Assertion[],
   context: AssertionContext,
@@ -48,7 +48,7 @@ export async function judgeAssertion(assertion: Assertion, context: AssertionCon
   return resultOf(verdict, describeExpectation(assertion), assertion.title, context.redactor);
 }
 
-/** @param answer the rows, LF between them, TAB between columns, NULL as `\N` */
+/** @param answer the query result, with LF between rows, TAB between columns and `\N` for NULL */
 export async function judgeQueryAssertion(
   assertion: QueryAssertion,
   answer: string,

@@ -1,9 +1,9 @@
-/** Regular expressions of runbooks: ECMAScript, flags `mu`, unanchored, one second at most. */
+/** Matches runbook regular expressions: ECMAScript syntax, flags `mu`, unanchored, with a 1-second timeout. */
 import { Worker } from 'node:worker_threads';
 import { z } from 'zod';
 import { errorMessage } from '../platform/attempt.ts';
 
-/** `groups[0]` is the whole match. */
+/** `groups[0]` is the entire match. */
 export type PatternResult =
   | { kind: 'match'; groups: (string | null)[] }
   | { kind: 'none' }
@@ -11,7 +11,7 @@ export type PatternResult =
   | { kind: 'invalid'; message: string };
 
 const LIMIT_MS = 1_000;
-/** A pattern can backtrack for years, and nothing stops it on its own thread; so it has one that can be ended. */
+/** Matching runs in a worker thread, which can be terminated if the pattern backtracks catastrophically. */
 const PROGRAM = `
 const { parentPort } = require('node:worker_threads');
 parentPort.once('message', ({ pattern, text }) => {
@@ -43,7 +43,7 @@ export async function matchPattern(pattern: string, text: string, limitMs = LIMI
   }
 }
 
-/** The second begins when the thread is ready, so that a busy machine does not fail a good pattern. */
+/** The timeout starts once the worker is ready, so a valid pattern does not time out on a busy machine. */
 function answerOf(worker: Worker, pattern: string, text: string, limitMs: number): Promise<PatternResult> {
   return new Promise((resolve) => {
     let limit: NodeJS.Timeout | undefined;

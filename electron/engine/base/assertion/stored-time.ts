@@ -1,7 +1,7 @@
-/** A time as databases print it. Without a zone it is UTC, as on every scratch server. */
+/** Matches a timestamp as databases print it. The default zone is UTC, which every temporary server uses. */
 const STORED = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d:\d\d(?:\.\d+)?)(?:Z|([+-]\d\d)(?::?(\d\d))?)?)?$/u;
 
-/** @returns milliseconds since 1970; null for anything else, NULL included */
+/** Returns Unix time in milliseconds, or null if the text is not a timestamp (including SQL NULL). */
 export function parseStoredTime(text: string): number | null {
   const [, day, time = '00:00:00', hours = '+00', minutes = '00'] = STORED.exec(text.trim()) ?? [];
   const at = day === undefined ? NaN : Date.parse(`${day}T${time}${hours}:${minutes}`);

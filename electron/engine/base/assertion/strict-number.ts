@@ -1,7 +1,7 @@
-/** Numbers as tools print them. Not `Number()`: it reads nothing as 0 and `0x10` as 16. */
+/** Parses numbers in tool output. `Number()` is too lenient: it parses an empty string as 0 and `0x10` as 16. */
 const DECIMAL = /^[+-]?\d+(?:\.\d+)?(?:[eE][+-]?\d{1,3})?$/u;
 
-/** One decimal number with blanks around it at most; null for anything else. */
+/** Parses a single decimal number with optional surrounding whitespace. Returns null for anything else. */
 export function parseStrictNumber(text: string): number | null {
   const trimmed = text.trim();
   if (!DECIMAL.test(trimmed)) return null;
@@ -9,7 +9,7 @@ export function parseStrictNumber(text: string): number | null {
   return Number.isFinite(value) ? value : null;
 }
 
-/** An integer that a double holds exactly; null for anything else. */
+/** Parses a safe integer. Returns null for anything else. */
 export function parseStrictInteger(text: string): number | null {
   const value = /^[+-]?\d+$/u.test(text.trim()) ? Number(text.trim()) : Number.NaN;
   return Number.isSafeInteger(value) ? value : null;

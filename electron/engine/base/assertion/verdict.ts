@@ -1,7 +1,7 @@
-/** What a single test found: whether it holds, and in words what is there. */
+/** The result of a single assertion. */
 export interface TestVerdict {
   ok: boolean;
-  /** What was found, for people; not yet masked or shortened. */
+  /** Human-readable description of the actual value. It is not yet masked or truncated. */
   actual: string;
 }
 

@@ -1,14 +1,20 @@
-/** Short work on the engine's own thread that a hostile pattern could make last for years: it is ended after a second. */
+/**
+ * Runs synchronous work on the engine's thread with a 1-second timeout, as protection against catastrophic
+ * backtracking.
+ */
 import { createContext, Script, type Context } from 'node:vm';
 
 const LIMIT_MS = 1_000;
-/** V8 ends whatever a script called, also in the middle of a regular expression; so the work runs as a script's callee. */
+/**
+ * The work is called from a vm script, because V8 can interrupt anything a script calls, even a running regular
+ * expression.
+ */
 const place: { work: () => void } = { work: () => undefined };
 let prepared: { script: Script; sandbox: Context } | undefined;
 
 export type TimeLimitedResult<T> = { done: true; value: T } | { done: false };
 
-/** Runs `work` to its end, or to the limit. What it throws passes through. */
+/** Runs `work` until it completes or times out. Exceptions from `work` propagate. */
 export function runWithTimeLimit<T>(work: () => T, limitMs = LIMIT_MS): TimeLimitedResult<T> {
   let result: TimeLimitedResult<T> = { done: false };
   prepared ??= { script: new Script('work()'), sandbox: createContext(place) };
@@ -27,7 +33,7 @@ export function runWithTimeLimit<T>(work: () => T, limitMs = LIMIT_MS): TimeLimi
   }
 }
 
-/** It comes out of the script's own realm, so it is no `Error` of this one. */
+/** The error is created in the script's realm, so `instanceof Error` does not work. */
 function isTimeout(error: unknown): boolean {
   return (
     typeof error === 'object' && error !== null && 'code' in error && error.code === 'ERR_SCRIPT_EXECUTION_TIMEOUT'

@@ -1,14 +1,14 @@
-/** What a report is made of before it has a format: parts of blocks, so that every format says the same. */
+/** Format-independent report model. All output formats are rendered from these blocks, so their content is the same. */
 import { formatDuration, formatUtcDateTime, formatUtcTime } from '../../../contract/wording.ts';
 import type { Attribution } from '../../../contract/report-facts.ts';
 
 type ReportTone = 'good' | 'bad' | 'care' | 'quiet' | 'sim';
-/** A word that carries a state: shape and word, so that it reads without colour. */
+/** A status with both a symbol and a label, so it is readable without colour. */
 export interface StatusMark {
   tone: ReportTone;
   text: string;
 }
-/** Null: the record does not hold it. */
+/** Null means that the value is not in the audit log. */
 export type ReportCell = string | number | null | StatusMark;
 
 export type ReportBlock =
@@ -21,7 +21,7 @@ export type ReportBlock =
       rows: readonly (readonly ReportCell[])[];
       none: string;
       steps?: boolean;
-      /** Indexes of the rows that head the rows below them. */
+      /** Indexes of the rows that are group headers. */
       groups?: readonly number[];
     }
   | { kind: 'command'; stages: readonly (readonly string[])[] }
@@ -42,7 +42,7 @@ export function statusMark(tone: ReportTone, words: string, shape = SHAPES[tone]
   return { tone, text: `${shape} ${words}`.trim() };
 }
 
-/** A list as one cell: "none" when it is empty, null when nobody said. */
+/** Formats a list as one cell. Returns "none" for an empty list, and null if no list was provided. */
 export function formatList(values: readonly string[] | null): string | null {
   if (values === null) return null;
   return values.length === 0 ? 'none' : values.join(', ');
@@ -52,22 +52,22 @@ export function formatSpan(seconds: number | null): string | null {
   return seconds === null ? null : formatDuration(seconds);
 }
 
-/** `–` in tables of times, where an empty place says enough. */
+/** Returns `–` for a missing time, which is clear enough in a table of times. */
 export function formatReportTime(instant: string | null): string {
   return instant === null ? '–' : formatUtcTime(instant);
 }
 
-/** A date alone stays one. */
+/** A date without a time is returned unchanged. */
 export function formatReportDateTime(instant: string | null): string | null {
   return instant === null || instant.length === 10 ? instant : formatUtcDateTime(instant);
 }
 
-/** A value with who said it, where a person did. */
+/** Appends the name of the user who provided the value, if any. */
 export function withAttribution(value: string | null, said: Attribution | undefined): string | null {
   return value === null || said === undefined ? value : `${value} (said by ${said.by})`;
 }
 
-/** Labels with their values. */
+/** Creates a block of label-value pairs. */
 export function pairs(rows: readonly (readonly [string, ReportCell])[]): ReportBlock {
   return { kind: 'pairs', rows };
 }

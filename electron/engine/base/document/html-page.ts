@@ -1,11 +1,13 @@
-/** What every report and paper is wrapped in: one HTML file with its fonts, which runs no script and loads nothing. */
+/**
+ * HTML wrapper for all reports and printouts: a single file with embedded fonts, no scripts and no external resources.
+ */
 import { readFileSync } from 'node:fs';
 import { h } from 'hastscript';
 import type { Element, ElementContent } from 'hast';
 import { toHtml } from 'hast-util-to-html';
 import { escapeInvisible } from '../../../contract/escape-invisible.ts';
 
-/** The console's two typefaces, inside every report: a report looks the same on a laptop that has neither. */
+/** The console's two fonts are embedded, so a report looks the same on a machine that does not have them. */
 const FACES = [
   {
     family: 'Inter Variable',
@@ -16,13 +18,13 @@ const FACES = [
     file: new URL('../../../../assets/fonts/jetbrains-mono-latin-wght-normal.woff2', import.meta.url),
   },
 ];
-/** Latin; anything else is drawn by the reader's own fonts. */
+/** Only Latin is embedded. Other scripts fall back to the viewer's fonts. */
 const RANGE =
   'U+0000-00FF,U+0131,U+0152-0153,U+02BB-02BC,U+02C6,U+02DA,U+02DC,U+0304,U+0308,U+0329,U+2000-206F,U+20AC,U+2122,U+2191,U+2193,U+2212,U+2215,U+FEFF,U+FFFD';
 
 let faces: string | undefined;
 
-/** `@font-face` rules with the fonts as data. A font that cannot be read is left out: no report fails for its looks. */
+/** Returns `@font-face` rules with data URLs. An unreadable font is skipped, because it must not fail the report. */
 function fontFaces(): string {
   faces ??= FACES.map(({ family, file }) => face(family, file)).join('');
   return faces;
@@ -36,7 +38,7 @@ function face(family: string, file: URL): string {
   }
 }
 
-/** For pages that are also read on a screen. */
+/** For pages that are also viewed on screen. */
 export const VIEWPORT = h('meta', { name: 'viewport', content: 'width=device-width, initial-scale=1' });
 
 const POLICY = "default-src 'none'; style-src 'unsafe-inline'; font-src data:";

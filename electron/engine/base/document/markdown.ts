@@ -1,4 +1,7 @@
-/** Reports and papers as Markdown, for a ticket or a wiki. Text of people and tools is escaped: no cell can end its table or carry markup. */
+/**
+ * Renders reports and printouts as Markdown for a ticket or wiki. User input and tool output are escaped, so a cell
+ * cannot break its table or inject markup.
+ */
 import { NOT_RECORDED, type ReportBlock, type ReportCell, type ReportPart } from './block.ts';
 import { verdictText, type ReportSheet } from './sheet.ts';
 import { escapeInvisible } from '../../../contract/escape-invisible.ts';
@@ -40,7 +43,7 @@ function blockLines(block: ReportBlock): string[] {
   }
 }
 
-/** The fence is longer than any run of backticks inside. */
+/** The fence must be longer than any run of backticks in the text. */
 function fenced(text: string): string[] {
   const longest = Math.max(2, ...(text.match(/`+/gu) ?? []).map(({ length }) => length));
   const fence = '`'.repeat(longest + 1);

@@ -1,9 +1,9 @@
-/** A QR code as a path of squares: sharp on paper, and no picture file. */
+/** Renders a QR code as an SVG path, which prints sharply and needs no image file. */
 import type { Element } from 'hast';
 import { s } from 'hastscript';
 import encodeQR from 'qr';
 
-/** Squares of white around the code, besides the one that the encoder leaves; the standard asks for four. */
+/** Quiet zone in modules. The standard requires four, and the encoder already adds one. */
 const QUIET = 3;
 
 export function qrPicture(text: string, label: string, ecc: 'low' | 'medium' = 'low'): Element {

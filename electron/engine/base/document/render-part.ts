@@ -1,19 +1,19 @@
-/** Draws the parts of a report or paper as a tree of HTML, so that text can never become markup. */
+/** Renders the parts of a report or printout as an HTML tree, so text is never interpreted as markup. */
 import type { Element, ElementContent } from 'hast';
 import { h } from 'hastscript';
 import { NOT_RECORDED, type ReportBlock, type ReportCell, type ReportPart, type StatusMark } from './block.ts';
 import { qrPicture } from './qr-picture.ts';
 
-/** Cells of at most so many characters (numbers, times) never break. */
+/** Cells up to this length, such as numbers and times, do not wrap. */
 const SHORT = 11;
-/** Digests and keys break anywhere; words do not. */
+/** Digests and keys may wrap at any character, unlike normal words. */
 const DIGEST = /[0-9a-f]{32}|\+[0-9a-f]{8}\+/u;
-/** A word as long as this would push its table over the edge of the sheet. */
+/** A word of this length would make its table overflow the page. */
 const LONG_WORD = /\S{26}/u;
-/** Begins on a new sheet: the first one stands for itself. */
+/** This part starts on a new page, so the first page can be read on its own. */
 const NEW_SHEET = 'identity';
 
-/** With a place of its own, so that the console can list the parts and go to them. */
+/** The heading has an anchor, so the console can list the parts and link to them. */
 export function renderPart({ id, title, blocks }: ReportPart): Element[] {
   return [h('h2', { class: id === NEW_SHEET ? 'page' : undefined, id }, title), ...blocks.map(blockOf)];
 }
@@ -39,10 +39,10 @@ function blockOf(block: ReportBlock): Element {
   }
 }
 
-/** A cell of a page that exists only as HTML may also be an element. */
+/** In an HTML-only page, a cell can also be an element. */
 export type TableCell = ReportCell | Element;
 
-/** @param groups indexes of the rows that head the rows below them */
+/** @param groups indexes of the rows that are group headers */
 export function renderTable(
   head: readonly string[],
   rows: readonly (readonly TableCell[])[],

@@ -1,4 +1,4 @@
-/** A short report of its own kind, drawn as the report of a run is: self-contained, no script, the answer first. */
+/** A short report in the style of a run report: self-contained, without scripts, and with the result at the top. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { ReportPart } from './block.ts';
@@ -8,11 +8,11 @@ import { htmlPage, VIEWPORT } from './html-page.ts';
 
 export interface ReportSheet {
   title: string;
-  /** What the first line of everything but a live recovery says. */
+  /** Banner at the top of the page, or null for a live recovery. */
   banner: string | null;
   heading: string;
   sub: string;
-  /** `answer` where Met and Not met are not the words. */
+  /** `answer` overrides the default "Met" or "Not met" label. */
   verdict: { met: boolean | null; sentence: string; answer?: string };
   parts: readonly ReportPart[];
 }
@@ -34,7 +34,7 @@ export function sheetHeader(heading: string, sub: string): Element {
   ]);
 }
 
-/** In one look: the word, then the sentence. */
+/** Renders the result label followed by the summary sentence. */
 export function verdictLine(verdict: ReportSheet['verdict']): Element {
   const { met, sentence } = verdict;
   return h('p', { class: ['verdict', met === null ? 'open' : met ? 'yes' : 'no'] }, [

@@ -1,6 +1,9 @@
-/** A PDF of text and rectangles in the fonts that every printer has. Lengths are points, from the top left corner. */
+/**
+ * Minimal PDF writer for text and rectangles, using the standard printer fonts. Coordinates are in points from the top
+ * left corner.
+ */
 
-/** As wide as A4 and as high as Letter, so that it fits both. */
+/** A4 width and Letter height, so the page fits both paper sizes. */
 export const PDF_PAGE = { width: 595, height: 792 } as const;
 
 const FONTS = { plain: 'Helvetica', bold: 'Helvetica-Bold', mono: 'Courier-Bold' } as const;
@@ -11,7 +14,7 @@ export interface PdfText {
   text: string;
 }
 
-/** Windows-1252 has these in the place of Latin-1's control characters, from 0x80 on. */
+/** Windows-1252 characters from 0x80 upwards, where Latin-1 has control characters. */
 const ABOVE_LATIN = '€\0‚ƒ„…†‡ˆ‰Š‹Œ\0Ž\0\0‘’“”•–—˜™š›œ\0žŸ';
 
 function codeOf(character: string): number | null {
@@ -21,7 +24,7 @@ function codeOf(character: string): number | null {
 }
 
 export class SimplePdf {
-  /** Characters that the fonts do not have; each was drawn as a question mark. */
+  /** Characters that the fonts lack. Each was rendered as a question mark. */
   readonly missing = new Set<string>();
   readonly #pages: string[][] = [[]];
 
@@ -29,13 +32,13 @@ export class SimplePdf {
     this.#pages.push([]);
   }
 
-  /** The pieces follow each other on the base line `y`. */
+  /** Draws the pieces one after another on baseline `y`. */
   text(x: number, y: number, pieces: readonly PdfText[]): void {
     const shown = pieces.map(({ font, size, text }) => `/${font} ${size} Tf <${this.#encode(text)}> Tj`);
     this.#draw(`BT ${x.toFixed(2)} ${(PDF_PAGE.height - y).toFixed(2)} Td ${shown.join(' ')} ET`);
   }
 
-  /** Filled as one shape, so that no seams show between them. */
+  /** Fills the rectangles as a single path to avoid seams between them. */
   rectangles(all: readonly (readonly [x: number, y: number, width: number, height: number])[]): void {
     const paths = all.map(([x, y, width, height]) =>
       [x, PDF_PAGE.height - y - height, width, height].map((length) => length.toFixed(3)).join(' '),

@@ -1,4 +1,6 @@
-/** The report's look: paper, always light; states carry a word and a shape, so black-and-white print loses nothing. */
+/**
+ * Report stylesheet. It is always light, and each status has a label and a symbol, so it also works in black and white.
+ */
 export const REPORT_CSS = `
 :root{color-scheme:light;--t1:#12161a;--t2:#3f4852;--t3:#59636e;--line:#d0d5da;--line1:#e3e6e9;--green:#0a6e44;--red:#b3261e;--amber:#855100;--blue:#1a5bb8;--violet:#5f3bbd}
 *{box-sizing:border-box}

@@ -1,9 +1,12 @@
-/** The one spelling of a JSON value, so that its digest is the same everywhere (RFC 8785, JCS). */
+/** Canonical JSON (RFC 8785, JCS), which gives a value the same digest everywhere. */
 import { EngineError } from '../../../contract/errors.ts';
 
 const MAX_DEPTH = 64;
 
-/** RFC 8785: members sorted by UTF-16 units, numbers and strings as ECMAScript writes them. EngineError `refused` for what JSON cannot say. */
+/**
+ * Sorts members by UTF-16 code units and serialises numbers and strings as ECMAScript does (RFC 8785).
+ * @throws EngineError `refused` if the value cannot be represented in JSON
+ */
 export function toCanonicalJson(value: unknown, depth = 0): string {
   if (depth > MAX_DEPTH)
     throw new EngineError('refused', `The report has more than ${MAX_DEPTH} levels.`, {

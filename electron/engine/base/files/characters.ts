@@ -1,26 +1,32 @@
-/** Characters that make a text read differently to a person and to a program. */
+/** Detects characters that make text display differently from how a program interprets it. */
 import { formatCodePoint } from '../../../contract/escape-invisible.ts';
 
-/** Control characters apart from tab and newline, the two Unicode line ends, the byte order mark, and halves of characters: no program can be given those. */
+/**
+ * Matches control characters other than tab and newline, the Unicode line and paragraph separators, the byte order
+ * mark, and unpaired surrogates. None of these can be passed to a program.
+ */
 const CONTROL = /[\0-\x08\x0b-\x1f\x7f-\x9f\u2028\u2029\ufeff]|[\ud800-\udfff]/u;
-/** Embeddings, overrides and isolates: they reorder what is shown (CVE-2021-42574). */
+/** Bidirectional embeddings, overrides and isolates, which reorder the displayed text (CVE-2021-42574). */
 const BIDI = /[\u202a-\u202e\u2066-\u2069]/u;
-/** Marks and spaces of no width, soft hyphens, fillers, tags. Joiners belong to emoji and to the scripts of Asia, not to ours. */
+/**
+ * Matches zero-width marks and spaces, soft hyphens, fillers and tags. Joiners are allowed in emoji and Asian scripts,
+ * but not after Latin, Greek or Cyrillic characters.
+ */
 const INVISIBLE =
   /[\u00ad\u061c\u115f\u1160]|\u034f|\u17b4|\u17b5|[\u180b-\u180f]|[\u200b\u200e\u200f]|(?<=^|[\0-\u052f])[\u200c\u200d]|[\u2060-\u2065\u206a-\u206f]|[\u3164\uffa0\ufff9-\ufffb]|[\u{e0000}-\u{e0fff}]/u;
 
 export type CharacterKind = 'control' | 'bidi' | 'invisible';
 export interface BadCharacter {
   kind: CharacterKind;
-  /** UTF-16 units from the start. */
+  /** Offset in UTF-16 code units. */
   offset: number;
-  /** `U+202E` */
+  /** The code point, such as `U+202E`. */
   code: string;
 }
 
 const EXPRESSIONS: Readonly<Record<CharacterKind, RegExp>> = { control: CONTROL, bidi: BIDI, invisible: INVISIBLE };
 
-/** The first character of one of `kinds`, or null. */
+/** Returns the first character of one of the given `kinds`, or null if there is none. */
 export function findBadCharacter(text: string, kinds: readonly CharacterKind[]): BadCharacter | null {
   for (const kind of kinds) {
     const match = EXPRESSIONS[kind].exec(text);
@@ -29,7 +35,7 @@ export function findBadCharacter(text: string, kinds: readonly CharacterKind[]):
   return null;
 }
 
-/** What is wrong with a character, as the end of a sentence. */
+/** Describes a bad character as a phrase that completes "… contains". */
 export function describeCharacter(bad: BadCharacter): string {
   switch (bad.kind) {
     case 'control':
@@ -43,7 +49,7 @@ export function describeCharacter(bad: BadCharacter): string {
   }
 }
 
-/** The first character outside ASCII, described: a letter that only looks like `a` makes another id. */
+/** Describes the first non-ASCII character, or returns null. A homoglyph of `a` would produce a different ID. */
 export function describeForeignLetter(text: string): string | null {
   const match = /[^\0-\x7f]/u.exec(text);
   return match === null
@@ -51,7 +57,7 @@ export function describeForeignLetter(text: string): string | null {
     : `it contains "${match[0]}" (${formatCodePoint(match[0])}), which is not an ASCII letter`;
 }
 
-/** A word that mixes Latin letters with look-alikes from Cyrillic or Greek. */
+/** Returns true if a word mixes Latin letters with Cyrillic or Greek homoglyphs. */
 export function mixesScripts(text: string): boolean {
   return text
     .split(/[^\p{L}\p{M}]+/u)
@@ -62,7 +68,7 @@ export function mixesScripts(text: string): boolean {
     );
 }
 
-/** Each without the blanks around it. */
+/** Returns the non-empty lines, trimmed. */
 export function nonEmptyLines(text: string): string[] {
   return text
     .split('\n')

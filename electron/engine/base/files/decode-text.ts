@@ -1,17 +1,17 @@
 /**
- * The one way in for text that people bring. Editors and shells save the same words in many ways: with a byte-order mark, in
- * UTF-16 (Notepad's "Unicode", PowerShell's ">"), with the line ends of Windows or of an old Mac. All of these become one
- * text whose lines end with a newline; lines and columns stay those of the file. What is saved in another encoding is refused by
- * name, since a guess would change letters without a word.
+ * Decodes all user-supplied text. Editors and shells may add a byte order mark, save as UTF-16 (Notepad's "Unicode",
+ * PowerShell's ">"), or use Windows or classic Mac line endings. All of these are normalised to text with LF line
+ * endings, preserving line and column numbers. Any other encoding is rejected and named in the error, because a wrong
+ * guess would silently change characters.
  *
- * Nothing of the text stands in a message: it may be a secret.
+ * Error messages never quote the text, because it may be a secret.
  */
 import { isUtf8 } from 'node:buffer';
 import { detectForeignContent } from './foreign-content.ts';
 
 export type TextEncoding = 'UTF-8' | 'UTF-16LE' | 'UTF-16BE';
 
-/** Why bytes are no text that can be read, as a sentence, and what to do about it. Line and column count from 1. */
+/** A decoding error and how to fix it. Line and column are 1-based. */
 export interface TextFault {
   message: string;
   fix: string;
@@ -23,7 +23,7 @@ export type DecodedText = { ok: true; text: string; encoding: TextEncoding } | {
 
 const SAVE_AS_UTF8 = 'Save it as UTF-8 (in Notepad: Save as, Encoding: UTF-8).';
 
-/** The text of a file's bytes. Digests are taken over the bytes, never over this text. */
+/** Decodes the content of a file. Digests must be computed over the original bytes, not the decoded text. */
 export function decodeText(bytes: Uint8Array): DecodedText {
   const foreign = detectForeignContent(bytes);
   if (foreign !== null) return refuse(`This is ${foreign.what}, not plain text.`, foreign.fix);
@@ -46,7 +46,10 @@ export function decodeText(bytes: Uint8Array): DecodedText {
   };
 }
 
-/** One newline after each line; marks go from the start, and from the start of lines where files were joined. */
+/**
+ * Converts line endings to LF. Strips byte order marks at the start of any line, since concatenated files can have
+ * several.
+ */
 export function normalizeLines(text: string): string {
   return text.replace(/\r\n?/gu, '\n').replace(/^\ufeff+/gmu, '');
 }
@@ -55,7 +58,7 @@ function refuse(message: string, fix: string, line = 1, column = 1): DecodedText
   return { ok: false, fault: { message, fix, line, column } };
 }
 
-/** By its mark, or by three bytes of zero in each four. */
+/** Detects UTF-32 by its byte order mark, or by three zero bytes in every four. */
 function isUtf32(bytes: Uint8Array): boolean {
   if (bytes.length < 4 || bytes.length % 4 !== 0) return false;
   const [a, b, c, d] = bytes;
@@ -63,7 +66,10 @@ function isUtf32(bytes: Uint8Array): boolean {
   return (a !== 0 && b === 0 && c === 0 && d === 0) || (a === 0 && b === 0 && c === 0 && d !== 0);
 }
 
-/** By its mark; without one by its zeros: in most scripts spaces and line ends have one, always on the same side. */
+/**
+ * Detects UTF-16 by its byte order mark, or else by its zero bytes. In most scripts, spaces and line endings have a
+ * zero byte, always in the same position.
+ */
 function findUtf16(bytes: Uint8Array): 'UTF-16LE' | 'UTF-16BE' | null {
   if (bytes[0] === 0xff && bytes[1] === 0xfe) return 'UTF-16LE';
   if (bytes[0] === 0xfe && bytes[1] === 0xff) return 'UTF-16BE';
@@ -73,14 +79,14 @@ function findUtf16(bytes: Uint8Array): 'UTF-16LE' | 'UTF-16BE' | null {
     zeros[index % 2] = (zeros[index % 2] ?? 0) + 1;
   const [even = 0, odd = 0] = zeros;
   if (even === odd) return null;
-  // A zero here and there is damage, not an encoding; in Latin letters every second byte is one.
+  // A few scattered zeros indicate corruption, not UTF-16. In Latin text, every second byte is zero.
   const most = Math.max(even, odd);
   if (most < bytes.length / 40 || Math.min(even, odd) > most / 10) return null;
   if (most < bytes.length / 4 && isUtf8(bytes) && !bytes.some(isControl)) return null;
   return odd > even ? 'UTF-16LE' : 'UTF-16BE';
 }
 
-/** Of the bytes below the space UTF-8 has none but tabs and line ends; the zero is judged by itself. */
+/** UTF-8 text has no bytes below 0x20 except tabs and line endings. NUL is checked separately. */
 function isControl(byte: number): boolean {
   return byte < 0x20 && byte !== 0 && byte !== 0x09 && byte !== 0x0a && byte !== 0x0d;
 }
@@ -104,7 +110,7 @@ function decodeUtf16(bytes: Uint8Array, encoding: 'UTF-16LE' | 'UTF-16BE'): Deco
   );
 }
 
-/** Names the encoding by how its letters stand: alone among ASCII, or in words of their own. */
+/** Guesses the encoding for the error message from whether non-ASCII bytes appear singly or in runs. */
 function refuseEncoding(bytes: Uint8Array): DecodedText {
   const at = firstForeignByte(bytes);
   if (at >= bytes.length - 3 && isUtf8(bytes.subarray(0, at)) && isCutOff(bytes.subarray(at)))
@@ -130,7 +136,9 @@ function refuseAt(bytes: Uint8Array, offset: number, message: string, fix: strin
   return refuse(`${message}: see line ${before.length}.`, fix, before.length, (before.at(-1)?.length ?? 0) + 1);
 }
 
-/** Where the bytes stop being UTF-8: in the first line that is none, behind what could be read of it. */
+/**
+ * Returns the offset of the first invalid UTF-8 byte, by finding the first invalid line and skipping its valid prefix.
+ */
 function firstForeignByte(bytes: Uint8Array): number {
   let start = 0;
   for (let end = bytes.indexOf(0x0a); end >= 0 && isUtf8(bytes.subarray(start, end)); end = bytes.indexOf(0x0a, start))
@@ -139,7 +147,7 @@ function firstForeignByte(bytes: Uint8Array): number {
   return start + Buffer.byteLength(line.slice(0, line.indexOf('\ufffd')));
 }
 
-/** A character that begins well and whose last bytes are missing. */
+/** Returns true if the bytes are a valid but incomplete UTF-8 sequence. */
 function isCutOff(rest: Uint8Array): boolean {
   const [lead = 0, ...following] = rest;
   const length =

@@ -1,4 +1,4 @@
-/** Files that are whole or absent, whatever happens to the power. */
+/** Atomic, durable file writes. After a power loss, a file is either complete or absent. */
 import { EngineError } from '../../../contract/errors.ts';
 import { fsyncSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -16,7 +16,7 @@ const WORDS_FOR: Readonly<Record<string, [message: string, hint: string]>> = {
   EACCES: ['This account may not write to the data folder.', 'Check the owner and the permissions of the folder.'],
 };
 
-/** With these the disk itself is in order. */
+/** These errors indicate a wrong path, not a disk problem. */
 const WRONG_PATH: Readonly<Record<string, string>> = {
   EISDIR: 'A file is needed, but the path names a folder.',
   ENOTDIR: 'A part of the path is a file, not a folder.',
@@ -26,13 +26,13 @@ const WRONG_PATH: Readonly<Record<string, string>> = {
 
 const SQLITE_CODE: readonly [RegExp, string][] = [
   [/^SQLITE_FULL/u, 'ENOSPC'],
-  [/^SQLITE_IOERR_SHMSIZE/u, 'ENOSPC'], // the index of the WAL could not grow
+  [/^SQLITE_IOERR_SHMSIZE/u, 'ENOSPC'], // The WAL index could not grow.
   [/^SQLITE_IOERR/u, 'EIO'],
   [/^SQLITE_READONLY/u, 'EROFS'],
   [/^SQLITE_CANTOPEN/u, 'EACCES'],
 ];
 
-/** Puts an operating system's or SQLite's failure into words. Anything else comes back as it is. */
+/** Converts an OS or SQLite error to an EngineError. Other errors are returned unchanged. */
 export function toDiskError(thrown: unknown, doing: string): unknown {
   const parsed = ErrorWithCode.safeParse(thrown);
   if (thrown instanceof EngineError || !parsed.success) return thrown;
@@ -40,7 +40,7 @@ export function toDiskError(thrown: unknown, doing: string): unknown {
   const known = WORDS_FOR[SQLITE_CODE.find(([pattern]) => pattern.test(code))?.[1] ?? code];
   if (known === undefined && !/^(?:E[A-Z]+|SQLITE_(?:CORRUPT|NOTADB|BUSY|PROTOCOL|NOLFS)[A-Z_]*)$/u.test(code))
     return thrown;
-  // Node also says ENOENT when a failing disk refuses a folder that is made with its parents.
+  // Node also reports ENOENT when a recursive mkdir fails on a faulty disk.
   const wrongPath = code === 'ENOENT' && message.includes(', mkdir ') ? undefined : WRONG_PATH[code];
   if (wrongPath !== undefined)
     return new EngineError('disk', `${wrongPath} It happened while ${doing}.`, {
@@ -54,7 +54,7 @@ export function toDiskError(thrown: unknown, doing: string): unknown {
   return new EngineError('disk', `${said} It happened while ${doing}.`, { hint, cause: thrown });
 }
 
-/** Runs `act` and turns what the disk threw into an EngineError `disk`. */
+/** Runs `act` and converts disk errors to EngineError `disk`. */
 export function withDiskErrors<T>(doing: string, act: () => T): T {
   try {
     return act();
@@ -63,20 +63,20 @@ export function withDiskErrors<T>(doing: string, act: () => T): T {
   }
 }
 
-/** Makes names in a folder durable. Windows has no such call and keeps names with the file. */
+/** Fsyncs a folder to persist its entries. Windows has no equivalent and persists the name with the file. */
 export function syncFolder(folder: string): void {
   if (process.platform === 'win32') return;
   withFile(openSync(folder, 'r'), fsyncSync);
 }
 
-/** Windows syncs only a file that is open for writing. */
+/** On Windows, fsync requires a file that is open for writing. */
 export function syncFile(path: string): void {
   withFile(openSync(path, process.platform === 'win32' ? 'r+' : 'r'), fsyncSync);
 }
 
 const RENAME_PAUSES_MS = [10, 20, 50, 100, 200, 400, 800];
 
-/** Windows refuses a rename while a reader or a virus scanner has the file open, so it is tried again for a moment. */
+/** Retries briefly on Windows, where a rename fails while a reader or virus scanner has the file open. */
 export function renamePatiently(from: string, to: string, platform: NodeJS.Platform = process.platform): void {
   for (const pause of platform === 'win32' ? RENAME_PAUSES_MS : []) {
     try {
@@ -89,12 +89,12 @@ export function renamePatiently(from: string, to: string, platform: NodeJS.Platf
   renameSync(from, to);
 }
 
-/** As `createFolderDurably`, for its owner alone. */
+/** Like `createFolderDurably`, but accessible only to the owner. */
 export function createPrivateFolder(folder: string): void {
   createFolderDurably(folder, 0o700);
 }
 
-/** Makes a folder with every parent that is missing, and makes the names durable. */
+/** Creates a folder and any missing parents, and fsyncs the new entries. */
 export function createFolderDurably(folder: string, mode = 0o777): void {
   const made = mkdirSync(folder, { recursive: true, mode });
   if (made === undefined) return;
@@ -102,9 +102,9 @@ export function createFolderDurably(folder: string, mode = 0o777): void {
 }
 
 /**
- * Temporary file, fsync, rename, fsync of the folder: a reader sees the old content or the new.
+ * Writes a temporary file, fsyncs it, renames it and fsyncs the folder. Readers see either the old or the new content.
  *
- * @param nearby folder on the same disk for the temporary file, which a crash may leave behind
+ * @param nearby folder on the same file system for the temporary file, which a crash may leave behind
  */
 export function writeFileDurably(path: string, bytes: Uint8Array | string, mode = 0o600, nearby = dirname(path)): void {
   const temporary = join(nearby, `.${process.pid}-${crypto.randomUUID()}.tmp`);
@@ -122,10 +122,13 @@ export function writeFileDurably(path: string, bytes: Uint8Array | string, mode 
   syncFolder(dirname(path));
 }
 
-/** Of a share that cannot sync a folder, and of a folder that takes files but may not be read. */
+/** Errors from a network share that cannot fsync a folder, or from a folder that is writable but not readable. */
 const CANNOT_SYNC = ['EINVAL', 'ENOTSUP', 'EACCES'];
 
-/** A new file for its owner alone. It has no temporary file, in which a crash would leave the secret unnoticed. */
+/**
+ * Creates a file that only the owner can read. No temporary file is used, because a crash could leave the secret in it
+ * unnoticed.
+ */
 export function writeSecretDurably(path: string, bytes: Uint8Array | string): void {
   writeFileSync(path, bytes, { flag: 'wx', mode: 0o600, flush: true });
   try {
@@ -137,7 +140,10 @@ export function writeSecretDurably(path: string, bytes: Uint8Array | string): vo
 
 export const isTemporaryName = (name: string): boolean => /^\.\d+-[0-9a-f-]{36}\.tmp$/u.test(name);
 
-/** Temporary files of `writeFileDurably` in a folder: left by a crash, or being written now. */
+/**
+ * Lists the temporary files of `writeFileDurably` in a folder. They are either left from a crash or still being
+ * written.
+ */
 export function listTemporaryFiles(folder: string): string[] {
   return namesInFolder(folder)
     .filter(isTemporaryName)

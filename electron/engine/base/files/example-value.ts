@@ -1,11 +1,11 @@
-/** An example of any field, made from the schema that judges it: what a message shows is what would be accepted. */
+/** Generates example values from a field's schema, so the examples in error messages are always valid. */
 import { z } from 'zod';
 import { Day, Duration, Id, Name, Period, Sha256, Size, Timestamp } from '../../../contract/scalars.ts';
 import { splitCommandLine, suggestNumber, suggestTexts, textPatternOf } from './suggest-value.ts';
 
 type JsonSchema = Readonly<Record<string, unknown>>;
 
-/** Values whose form says more than their schema. By the name of their field. */
+/** Examples by field name, for fields whose schema alone does not yield a useful one. */
 const BY_NAME: Readonly<Record<string, unknown>> = {
   run: ['program', 'argument'],
   stop: ['program', 'argument'],
@@ -57,12 +57,13 @@ const FORMS: ReadonlyMap<unknown, string> = new Map<unknown, string>(
 
 const schemas = new WeakMap<z.ZodType, JsonSchema>();
 
-/** Longer ones are harder to read than the example that anybody gets. */
+/** A longer suggestion is harder to read than the generic example. */
 const LONGEST = 200;
 
 /**
- * The field at a path with an example: `confirm: The owner knows.`; for the empty path, whole fields. Null when the schema has no
- * such field. @param data what was written, to choose among alternatives
+ * Returns an example of the field at `path`, such as `confirm: The owner has been notified.`, or null if the schema has
+ * no such field. For the empty path, it returns the top-level fields.
+ * @param data the user's input, used to select a union member
  */
 export function exampleForField(schema: z.ZodType, path: readonly (string | number)[], data: unknown): string | null {
   const field = schemaAt(schema, path, data).schema;
@@ -73,7 +74,7 @@ export function exampleForField(schema: z.ZodType, path: readonly (string | numb
   return value === undefined ? null : writeField(path, write(value));
 }
 
-/** The field at a path as its author meant it: `budget: 90m` for `90 min`. Null where nobody can tell. */
+/** Suggests a corrected field, such as `budget: 90m` for `90 min`. Returns null if the intent is unclear. */
 export function suggestCorrection(schema: z.ZodType, path: readonly (string | number)[], data: unknown): string | null {
   const { schema: field, data: written } = schemaAt(schema, path, data);
   const meant = field === null ? [] : meantValues(field, String(path.at(-1)), written);
@@ -81,7 +82,7 @@ export function suggestCorrection(schema: z.ZodType, path: readonly (string | nu
   return shown === '' || shown.length > LONGEST ? null : writeField(path, shown);
 }
 
-/** An item of a list is shown in its list. */
+/** A list item is shown inside its list. */
 function writeField(path: readonly (string | number)[], value: string): string | null {
   const name = path.findLast((part) => typeof part === 'string');
   if (name === undefined) return null;
@@ -96,7 +97,10 @@ function writeFields(value: unknown): string | null {
     : null;
 }
 
-/** What was written, as the field takes it; several where it could be either, none where nobody can tell. */
+/**
+ * Converts the input to values that the field accepts. Returns several if it is ambiguous, and none if the intent is
+ * unclear.
+ */
 function meantValues(schema: JsonSchema, name: string, written: unknown): unknown[] {
   const alternatives = alternativesOf(schema);
   if (alternatives.length > 0)
@@ -119,7 +123,7 @@ function meantValues(schema: JsonSchema, name: string, written: unknown): unknow
   }
 }
 
-/** One item that stands there alone, or a text that holds several. */
+/** Handles a single item given instead of a list, or a string that contains several items. */
 function meantList(schema: JsonSchema, name: string, written: unknown): unknown[] {
   const items = isSchema(schema['items']) ? schema['items'] : {};
   if (isSchema(written)) {
@@ -131,7 +135,7 @@ function meantList(schema: JsonSchema, name: string, written: unknown): unknown[
   return [isCommand ? splitCommandLine(written) : written.split(/\s*[,;]\s*/u)];
 }
 
-/** The fields that may stand beside the one at a path. */
+/** Returns the fields that are allowed next to the one at `path`. */
 export function siblingFields(schema: z.ZodType, path: readonly (string | number)[], data: unknown): string[] {
   const around = schemaAt(schema, path.slice(0, -1), data);
   return around.schema === null ? [] : fieldsOf(around.schema, around.data);
@@ -176,7 +180,7 @@ function alternativesOf(schema: JsonSchema): JsonSchema[] {
   return Array.isArray(found) ? found.filter(isSchema) : [];
 }
 
-/** The schema of a field or an item, in the alternative whose fixed values are those that were written. */
+/** Returns the schema of a field or item, using the union member whose constants match the input. */
 function partOf(schema: JsonSchema, part: string | number, data: unknown): JsonSchema | null {
   const alternatives = alternativesOf(schema);
   if (alternatives.length > 0) {
@@ -226,7 +230,7 @@ function valueFor(schema: JsonSchema, name: string, depth: number): unknown {
   }
 }
 
-/** With the fields that must be there; with its first one where none must. */
+/** Builds an example with the required fields, or with the first field if none is required. */
 function objectFor(schema: JsonSchema, depth: number): unknown {
   const properties = Object.entries(isSchema(schema['properties']) ? schema['properties'] : {});
   const required = Array.isArray(schema['required']) ? schema['required'] : [];
@@ -252,10 +256,10 @@ function typeFits(schema: JsonSchema, value: unknown): boolean {
   );
 }
 
-/** What YAML would read otherwise, or not to its end, without quotes. */
+/** Matches strings that YAML would misparse or cut short without quotes. */
 const NEEDS_QUOTES = /^(?![-+]?[\p{L}\d/+]|--[\p{L}\d])|[:#,[\]{}]|^\+?\d+$|^(?:true|false|null|yes|no|on|off)$/iu;
 
-/** One line of YAML, with quotes only where they are needed. */
+/** Formats a value as one line of YAML, quoting only where necessary. */
 function write(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(write).join(', ')}]`;
   if (isSchema(value)) return `{ ${writeFields(value) ?? ''} }`;

@@ -1,4 +1,4 @@
-/** What a YAML parser complains about, as the person who wrote the text would say it, with the line as it should be written. */
+/** Translates YAML parser errors into user-friendly messages with a corrected line. */
 import { type Document, type YAMLError, visit } from 'yaml';
 import { splitCommandLine } from './suggest-value.ts';
 
@@ -6,14 +6,17 @@ export interface Explanation {
   rule: string;
   message: string;
   fix: string;
-  /** Where the fault begins: offset in the text. */
+  /** Offset in the text where the error starts. */
   at: number;
 }
 
-/** Each costs a search through the text, and a large file that is no YAML has an error on every line. */
+/** Each explanation scans the text, and a large non-YAML file has an error on every line. */
 const MOST_EXPLAINED = 200;
 
-/** The parser stumbles on after an error: only the first of a line is told, and no bracket that it then never finds. */
+/**
+ * Suppresses follow-on errors from the parser. Only the first error on each line is reported, and spurious unclosed
+ * brackets are dropped.
+ */
 export function explainYaml(document: Document, text: string): Explanation[] {
   const errors = [...document.errors, ...document.warnings].slice(0, MOST_EXPLAINED);
   const lineOf = (error: YAMLError): number => text.lastIndexOf('\n', error.pos[0] - 1);
@@ -142,7 +145,7 @@ function misplaced(at?: number): Omit<Explanation, 'at'> & { at?: number } {
   };
 }
 
-/** A line that is neither a field nor a part of the text above it. */
+/** Explains a line that is neither a field nor a continuation of the previous value. */
 function explainBareLine(text: string, offset: number): Omit<Explanation, 'at'> {
   const line = lineAt(text, offset)
     .trim()
@@ -169,16 +172,16 @@ function explainBareLine(text: string, offset: number): Omit<Explanation, 'at'> 
 }
 
 interface Place {
-  /** Of the line's field. */
+  /** Name of the field on this line. */
   name: string;
-  /** The text at the place, whole: an item where it stands in a list or in braces. */
+  /** The entire value at this position, or the current item inside a list or braces. */
   value: string;
   isItem: boolean;
-  /** Nothing but spaces and hyphens stands before it. */
+  /** True if only spaces and hyphens precede it on the line. */
   isLineStart: boolean;
 }
 
-/** What separates items on one line. Templates and quoted texts are passed over as wholes. */
+/** Matches item separators. Templates and quoted strings are matched as single tokens, so they can be skipped. */
 const SEPARATORS = /\{\{[^{}]*\}\}|"(?:[^"\\]|\\.)*"|'(?:[^']|'')*'|[[\]{},]|:\s/gu;
 
 function placeOf(text: string, offset: number): Place {
@@ -217,7 +220,7 @@ export function quoted(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }
 
-/** The text in single quotes, in place of those that stand around it; with its field, as it can be copied. */
+/** Returns the field with its value in single quotes, ready to copy. Any existing quotes are replaced. */
 function quotedPlace({ name, value, isItem }: Place): string {
   return `${isItem || name === '' ? '' : `${name}: `}${quoted(withoutQuotes(value))}`;
 }
@@ -231,7 +234,7 @@ function withoutQuotes(value: string): string {
   );
 }
 
-/** Where the quoted text begins that runs into an error at its end. */
+/** Returns the start offset of the quoted string that ends at the error. */
 function openQuote(document: Document, end: number): number | undefined {
   let start: number | undefined;
   visit(document, {

@@ -1,4 +1,7 @@
-/** Slips that make a field out of what was meant as none: a colon without its space, a comma in a text, a line that is not indented. */
+/**
+ * Detects typos that create an unintended field: a missing space after a colon, a comma in an unquoted value, or
+ * missing indentation.
+ */
 import { quoted } from './explain-yaml.ts';
 import type { FieldPath } from './lint-finding.ts';
 import { isRecord, valueAt } from './plain-data.ts';
@@ -9,7 +12,10 @@ export interface FieldMistake {
   fix: string;
 }
 
-/** @param path of a field that its place does not have. @param isKnown whether the format has a field at a path */
+/**
+ * @param path path of the unknown field
+ * @param isKnown returns true if the schema has a field at the given path
+ */
 export function findFieldMistake(
   path: FieldPath,
   block: ParsedBlock,
@@ -18,7 +24,7 @@ export function findFieldMistake(
   const key = String(path.at(-1));
   const around = valueAt(block.data, path.slice(0, -1));
   if (!isRecord(around)) return null;
-  const isWord = around[key] === null && block.sourceOf(path) === null; // it has not even a colon
+  const isWord = around[key] === null && block.sourceOf(path) === null; // The key has no colon.
   if (isWord) return slipOfWord(key, around);
   const keys = Object.keys(around);
   const above = keys[keys.indexOf(key) - 1];
@@ -29,7 +35,7 @@ export function findFieldMistake(
   };
 }
 
-/** Between braces a comma ends a value, and what follows it is read as the next field. */
+/** Inside braces, a comma ends the value and the rest is parsed as the next field. */
 function slipOfWord(key: string, around: Readonly<Record<string, unknown>>): FieldMistake | null {
   const [, name, rest = ''] = /^([\w-]+):(\S.*)$/u.exec(key) ?? [];
   if (name !== undefined)

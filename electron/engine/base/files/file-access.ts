@@ -1,4 +1,4 @@
-/** Small steps with files that Node has no single call for. */
+/** File system helpers that Node does not provide as a single call. */
 import {
   closeSync,
   readSync,
@@ -13,10 +13,13 @@ import {
 import { join, resolve, sep } from 'node:path';
 import { attempt } from '../platform/attempt.ts';
 
-/** Larger reads save system calls, smaller ones stay in the processor's cache; measured best between 256 KiB and 1 MiB. */
+/**
+ * Larger reads need fewer system calls, and smaller ones fit in the CPU cache. Benchmarks were best between 256 KiB and
+ * 1 MiB.
+ */
 const CHUNK_BYTES = 512 * 1024;
 
-/** Closes the open file when `work` has returned or thrown. Not for promises. */
+/** Closes the file after `work` returns or throws. `work` must be synchronous. */
 export function withFile<T>(file: number, work: (file: number) => T): T {
   try {
     return work(file);
@@ -25,7 +28,7 @@ export function withFile<T>(file: number, work: (file: number) => T): T {
   }
 }
 
-/** Fewer bytes only at the end of the file. */
+/** Returns fewer than `length` bytes only at the end of the file. */
 export function readAt(file: number, position: number, length: number): Buffer {
   const bytes = Buffer.alloc(length);
   let done = 0;
@@ -37,7 +40,7 @@ export function readAt(file: number, position: number, length: number): Buffer {
   return bytes.subarray(0, done);
 }
 
-/** The whole file. Each chunk is overwritten by the next. */
+/** Reads the entire file in chunks. The buffer is reused, so each chunk overwrites the previous one. */
 export function* readChunks(path: string, flags = constants.O_RDONLY): Generator<Buffer> {
   const buffer = Buffer.allocUnsafeSlow(CHUNK_BYTES);
   const file = openSync(path, flags);
@@ -48,12 +51,12 @@ export function* readChunks(path: string, flags = constants.O_RDONLY): Generator
   }
 }
 
-/** Null when it is missing or cannot be read. */
+/** Returns null if the file is missing or unreadable. */
 export function tryReadText(path: string): string | null {
   return attempt(() => readFileSync(path, 'utf8'));
 }
 
-/** Empty when the folder is missing or cannot be read. */
+/** Returns an empty list if the folder is missing or unreadable. */
 export function namesInFolder(folder: string): string[] {
   return attempt(() => readdirSync(folder)) ?? [];
 }
@@ -66,7 +69,7 @@ export function isFolder(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
-/** On the disk of the path; what is reserved for root does not count. */
+/** Returns the free space on the file system of `path`, excluding blocks reserved for root. */
 export function freeBytes(path: string): number {
   const { bavail, bsize } = statfsSync(path);
   return bavail * bsize;
@@ -78,7 +81,10 @@ export interface FoundFile {
   mtimeMs: number;
 }
 
-/** Regular files below a folder; links are not followed. Node's own recursive listing follows them, and looks every file up for that. */
+/**
+ * Lists regular files recursively without following symlinks. Node's recursive listing follows them and stats every
+ * file to do so.
+ */
 export function listFiles(folder: string): FoundFile[] {
   const files: FoundFile[] = [];
   const folders = [resolve(folder)];
@@ -95,7 +101,7 @@ export function listFiles(folder: string): FoundFile[] {
   return files;
 }
 
-/** Of the file that was changed last. Not by spreading into `Math.max`: a large folder has more files than a call has arguments. */
+/** Returns the latest mtime. Spreading into `Math.max` would exceed the argument limit for a large folder. */
 export function newestTime(files: readonly FoundFile[]): number {
   return files.reduce((newest, { mtimeMs }) => Math.max(newest, mtimeMs), -Infinity);
 }

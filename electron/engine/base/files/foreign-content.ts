@@ -1,7 +1,10 @@
-/** Files that are no plain text, known by their first bytes: somebody gave the wrong file, or an editor saved it in a format of its own. */
+/**
+ * Detects non-text files by their magic bytes, for when the user picks the wrong file or an editor saves in its own
+ * format.
+ */
 
 export interface ForeignContent {
-  /** With its article: "a PDF". */
+  /** File type with its article, such as "a PDF". */
   what: string;
   fix: string;
 }
@@ -9,7 +12,7 @@ export interface ForeignContent {
 const AS_TEXT = 'Save it as plain text (.txt or .md, UTF-8), or copy its text into a new file.';
 const UNPACK = 'Unpack it and give the text file inside.';
 
-/** A share or a key in base64 may begin with any letters, so a few letters alone name no format. */
+/** A key share or base64 key can start with any letters, so a signature must be more than a few letters. */
 const BEGINNINGS: readonly (readonly [begin: string | RegExp, what: string, fix: string])[] = [
   ['PK\u0003\u0004', 'a zip archive or an office document (.docx, .odt, .xlsx)', AS_TEXT],
   ['%PDF-', 'a PDF', AS_TEXT],

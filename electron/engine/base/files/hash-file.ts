@@ -1,4 +1,4 @@
-/** The digest of a file. Small ones are read in place, large ones in a worker thread. */
+/** Hashes files. Small files are hashed on the calling thread, and large ones in a worker thread. */
 import { hash } from 'node:crypto';
 import { openSync, readSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -9,34 +9,37 @@ import { EngineError } from '../../../contract/errors.ts';
 import { withFile } from './file-access.ts';
 import { isBuiltInHash, startHash } from './start-hash.ts';
 
-/** Below this, starting a thread takes longer than hashing. */
+/** Below this size, starting a worker takes longer than hashing. */
 const IN_PLACE_BYTES = 16 * 1024 * 1024;
-/** Below this, handing each system call to Node's thread pool costs many times what the call does. */
+/** Below this size, dispatching a system call to Node's thread pool costs many times more than the call itself. */
 export const SMALL_FILE_BYTES = 256 * 1024;
-/** Small files one after the other hold the engine's thread for so long at most. */
+/** Maximum time that a series of small files may block the event loop. */
 const TURN_MS = 10;
 const Message = z.object({ done: z.number(), digest: z.string().optional() });
 
 export interface HashOptions {
-  /** Bytes read so far. */
+  /** `done` is the number of bytes read so far. */
   onProgress?: (done: number, total: number) => void;
   signal?: AbortSignal;
-  /** Where the caller has just looked it up. A wrong one costs time, and does not change the digest. */
+  /** File size, if the caller already knows it. A wrong value affects only performance, not the digest. */
   size?: number;
 }
 
 export interface FileDigest {
-  digest: string; // hex
-  size: number; // bytes read
+  digest: string; // Hex-encoded.
+  size: number; // Number of bytes read.
 }
 
-/** @throws the signal's reason when aborted, the system's error when the file cannot be read */
+/** @throws the abort reason if aborted, or the system error if the file cannot be read */
 export async function hashFile(path: string, options: HashOptions = {}): Promise<{ sha256: string; size: number }> {
   const { digest, size } = await digestFile(path, 'sha256', options);
   return { sha256: digest, size };
 }
 
-/** @param algorithm as Node calls it @throws as `hashFile` */
+/**
+ * @param algorithm Node's name for the algorithm
+ * @throws the same errors as `hashFile`
+ */
 export async function digestFile(path: string, algorithm: string, options: HashOptions = {}): Promise<FileDigest> {
   options.signal?.throwIfAborted();
   const size = options.size ?? statSync(path).size;
@@ -58,13 +61,13 @@ let turnBegan = 0;
 let smallFile: Buffer | undefined;
 
 /**
- * The next call overwrites the bytes. Null unless the file is small and has the size that was expected.
- * A pipe or a device says that it is empty, and may keep a reader waiting: they are not opened here.
+ * Returns the content, or null unless the file is small and has the expected size. The next call overwrites the buffer.
+ * Pipes and devices report size 0 and can block a reader, so they are never opened here.
  */
 function readSmallFile(path: string, size: number): Buffer | null {
   if (size === 0 || size >= SMALL_FILE_BYTES) return null;
   const buffer = (smallFile ??= Buffer.allocUnsafeSlow(SMALL_FILE_BYTES));
-  // One byte more is asked for, so that a single read also shows that the file ends here.
+  // Request one extra byte, so a single read also confirms the end of the file.
   const read = withFile(openSync(path, 'r'), (file) => readSync(file, buffer, 0, size + 1, 0));
   return read === size ? buffer.subarray(0, size) : null;
 }
@@ -78,7 +81,7 @@ function digestInWorker(path: string, algorithm: string, total: number, options:
   });
 }
 
-/** @param read is given each message of the thread; null until one has the result */
+/** @param read called for each worker message; returns null until a message contains the result */
 export function awaitDigest<T>(
   worker: Worker,
   signal: AbortSignal | undefined,
@@ -94,7 +97,7 @@ export function awaitDigest<T>(
     worker.once('error', reject);
     worker.once('exit', () => {
       signal?.removeEventListener('abort', cancel);
-      reject(new EngineError('internal', 'Hashing a file ended without a digest.')); // no effect once resolved
+      reject(new EngineError('internal', 'Hashing a file ended without a digest.')); // No-op if already resolved.
     });
   });
 }

@@ -1,4 +1,4 @@
-/** Hashes one file in a thread of its own, so that two files use two cores and the engine stays free. */
+/** Worker thread that hashes one file, so files are hashed in parallel without blocking the engine. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { z } from 'zod';
 import { readChunks } from './file-access.ts';

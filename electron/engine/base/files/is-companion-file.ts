@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 
-/** Files that stand beside backups and are none: checksums, signatures, notes, and what SQLite keeps beside a database. */
+/** Returns true for files that accompany a backup: checksums, signatures, notes and SQLite sidecar files. */
 export function isCompanionFile(path: string): boolean {
   const name = basename(path);
   return (

@@ -1,8 +1,8 @@
 /**
- * Where an imported kit lies in the data folder, and how it is found.
+ * Locates the imported recovery kit in the data folder.
  *
- *     DATA/kit/7-3f2a91c0d4e5-09c4/   a kit, or what was copied of it: number, first digits of its root, a random end
- *     DATA/kit/current                a link to the one that is in place; replaced by one rename
+ *     DATA/kit/7-3f2a91c0d4e5-09c4/   a full or partial kit: number, root hash prefix, random suffix
+ *     DATA/kit/current                symlink to the active kit, replaced by an atomic rename
  */
 import { existsSync, globSync, lstatSync, readdirSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
@@ -11,24 +11,27 @@ import { syncFolder } from './durable-file.ts';
 import { pathBelow } from '../platform/paths.ts';
 
 const LINK = 'current';
-/** How runbooks write the kit's folder; the imported kit stands for it wherever it has what is named. */
+/** The kit path that runbooks use. It resolves to the imported kit if that contains the requested file. */
 const WRITTEN = '/media/kit';
 
 export function kitsFolder(dataDir: string): string {
   return join(dataDir, 'kit');
 }
 
-/** The kit in place, by a path that stays the same from kit to kit. */
+/** Returns the path of the active kit, which stays the same across imports. */
 export function kitRoot(dataDir: string): string {
   return join(kitsFolder(dataDir), LINK);
 }
 
-/** A new name at each call: the same kit can be imported again, over one that was damaged. */
+/** Returns a unique name on every call, so a kit can be imported again to replace a corrupt one. */
 export function newKitName(kit: { number: number; root: string }): string {
   return `${kit.number}-${kit.root.slice(0, 12)}-${randomBytes(2).toString('hex')}`;
 }
 
-/** Whole kits, half ones and half-made links: everything that an import may have left behind, but the one in place. */
+/**
+ * Lists everything that imports have left behind except the active kit: complete kits, partial kits and temporary
+ * links.
+ */
 export function leftoverKits(dataDir: string): string[] {
   const linked = activeKitName(dataDir);
   if (!existsSync(kitsFolder(dataDir))) return [];
@@ -41,18 +44,18 @@ export function removeKit(dataDir: string, name: string): void {
   rmSync(join(kitsFolder(dataDir), name), { recursive: true, force: true, maxRetries: 5 });
 }
 
-/** Puts a whole kit in place of the former one: one rename, durable when it returns. */
+/** Activates a complete kit with a single rename. The change is durable on return. */
 export function activateKit(dataDir: string, name: string): void {
   const made = join(kitsFolder(dataDir), `${name}.link`);
   const isWindows = process.platform === 'win32';
   symlinkSync(isWindows ? join(kitsFolder(dataDir), name) : name, made, isWindows ? 'junction' : 'dir');
-  // Windows renames nothing over a junction; what a crash leaves without a link, the next start links again
+  // Windows cannot rename over a junction. If a crash leaves no link, the next startup recreates it.
   if (isWindows) rmSync(kitRoot(dataDir), { force: true, recursive: false });
   renameSync(made, kitRoot(dataDir));
   syncFolder(kitsFolder(dataDir));
 }
 
-/** Name of the folder that is in place; null when there is none, or when something else stands at the link's place. */
+/** Returns the folder name of the active kit, or null if the link is missing or is not a symlink. */
 export function activeKitName(dataDir: string): string | null {
   const link = kitRoot(dataDir);
   if (lstatSync(link, { throwIfNoEntry: false })?.isSymbolicLink() !== true) return null;
@@ -63,7 +66,7 @@ export function activeKitName(dataDir: string): string | null {
   return name ?? null;
 }
 
-/** Folders that are searched for programs before the PATH: what a person put there, then the kit's. */
+/** Returns the folders searched for programs before PATH: the user's toolbox, then the kit's. */
 export function toolboxFolders(dataDir: string): string[] {
   const own = join(dataDir, 'toolbox');
   return existsSync(kitRoot(dataDir)) ? [own, join(kitRoot(dataDir), 'toolbox')] : [own];
@@ -74,8 +77,8 @@ export function isWrittenInKit(written: string): boolean {
 }
 
 /**
- * A path or glob that a runbook writes below `/media/kit`, in the imported kit when that has it, else as it is written.
- * @param root the kit to look in, for one that is not in place yet
+ * Resolves a path or glob under `/media/kit` to the imported kit. Returns it unchanged if the kit has no match.
+ * @param root the kit to search, which may not be active yet
  */
 export function resolveInKit(written: string, root: string): string {
   if (!isWrittenInKit(written)) return written;
@@ -83,7 +86,7 @@ export function resolveInKit(written: string, root: string): string {
   return pathExists(path) ? path : written;
 }
 
-/** The place of something in the kit, as a runbook writes it, wherever the kit lies. */
+/** Converts a path inside the kit to the `/media/kit` form that runbooks use. */
 export function toRunbookPath(path: string, root: string): string {
   const below = pathBelow(root, path);
   return below === null ? path : `${WRITTEN}/${below}`;
@@ -94,7 +97,9 @@ export function pathExists(path: string): boolean {
   return /[*?[{]/u.test(path) && globSync(path).length > 0;
 }
 
-/** A file that lies beside a runbook. Contacts of the kit, `contacts/SYSTEM/NAME`, are newer than those that shipped. */
+/**
+ * Finds the kit's version of a file next to a runbook. The kit's `contacts/SYSTEM/NAME` is newer than the bundled file.
+ */
 export function findContactsFile(system: string, path: string, dataDir: string): string | null {
   if (isAbsolute(path)) return null;
   const file = join(kitRoot(dataDir), 'contacts', system, ...path.split(/[/\\]/u));

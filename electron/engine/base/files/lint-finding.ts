@@ -1,8 +1,8 @@
-/** Findings about a runbook's file, and where in it they lie. */
+/** Lint findings and their positions in a runbook file. */
 import type { LintFinding } from '../../../contract/runbook.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 
-/** Line and column in the file, both from 1; columns count UTF-16 units. */
+/** Line and column are 1-based. Columns are counted in UTF-16 code units. */
 export interface TextPosition {
   line: number;
   column: number;
@@ -18,14 +18,14 @@ export function warningAt(spot: TextPosition, rule: string, message: string, fix
   return { rule, severity: 'warning', line: spot.line, column: spot.column, message, fix };
 }
 
-/** Findings in the order of the file, without repetitions of one rule at one spot with one message. */
+/** Sorts findings by position and removes duplicates with the same rule, position and message. */
 export function sortAndDeduplicate(findings: readonly LintFinding[]): LintFinding[] {
   const seen = new Set<string>();
   const refused = new Set(
     findings.flatMap(({ severity, line, column }) => (severity === 'error' ? `${line}:${column}` : [])),
   );
   return findings
-    .filter(({ rule, line, column }) => rule !== 'number-form' || !refused.has(`${line}:${column}`)) // the error says it with more certainty
+    .filter(({ rule, line, column }) => rule !== 'number-form' || !refused.has(`${line}:${column}`)) // An error at the same position supersedes this warning.
     .sort((a, b) => a.line - b.line || a.column - b.column || compareCodeUnits(a.rule, b.rule))
     .filter((finding) => {
       const key = `${finding.line}:${finding.column}:${finding.rule}:${finding.message}`;
@@ -33,7 +33,7 @@ export function sortAndDeduplicate(findings: readonly LintFinding[]): LintFindin
     });
 }
 
-/** The one of `candidates` that a person most likely meant by `word`: at most two letters away. */
+/** Returns the candidate closest to `word`, within an edit distance of 2, or null. */
 export function closestWord(word: string, candidates: Iterable<string>): string | null {
   let best: string | null = null;
   let least = Math.min(2, Math.floor(word.length / 2)) + 1;
@@ -45,7 +45,7 @@ export function closestWord(word: string, candidates: Iterable<string>): string 
   return best;
 }
 
-/** Letters to insert, drop or change to turn one word into the other (Levenshtein). */
+/** Returns the Levenshtein distance. */
 function editDistance(from: string, to: string): number {
   let row = Array.from({ length: to.length + 1 }, (_, index) => index);
   for (let i = 1; i <= from.length; i += 1) {

@@ -1,13 +1,13 @@
-/** Backups by the date in their names: copying a folder gives every file in it a new time. */
+/** Sorts backups by the date in their names, because copying a folder resets the mtime of every file. */
 import { basename, dirname } from 'node:path';
 import { parseTimeInName } from './date-in-name.ts';
 import { isCompanionFile } from './is-companion-file.ts';
 import { hasUnfinishedName } from './unfinished.ts';
 
-/** The time zone furthest ahead. A later date in a name does not say when the file was made. */
+/** Largest time zone difference. A date in a name that is further ahead of the mtime cannot be the creation time. */
 const AHEAD_MS = 26 * 3_600_000;
 
-/** Newest first, without checksum files and unfinished copies. */
+/** Returns the backups, latest first. Checksum files and unfinished backups are excluded. */
 export function orderBackups(found: readonly { path: string; mtime: number }[]): string[] {
   return found
     .filter(({ path }) => !(hasUnfinishedName(path) || isCompanionFile(path)))

@@ -1,4 +1,4 @@
-/** Why a file that a person named cannot be read or written, and what to do about it. */
+/** Hints for read and write errors on user-supplied paths. */
 import { messageOf } from '../../../contract/errors.ts';
 import { errorCode } from '../platform/attempt.ts';
 

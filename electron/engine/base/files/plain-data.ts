@@ -1,4 +1,4 @@
-/** Looking into data whose shape is not known yet. */
+/** Helpers for inspecting data of unknown shape. */
 import type { FieldPath } from './lint-finding.ts';
 
 export function isRecord(value: unknown): value is Record<string, unknown> {

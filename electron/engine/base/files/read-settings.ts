@@ -1,12 +1,13 @@
 /**
- * Settings as files for shells and programs hold them: `NAME=value` (.env), `export NAME="value"`, `$env:NAME = 'value'` (PowerShell),
- * `set NAME=value` (Windows), `name: value`. A line that begins with # or ; is a comment, also one that once was a setting.
+ * Parses settings in common shell and config syntaxes: `NAME=value` (.env), `export NAME="value"`, `$env:NAME =
+ * 'value'` (PowerShell), `set NAME=value` (Windows) and `name: value`. Lines that start with # or ; are ignored,
+ * including commented-out settings.
  */
 import { toPlainUtf8 } from './typed-secret.ts';
 
 const SETTING = /^\s*(?:export\s+|set\s+|\$env:)?["']?([\p{L}\d_. -]+?)["']?\s*[=:]\s*(.*?)\s*[;,]?\s*$/iu;
 
-/** By name as it is written; of several with one name the last counts, as in a shell. */
+/** Returns the settings by name, as written. If a name is repeated, the last value wins, as in a shell. */
 export function parseSettings(text: string): Map<string, string> {
   const found = new Map<string, string>();
   for (const line of text.split('\n')) {
@@ -17,7 +18,7 @@ export function parseSettings(text: string): Map<string, string> {
   return found;
 }
 
-/** What stands in quotes, whole; without quotes, what stands before a comment. */
+/** Returns the content of a quoted value, or an unquoted value without its trailing comment. */
 function unquoted(value: string): string {
   const quoted = /^(["'])(.*?)\1(?:\s+#.*)?$/u.exec(value);
   return quoted?.[2] ?? value.replace(/\s+#.*$/u, '').trim();
@@ -26,8 +27,8 @@ function unquoted(value: string): string {
 const VARIABLE = /^[ \t]*(?:export[ \t]+)?([A-Za-z_]\w*)[ \t]*=[ \t]*(?:'([^']*)'|"((?:[^"\\]|\\.)*)"|(.*))/gmu;
 
 /**
- * The variables of a `.env` with their exact values, as Compose reads them: a key may end in any sign, and between quotes it may have
- * several lines. Nothing is expanded.
+ * Parses a `.env` file as Compose does and keeps the exact values. A secret may end in any character, and a quoted one
+ * may span several lines. Variables are not expanded.
  */
 export function parseEnvFile(bytes: Uint8Array): Map<string, string> {
   const text = toPlainUtf8(bytes).toString('utf8').replaceAll('\r\n', '\n');

@@ -1,4 +1,4 @@
-/** Files that people name: their size is asked before anything is read, and their bytes are kept for digests. */
+/** Reads user-supplied files. The size is checked before reading, and the raw bytes are kept for digests. */
 import { closeSync, constants, fstatSync, openSync, readFileSync, readSync, type Stats } from 'node:fs';
 import { EngineError } from '../../../contract/errors.ts';
 import { formatSizeLimit } from '../../../contract/limits.ts';
@@ -7,23 +7,23 @@ import { decodeText, type TextEncoding } from './decode-text.ts';
 import { hintForReading } from './path-hint.ts';
 
 export interface TextFile {
-  /** The file's own bytes: digests and signatures are taken over these. */
+  /** Raw content. Digests and signatures are computed over these bytes. */
   bytes: Uint8Array;
-  /** Lines end with a newline, and there is no byte-order mark. */
+  /** Decoded content with LF line endings and no byte order mark. */
   text: string;
   encoding: TextEncoding;
 }
 
 export interface TextFileLimits {
-  /** More than any sound file of this kind needs. */
+  /** Size limit in bytes, above what any valid file of this kind needs. */
   largest: number;
-  /** How the file is named in messages; default its path. */
+  /** Name to use in messages. Defaults to the path. */
   name?: string;
-  /** Whether a pipe will do (`--answers <(…)`, /dev/stdin); one that nobody writes to keeps its reader waiting. */
+  /** Whether pipes are accepted (`--answers <(…)`, /dev/stdin). Reading blocks if the pipe has no writer. */
   pipes?: boolean;
 }
 
-/** For callers that say in their own words why a file cannot be read: this reason they pass on. */
+/** Has its own class so that callers that replace other read errors with their own message can rethrow this one. */
 export class TooLargeError extends EngineError {
   constructor(name: string, largest: number) {
     super('refused', `${name} is too large: more than ${formatSizeLimit(largest)}.`, {
@@ -34,8 +34,8 @@ export class TooLargeError extends EngineError {
 }
 
 /**
- * @throws EngineError `not-found` when there is no such file; `refused` when it is too large, no text, or in an encoding that is
- *   not read, with the line and how to save it
+ * @throws EngineError `not-found` if the file does not exist, or `refused` if it is too large, is not text or has an
+ * unsupported encoding. Encoding errors include the line and how to save the file.
  */
 export function readTextFile(path: string, limits: TextFileLimits): TextFile {
   const bytes = readBytesWithLimit(path, limits);
@@ -43,9 +43,9 @@ export function readTextFile(path: string, limits: TextFileLimits): TextFile {
 }
 
 /**
- * The text of bytes that were read already.
- * @param name of their file, for messages; null for what was typed or pasted
- * @throws EngineError `refused` with the line, and how to save it
+ * Decodes bytes that have already been read.
+ * @param name file name for messages, or null for typed or pasted input
+ * @throws EngineError `refused` with the line and how to save the file
  */
 export function decodeTextOrThrow(bytes: Uint8Array, name: string | null): Pick<TextFile, 'text' | 'encoding'> {
   const decoded = decodeText(bytes);
@@ -57,7 +57,7 @@ export function decodeTextOrThrow(bytes: Uint8Array, name: string | null): Pick<
   });
 }
 
-/** @throws EngineError as `readTextFile`, save what concerns the text */
+/** @throws EngineError as `readTextFile` does, except for decoding errors */
 export function readBytesWithLimit(
   path: string,
   { largest, name = path, pipes = false }: TextFileLimits,
@@ -93,8 +93,8 @@ export function readBytesWithLimit(
 }
 
 /**
- * A file that a command is given; a pipe will do.
- * @throws EngineError `refused` when it is too large, `not-found` when it cannot be read for any other reason
+ * Reads a file that was passed to a command. Pipes are accepted.
+ * @throws EngineError `refused` if the file is too large, or `not-found` if it cannot be read for any other reason
  */
 export function readNamedFile(path: string, largest: number, name = path): Buffer<ArrayBuffer> {
   try {
@@ -121,7 +121,7 @@ function refuseOtherKinds(state: Stats, name: string, pipes: boolean): void {
     });
 }
 
-/** What has no size beforehand: pipes, and the files that a system makes up as they are read. */
+/** Reads input whose size is not known in advance, such as pipes and virtual files. */
 function readToLimit(file: number, name: string, largest: number): Buffer<ArrayBuffer> {
   const chunks: Buffer[] = [];
   let size = 0;
@@ -131,6 +131,6 @@ function readToLimit(file: number, name: string, largest: number): Buffer<ArrayB
     if (count === 0) return Buffer.concat(chunks);
     size += count;
     if (size > largest) throw new TooLargeError(name, largest);
-    chunks.push(Buffer.from(chunk.subarray(0, count))); // a pipe may give a few bytes at a time
+    chunks.push(Buffer.from(chunk.subarray(0, count))); // A pipe may return only a few bytes per read.
   }
 }

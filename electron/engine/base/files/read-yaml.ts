@@ -1,4 +1,7 @@
-/** YAML files that people write for one use: answers, contacts, what was said at a hot wash. Every fault names line, field and fix. */
+/**
+ * Reads standalone YAML files such as answers, contacts and debrief notes. Every error includes the line, the field and
+ * a fix.
+ */
 import type { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
@@ -9,7 +12,7 @@ import { parseBlock } from './yaml-block.ts';
 
 export type YamlResult<T> = { ok: true; value: T } | { ok: false; faults: LintFinding[] };
 
-/** The text as the schema reads it, or everything that is wrong with it, in the order of the file. An empty text is an empty mapping. */
+/** Returns the validated value, or all errors in file order. Empty input is treated as an empty mapping. */
 export function checkYaml<S extends z.ZodType>(
   schema: S,
   text: string,
@@ -25,12 +28,12 @@ export function checkYaml<S extends z.ZodType>(
 /** True if the text has only comments and blank lines. */
 export const isBlankYaml = (text: string): boolean => text.replace(/^(?:---|[ \t]*#.*)/gmu, '').trim() === '';
 
-/** A file that was copied out of a chat or a wiki with the marks around it; its lines keep their numbers. */
+/** Strips the code fence from text that was copied from a chat or wiki. Line numbers are preserved. */
 export function withoutFence(text: string): string {
   return text.replace(/^(\s*)(`{3,}|~{3,})[^\n`]*(\n[\s\S]*?\n)\2[`~]*\s*$/u, '$1$3');
 }
 
-/** @throws EngineError `refused` with the place of the first fault, and what to write there */
+/** @throws EngineError `refused` with the position of the first error and a suggested fix */
 export function parseYamlOrThrow<S extends z.ZodType>(schema: S, text: string, path: string | null): z.output<S> {
   const read = checkYaml(schema, text);
   if (read.ok) return read.value;

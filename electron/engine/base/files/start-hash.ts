@@ -1,4 +1,7 @@
-/** Electron's BoringSSL has neither SHA-3 nor BLAKE2. A slower library computes them there, so that window and terminal agree. */
+/**
+ * Electron's BoringSSL lacks SHA-3 and BLAKE2. A slower library is the fallback, so the window and the CLI give the
+ * same results.
+ */
 import { createHash, getHashes } from 'node:crypto';
 
 export interface RunningHash {
@@ -16,7 +19,7 @@ const FROM_LIBRARY: Record<string, () => Promise<RunningHash>> = {
 
 export const isBuiltInHash = (algorithm: string): boolean => BUILT_IN.has(algorithm);
 
-/** @param algorithm as Node calls it */
+/** @param algorithm Node's name for the algorithm */
 export async function startHash(algorithm: string): Promise<RunningHash> {
   const fromLibrary = isBuiltInHash(algorithm) ? undefined : FROM_LIBRARY[algorithm];
   return fromLibrary === undefined ? createHash(algorithm) : fromLibrary();

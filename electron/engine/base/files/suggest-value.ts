@@ -1,11 +1,11 @@
-/** What a person meant by a value that its field does not take, spelled as the field takes it: `90 min` is `90m`. */
+/** Suggests corrections for invalid field values, such as `90m` for `90 min`. */
 import { z } from 'zod';
 import { Day, Duration, Id, Name, Period, Size, Timestamp } from '../../../contract/scalars.ts';
 import { parseTypedDuration } from '../../../contract/typed-duration.ts';
 import { parseTypedDay, parseTypedTime } from '../../../contract/typed-time.ts';
 import { closestWord } from './lint-finding.ts';
 
-/** By the pattern of a field. Several answers where it could be either. */
+/** Parsers keyed by the field's pattern. Each returns several suggestions if the input is ambiguous. */
 const READERS: ReadonlyMap<unknown, (written: string) => string[]> = new Map(
   (
     [
@@ -24,12 +24,12 @@ export function textPatternOf(schema: z.ZodType): unknown {
   return z.toJSONSchema(schema, { io: 'input' }).pattern;
 }
 
-/** @param pattern of the field, as its JSON Schema has it */
+/** @param pattern the field's pattern from its JSON Schema */
 export function suggestTexts(pattern: unknown, written: string): string[] {
   return (READERS.get(pattern)?.(written) ?? []).filter((one) => new RegExp(String(pattern), 'u').test(one));
 }
 
-/** A number alone has lost its unit. */
+/** For a number without a unit, each unit is suggested. */
 function readDuration(written: string): string[] {
   if (/^\d{1,6}$/u.test(written)) return ['s', 'm', 'h'].map((unit) => `${written}${unit}`);
   const read = parseTypedDuration(written.replace(/^(?:~|≈|ca\.?|about|max\.?|<=?) ?/iu, ''));
@@ -60,7 +60,10 @@ function readTimestamp(written: string): string[] {
   return 'at' in read ? [new Date(read.at).toISOString().replace('.000Z', 'Z')] : [];
 }
 
-/** `Wiki Restore` as an id: `wiki-restore`. Of letters that only look like Latin ones nobody knows what they were to be. */
+/**
+ * Converts `Wiki Restore` to `wiki-restore`. Input with non-Latin letters gets no suggestion, because the intended
+ * letters are unknown.
+ */
 function slug(written: string, between: '-' | '_'): string[] {
   if (/(?!\p{Script=Latin})\p{L}/u.test(written)) return [];
   const words = written
@@ -72,18 +75,21 @@ function slug(written: string, between: '-' | '_'): string[] {
   return [joined.replace(/^[\d_-]+/u, '').slice(0, 64)];
 }
 
-/** A name that people choose, such as a step's. @param pattern as a complaint about it gives it: `/^[a-z]…$/u` */
+/**
+ * Suggests a valid form of a user-chosen name, such as a step ID.
+ * @param pattern the pattern as the validation issue reports it: `/^[a-z]…$/u`
+ */
 export function suggestKey(pattern: string | undefined, written: string): string | null {
   return suggestTexts(/^\/(.*)\/[a-z]*$/u.exec(pattern ?? '')?.[1], written)[0] ?? null;
 }
 
-/** `1,200 rows` is 1200. */
+/** Extracts a number, such as 1200 from `1,200 rows`. */
 export function suggestNumber(written: string): number | null {
   const digits = /^\D*?(\d{1,3}(?:[ ,.'’_\u00a0\u202f]\d{3})+|\d+)(?:\s\D*|)$/u.exec(written)?.[1];
   return digits === undefined ? null : Number(digits.replace(/\D/gu, ''));
 }
 
-/** A command line as its words, for a program that no shell starts; where it needs a shell, the words that start one. */
+/** Splits a command line into an argv. If it uses shell syntax, it is wrapped in `sh -c` instead. */
 export function splitCommandLine(line: string): string[] {
   if (/[|&;<>*~`]|\$[\w({]/u.test(line.replace(/'[^']*'|"[^"$`]*"/gu, ''))) return ['sh', '-c', line];
   const words = [...line.matchAll(/(?:"[^"]*"|'[^']*'|[^\s"'])+/gu)].map(([word]) => word);
@@ -92,7 +98,7 @@ export function splitCommandLine(line: string): string[] {
   );
 }
 
-/** Words that people use for one thing. The first that the field knows is suggested. */
+/** Groups of synonyms. The first one that the field accepts is suggested. */
 const SAME: readonly (readonly string[])[] = [
   ['run', 'command', 'cmd', 'shell', 'exec', 'execute', 'script', 'bash'],
   ['manual', 'confirm', 'human', 'person', 'task', 'instruction'],
@@ -131,13 +137,13 @@ const SAME: readonly (readonly string[])[] = [
   ['by', 'who', 'person'],
 ];
 
-/** The one of `candidates` that was most likely meant: the same letters but two, or another word for the same. */
+/** Returns the most likely candidate: one within an edit distance of 2, or a synonym. */
 export function suggestWord(written: string, candidates: readonly string[]): string | null {
   const word = written.normalize('NFKC').toLowerCase();
   const same = SAME.filter((words) => words.includes(word)).flatMap((words) =>
     words.filter((one) => candidates.includes(one)),
   );
-  const [begin = ''] = word.split(/[^a-z]|sql$/u); // of postgresql, postgres-custom
+  const [begin = ''] = word.split(/[^a-z]|sql$/u); // "postgres" for postgresql and postgres-custom.
   const longer = begin.length < 5 ? undefined : candidates.find((one) => one.startsWith(begin));
   return closestWord(word, candidates) ?? closestWord(written, candidates) ?? same[0] ?? longer ?? null;
 }

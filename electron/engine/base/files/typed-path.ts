@@ -1,4 +1,7 @@
-/** A path as people type, paste or drop it at a prompt, which no shell reads: in quotes, with `\ ` for a space, from `~` on. */
+/**
+ * Parses a path that was typed, pasted or dropped at a prompt. No shell is involved, so this handles quotes, `\ `
+ * escapes and a leading `~`.
+ */
 import { pathRules, toSlashes } from '../platform/paths.ts';
 
 export function parseTypedPath(typed: string, home: string, platform: NodeJS.Platform = process.platform): string {

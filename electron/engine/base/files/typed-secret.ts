@@ -1,20 +1,25 @@
 /**
- * Passphrases and keys that are text: what went in out of a file opens again when it is typed. Editors and shells add a byte-order
- * mark, save as UTF-16 and end with a new line; keyboards give one letter in several forms. None of it is part of the secret.
+ * Normalises text passphrases and keys, so a secret that was read from a file also works when typed. Byte order marks,
+ * UTF-16 encoding, trailing newlines and Unicode normalisation forms vary by editor, shell and keyboard, and are not
+ * part of the secret.
  */
 import { EngineError } from '../../../contract/errors.ts';
 import { findBadCharacter } from './characters.ts';
 import { decodeText } from './decode-text.ts';
 import { removeFinalNewline } from './final-newline.ts';
 
-/** What a person would type to give the same. EngineError `refused` for bytes that nobody can type. @param what "The new passphrase" */
+/**
+ * Returns the passphrase as the user would type it.
+ * @param what subject for error messages, such as "The new passphrase"
+ * @throws EngineError `refused` if the passphrase cannot be typed
+ */
 export function normalizePassphrase(bytes: Uint8Array, what: string): Buffer {
   const decoded = decodeText(bytes);
   if (!decoded.ok)
     throw new EngineError('refused', `${what} cannot be typed again as it is saved. ${decoded.fault.message}`, {
       hint: decoded.fault.fix,
     });
-  const text = endless(decoded.text).toString('utf8').trimEnd(); // blanks at its end are seen by nobody
+  const text = endless(decoded.text).toString('utf8').trimEnd(); // Trailing whitespace is invisible.
   const why = text.includes('\n')
     ? 'it has several lines'
     : findBadCharacter(text, ['control']) === null
@@ -27,9 +32,9 @@ export function normalizePassphrase(bytes: Uint8Array, what: string): Buffer {
 }
 
 /**
- * Everything that may have been sealed with when this passphrase was given, the likeliest first: as it is typed, then as the bytes are,
- * since other programs, and Blackstart before it knew better, took them so.
- * @param form the normal form in which the one who seals takes it; null for programs that take it as it comes
+ * Returns every variant of the passphrase that may have been used for encryption, most likely first. The typed form
+ * comes before the raw bytes, which other programs and earlier Blackstart versions use.
+ * @param form the Unicode normalisation form that the encrypting program applies, or null if it applies none
  */
 export function passphraseSpellings(bytes: Uint8Array, form: 'NFC' | 'NFKC' | null): Buffer[] {
   const decoded = decodeText(bytes);
@@ -47,12 +52,15 @@ export function passphraseSpellings(bytes: Uint8Array, form: 'NFC' | 'NFKC' | nu
   return all.filter((one, at) => all.findIndex((other) => other.equals(one)) === at);
 }
 
-/** A secret out of a file that may also hold bytes which are no text. */
+/** Normalises a secret that was read from a file and may be binary. */
 export function normalizeSecret(bytes: Uint8Array): Uint8Array {
   return removeFinalNewline(toPlainUtf8(bytes));
 }
 
-/** Text in UTF-8 without a byte-order mark. Bytes that are not plainly text, and text that is so already, come back as they are. */
+/**
+ * Converts text to UTF-8 without a byte order mark. Plain UTF-8 and anything that is not clearly text are returned
+ * unchanged.
+ */
 export function toPlainUtf8(bytes: Uint8Array): Buffer {
   const same = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   if (bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf) return same.subarray(3);
@@ -62,14 +70,17 @@ export function toPlainUtf8(bytes: Uint8Array): Buffer {
   return isWide ? Buffer.from(decoded.text, 'utf8') : same;
 }
 
-/** A text is written in one script, beside Latin letters; random bytes read as UTF-16 are in many. Without a mark only ASCII is believed. */
+/**
+ * Real text uses Latin and at most one other script, while random bytes decoded as UTF-16 span many. Without a byte
+ * order mark, only ASCII is accepted.
+ */
 function isPlainText(text: string, isMarked: boolean): boolean {
   return isMarked
     ? !RARE_HAN.test(text) && SCRIPTS.some((script) => script.test(text))
     : /^[\t\n\u0020-\u007e]*$/u.test(text);
 }
 
-/** A tenth of all pairs of bytes, and on nobody's keyboard. */
+/** CJK Extension A covers a tenth of all byte pairs but is practically never typed. */
 const RARE_HAN = /[\u3400-\u4dbf]/u;
 
 const SCRIPTS = [
@@ -93,7 +104,9 @@ const SCRIPTS = [
     ),
 );
 
-/** Notepad's "ANSI", where it can be that: it is tried, and never sealed with. */
+/**
+ * Decodes Notepad's "ANSI" encoding, if plausible. The result is only tried for decryption and never used to encrypt.
+ */
 function fromOldWindows(bytes: Uint8Array): Buffer | null {
   return bytes.some((byte) => byte < 0x20 && byte !== 0x0a && byte !== 0x0d && byte !== 0x09)
     ? null

@@ -1,4 +1,4 @@
-/** Turns what a schema says about a block into findings at the places of the file. */
+/** Converts schema validation issues to lint findings with file positions. */
 import { type LintFinding, BLOCKS } from '../../../contract/runbook.ts';
 import { FrontMatter } from '../../../contract/front-matter.ts';
 import { z } from 'zod';
@@ -12,10 +12,10 @@ import type { ParsedBlock } from './yaml-block.ts';
 
 type Issue = z.core.$ZodIssue;
 
-/** Thousands of unknown keys are an attack or an accident; the first few say it. */
+/** Thousands of unknown keys mean malicious or accidental input, so only the first few are reported. */
 const MAX_SHOWN = 50;
 
-/** The value, or findings for everything that is wrong with it. */
+/** Returns the validated value, or a finding for every error. */
 export function validateBlock<S extends z.ZodType>(
   schema: S,
   block: ParsedBlock,
@@ -33,26 +33,29 @@ export function validateBlock<S extends z.ZodType>(
   return { ok: false, findings: withoutEchoes(issues).flatMap((issue) => findingsOf(issue, judged)) };
 }
 
-/** A block with an example of each of its fields. */
+/** A parsed block with schema lookups for building error messages. */
 interface Judged extends ParsedBlock {
   example(path: FieldPath): string | null;
-  /** The field as its author meant it, where that can be told. */
+  /** Returns the corrected field, or null if the intent is unclear. */
   correction(path: FieldPath): string | null;
-  /** Every field that may stand where this one stands. */
+  /** Returns the fields that are allowed at the same level. */
   siblings(path: FieldPath): string[];
-  /** Every field name of the whole format. */
+  /** Returns all field names in the format. */
   names(): string[];
 }
 
 const OF_RUNBOOK: ReadonlySet<z.ZodType> = new Set<z.ZodType>([FrontMatter, ...Object.values(BLOCKS)]);
 
-/** What to do about a value: the field as it could be written. */
+/** Builds the fix for an invalid value from a correction or an example. */
 function writeLike(path: FieldPath, block: Judged): string {
   const example = block.correction(path) ?? block.example(path);
   return example === null ? 'Correct the value.' : `Write it like this: ${example}`;
 }
 
-/** What another issue at the same place says better: a field that is missing because it is misspelt, the largest of all integers as a limit. */
+/**
+ * Drops issues that another issue at the same path explains better, such as a field that is missing because it is
+ * misspelt, or the safe-integer limit.
+ */
 function withoutEchoes(issues: readonly Issue[]): Issue[] {
   const fieldsWith = (codes: readonly Issue['code'][]): Set<string> =>
     new Set(
@@ -72,7 +75,7 @@ function isWidest(issue: Issue): boolean {
   );
 }
 
-/** Issues inside a union are told for the one alternative that the author most likely meant. */
+/** For a union, reports only the issues of the member that the author most likely intended. */
 function flatten(issue: Issue, prefix: FieldPath): Issue[] {
   const path = [...prefix, ...pathOf(issue)];
   if (issue.code === 'invalid_union' && issue.errors.length > 0) {
@@ -83,7 +86,7 @@ function flatten(issue: Issue, prefix: FieldPath): Issue[] {
   return [{ ...issue, path }];
 }
 
-/** How unlikely an alternative of a union is: one whose own field is missing, or that knows fewer of the keys, was not meant. */
+/** Scores how unlikely a union member is. A missing required field or more unrecognised keys raise the score. */
 function penalty(issues: readonly Issue[]): number {
   return issues.reduce((sum, issue) => {
     if (issue.path.length === 0 && issue.code === 'invalid_type') return sum + 100;
@@ -120,7 +123,7 @@ function findingsOf(issue: Issue, block: Judged): LintFinding[] {
   }
 }
 
-/** @param wanted a field that is missing beside it */
+/** @param wanted sibling fields that are missing */
 function unknownField(path: FieldPath, block: Judged, wanted: readonly string[] = []): LintFinding {
   const key = String(path.at(-1));
   const slip = findFieldMistake(path, block, (inner) => block.example(inner) !== null);
@@ -144,7 +147,7 @@ function unknownField(path: FieldPath, block: Judged, wanted: readonly string[] 
   );
 }
 
-/** Also told where the field is there under a name that is not quite its own. */
+/** Also handles a field that is present but misspelt. */
 function missing(path: FieldPath, name: string, block: Judged): LintFinding {
   const around = path.slice(0, -1);
   const parent = valueAt(block.data, around);
@@ -204,7 +207,7 @@ function wrongType(path: FieldPath, name: string, expected: string, block: Judge
   );
 }
 
-/** An empty field, whose lines may stand below it without their indentation. */
+/** Reports an empty field. Its content may follow on lines that are not indented. */
 function withoutValue(path: FieldPath, name: string, block: Judged): LintFinding {
   const around = path.slice(0, -1);
   const parent = valueAt(block.data, around);
@@ -221,7 +224,7 @@ function withoutValue(path: FieldPath, name: string, block: Judged): LintFinding
   );
 }
 
-/** Text that YAML reads as something else, since it stands without quotes. */
+/** Reports an unquoted string that YAML parses as another type. */
 function unquotedText(path: FieldPath, name: string, value: unknown, block: Judged): LintFinding | null {
   if (value === null || typeof value !== 'object') {
     const source = block.sourceOf(path) ?? JSON.stringify(value);
@@ -323,7 +326,7 @@ function wrongForm(path: FieldPath, name: string, issue: Issue, block: Judged): 
   );
 }
 
-/** Two subjects in one assertion match no alternative; saying which field is unknown would mislead. */
+/** An assertion with two subjects matches no union member, and an "unknown field" error would be misleading. */
 export function assertionSubjectsIn(value: unknown): string[] {
   return isRecord(value) ? SUBJECTS.filter((subject) => Object.hasOwn(value, subject)) : [];
 }
@@ -342,7 +345,7 @@ function guess(value: unknown, values: readonly unknown[]): string {
 
 let known: ReadonlySet<string> | undefined;
 
-/** Every field name of the runbook format, for "did you mean". */
+/** Returns all field names of the runbook format, for "did you mean" suggestions. */
 function runbookNames(): ReadonlySet<string> {
   known ??= new Set([FrontMatter, ...Object.values(BLOCKS)].flatMap((schema) => [...namesIn(schema)]));
   return known;

@@ -1,28 +1,34 @@
-/** What word processors make of quotes, dashes and spaces: right in a sentence, wrong in a command and in what is expected of a program. */
+/**
+ * Detects typographic quotes, dashes and spaces from word processors. They are fine in prose but break commands and
+ * expected output.
+ */
 import { formatCodePoint } from '../../../contract/escape-invisible.ts';
 
 export interface WordProcessorCharacter {
-  /** UTF-16 units from the start of the text. */
+  /** Offset in UTF-16 code units. */
   offset: number;
-  /** What stands there, as the end of a sentence. */
+  /** Description of the character, for use in a message. */
   what: string;
-  /** The whole text as it was meant. */
+  /** The full text with plain characters substituted. */
   meant: string;
-  /** An option that no program knows: the command cannot work. */
+  /** True if the character makes an option invalid, so the command is certain to fail. */
   certain: boolean;
 }
 
 const SPACES = /[\u00a0\u2000-\u200a\u202f\u205f\u3000]/u;
-/** `–site`, `—help`: a dash that begins a word begins an option. */
+/** Matches `–site` or `—help`. A dash at the start of a word is meant as an option. */
 const OPTION = /(?:^|[\s'"])([\u2010-\u2015\u2212]+)(?=[a-z])/iu;
-/** Double ones anywhere, since programs print and expect plain ones. */
+/** Double quotes are flagged anywhere, because programs print and expect straight quotes. */
 const DOUBLE_QUOTE = /[\u201c-\u201f\u2033]/u;
-/** Single ones, save an apostrophe inside a word. */
+/** Single quotes are flagged unless they are an apostrophe inside a word. */
 const SINGLE_QUOTE = /(?<!\p{L})[\u2018-\u201b\u2032]|[\u2018-\u201b\u2032](?!\p{L})/u;
-/** How GNU programs quote in their messages. */
+/** GNU programs use these quotes in their messages. */
 const GNU_QUOTES = /\u2018[^\u2018\u2019]*\u2019/gu;
 
-/** The first such character that matters; null for a sound text. @param printed what a program prints, rather than what it is given */
+/**
+ * Returns the first problematic character, or null if there is none.
+ * @param printed true if the text is a program's output rather than its input
+ */
 export function findWordProcessorCharacter(text: string, printed: boolean): WordProcessorCharacter | null {
   const option = OPTION.exec(text);
   if (option !== null && !printed)

@@ -1,4 +1,7 @@
-/** One block of YAML as the format allows it: 1.2 core, one document, no anchors, aliases, merge keys, tags or directives. */
+/**
+ * Parses a YAML block in the supported subset: YAML 1.2 core schema, one document, and no anchors, aliases, merge keys,
+ * tags or directives.
+ */
 import type { LintFinding } from '../../../contract/runbook.ts';
 import { FORBIDDEN_KEYS } from '../../../contract/scalars.ts';
 import {
@@ -24,47 +27,53 @@ import { type FieldPath, type TextPosition, errorAt, warningAt } from './lint-fi
 import { findWordProcessorCharacter } from './word-characters.ts';
 import { type BlockFault, checkBlockLimits, depthFault } from './yaml-limits.ts';
 
-/** Where a block's text stands in its file. */
+/** Position of a block's content in its file. */
 export interface BlockPosition {
   contentLine: number;
   indent: number;
 }
 
-/** One broken block can break thousands of rules; the first few say it. */
+/** A malformed block can produce thousands of findings, so only the first few are reported. */
 const MAX_SHOWN = 100;
 
 export type BlockPart = 'key' | 'value' | 'content';
 
 export interface ParsedBlock {
-  /** Plain data; undefined when the block could not be read at all. */
+  /** Plain data, or undefined if the block could not be parsed. */
   data: unknown;
   findings: LintFinding[];
-  /** Place of the value at `path`, of its key, or of its first letter after a quote; of the nearest parent when there is none. */
+  /**
+   * Returns the position of the value at `path`, its key, or its first character after a quote. Falls back to the
+   * nearest parent.
+   */
   locate(path: FieldPath, part?: BlockPart): TextPosition;
-  /** The value at `path` as it is written. */
+  /** Returns the source text of the value at `path`. */
   sourceOf(path: FieldPath): string | null;
 }
 
-/** Blocks of runbooks keep to a small part of YAML, and are checked before they are used; a file is read once, so that a warning would not be seen. */
+/**
+ * Runbook blocks are limited to a YAML subset and are linted before use. A standalone file is read only once, so a
+ * warning would go unnoticed.
+ */
 export type YamlUse = { kind: 'block' } | { kind: 'file'; largest: number };
 
-/** Harmless where nothing is signed or shared: a name that nobody refers to, and `!!str`. */
+/** Unused anchors and tags such as `!!str` are harmless in files that are not signed or shared. */
 const ONLY_IN_BLOCKS: ReadonlySet<string> = new Set(['yaml-anchor', 'yaml-tag']);
 
 const OPTIONS = {
   version: '1.2',
   schema: 'core',
   merge: false,
-  uniqueKeys: false, // see `addDuplicateKeys`
+  uniqueKeys: false, // See `addDuplicateKeys`.
   strict: true,
   stringKeys: true,
   prettyErrors: false,
   logLevel: 'error',
   keepSourceTokens: false,
 } as const;
-/** Keys whose lists are command lines; a plain word in them must mean the same in every YAML. */
+/** Keys whose lists are command lines. An unquoted argument must parse the same way in every YAML version. */
 const ARGV_KEYS: ReadonlySet<string> = new Set(['run', 'pipe', 'stop', 'version_run', 'env']);
-/** Keys whose values programs read or print: what a word processor makes of quotes and dashes is wrong there. */
+/** Keys whose values are program input or output, where typographic quotes and dashes are mistakes. */
 const CODE_KEYS: ReadonlySet<string> = new Set([
   ...ARGV_KEYS,
   'stdin',
@@ -87,7 +96,7 @@ const PRINTED_KEYS: ReadonlySet<string> = new Set([
   'equals',
   'contains',
 ]);
-/** Booleans of YAML 1.1: text here, but not to most other readers. */
+/** YAML 1.1 booleans. This parser treats them as strings, but most others do not. */
 const OLD_BOOLEAN = /^(?:yes|no|on|off)$/iu;
 
 export function parseBlock(written: string, place: BlockPosition, use: YamlUse = { kind: 'block' }): ParsedBlock {
@@ -120,14 +129,14 @@ export function parseBlock(written: string, place: BlockPosition, use: YamlUse =
   return { ...reader(document, spot), data: dataOf(document, findings), findings };
 }
 
-/** Levels that are made by indentation show only to the parser, which runs out of stack at some hundreds. */
+/** Nesting by indentation is only visible to the parser, which overflows the stack at a few hundred levels. */
 function parseWithinDepth(text: string, lineCounter: LineCounter): Document | BlockFault {
   const document = nullIfTooDeep(() => addDuplicateKeys(parseDocument(text, { ...OPTIONS, lineCounter })));
   const exhausted = document?.errors.find(({ code }) => code === 'RESOURCE_EXHAUSTION');
   return document === null || exhausted !== undefined ? depthFault(exhausted?.pos[0] ?? 0) : document;
 }
 
-/** The parser's own search compares each key with all before it: minutes for a directory with a group for each person. */
+/** The parser's own duplicate check is quadratic and takes minutes for a directory with one group per person. */
 function addDuplicateKeys(document: Document): Document {
   visit(document, {
     Map: (_, { items }) => {
@@ -150,7 +159,10 @@ function addDuplicateKeys(document: Document): Document {
   return document;
 }
 
-/** No-break spaces that stand where YAML wants a space: before a line's first word, and after the colon of a field. Columns stay. */
+/**
+ * Replaces no-break spaces where YAML requires a space: in indentation and after a field's colon. Column positions are
+ * preserved.
+ */
 function straightenSpaces(text: string): string {
   if (!/[\u00a0\u202f\u2007]/u.test(text)) return text;
   return text
@@ -162,7 +174,7 @@ function unreadable(findings: LintFinding[], at: TextPosition): ParsedBlock {
   return { data: undefined, findings, locate: () => at, sourceOf: () => null };
 }
 
-/** Data of a document with errors is still good for its ids, unless an alias or a forbidden key is what is wrong with it. */
+/** Returns the document as plain data, or undefined if any finding is an error. */
 function dataOf(document: Document, findings: readonly LintFinding[]): unknown {
   if (findings.some((finding) => finding.severity === 'error')) return undefined;
   return document.toJS({ maxAliasCount: 0 });
@@ -213,8 +225,8 @@ function directives(text: string, spot: (offset: number) => TextPosition): LintF
 }
 
 /**
- * What a value is for: a command line, another thing that programs read, what a program prints, or a text for people.
- * What was pasted from another machine may hold any character: it is only judged, never run.
+ * How a value is used: as a command line, other program input, program output, or prose. Output pasted from another
+ * machine may contain any character, because it is only evaluated and never executed.
  */
 type Use = 'argv' | 'code' | 'printed' | 'text' | 'paste' | 'pasted-output';
 
@@ -226,7 +238,7 @@ function useOf(key: string, around: Use): Use {
   return key === 'title' ? 'text' : CODE_KEYS.has(key) ? 'code' : around;
 }
 
-/** Walks the nodes; depth counts collections. */
+/** Walks the nodes. Only collections count towards the depth. */
 function judgeNodes(
   document: Document,
   spot: (offset: number) => TextPosition,
@@ -326,8 +338,8 @@ function judgeScalar(node: Scalar, use: Use, spot: (offset: number) => TextPosit
 }
 
 /**
- * A text ends where " #" begins a comment. `#4711` and `#ops` are meant as text, while comments have a space after the sign; behind
- * a bare word or an amount a comment is more likely, unless it begins with a digit.
+ * " #" starts a comment and ends the value. `#4711` and `#ops` are probably part of the value, because real comments
+ * have a space after the #. After a single word or a quantity, a comment is more likely unless it starts with a digit.
  */
 function judgeComment(
   node: Scalar,
@@ -352,7 +364,7 @@ function judgeComment(
   ];
 }
 
-/** `"C:\\temp"` with one backslash holds a tab: between double quotes a backslash begins a special character. */
+/** Inside double quotes, a backslash starts an escape sequence, so `"C:\temp"` contains a tab. */
 function judgeBackslash(
   node: Scalar,
   text: string,
@@ -373,15 +385,17 @@ function judgeBackslash(
   ];
 }
 
-/** Leading zeros, hexadecimal and octal numbers, and a point for thousands: they are read as another number than what stands there. */
+/**
+ * Matches numbers that may not parse as intended: leading zeros, hexadecimal, octal, or a dot as a thousands separator.
+ */
 const ODD_NUMBER = /^[+-]?(?:0[\dxo]|[1-9]\d{0,2}\.\d{3}$)/iu;
-/** Plain printable ASCII needs no second look. */
+/** Printable ASCII needs no further checks. */
 const ORDINARY = /^[\n\t -~]*$/u;
 
 function judgeCharacters(node: Scalar, use: Use, spot: (offset: number) => TextPosition): LintFinding[] {
   if (typeof node.value !== 'string' || use === 'pasted-output' || ORDINARY.test(node.value)) return [];
   const at = spot(node.range?.[0] ?? 0);
-  // Soft hyphens only say where a line may break; in a sentence they mean nothing.
+  // Soft hyphens only mark optional line breaks, so they can be dropped from prose.
   if (use === 'text' && /\s/u.test(node.value)) node.value = node.value.replaceAll('\u00ad', '');
   const bad = findBadCharacter(String(node.value), ['control', 'bidi', 'invisible']);
   if (bad !== null)

@@ -1,8 +1,8 @@
-/** What a YAML text may hold, judged before a parser sees it: by size, nesting and its longest value. */
+/** Enforces limits on size, nesting depth and value length before YAML is parsed. */
 import { Lexer } from 'yaml';
 import { DEPTH_LIMITS, SIZE_LIMITS } from '../../../contract/limits.ts';
 
-/** What keeps a block from being parsed at all: its offset and the rule that it breaks. */
+/** A limit violation that prevents a block from being parsed. */
 export interface BlockFault {
   rule: string;
   offset: number;
@@ -11,8 +11,8 @@ export interface BlockFault {
 }
 
 /**
- * Judges the size, the nesting and the longest scalar of a block by its tokens alone, in one pass without recursion.
- * @param largest bytes of the whole text
+ * Checks a block's size, nesting depth and longest scalar in a single non-recursive pass over its tokens.
+ * @param largest maximum size of the text in bytes
  */
 export function checkBlockLimits(text: string, largest: number = SIZE_LIMITS.block): BlockFault | null {
   const size = Buffer.byteLength(text);
@@ -25,7 +25,7 @@ export function checkBlockLimits(text: string, largest: number = SIZE_LIMITS.blo
     };
   const compact = /^[ \t]*(?:[-?:][ \t]+){33}/mu.exec(text);
   if (compact !== null) return depthFault(compact.index);
-  // Most blocks are too small to break either limit, whatever their tokens are.
+  // Most blocks are too small to exceed either limit, so the token scan can be skipped.
   const opened = text.match(/[[{]/gu)?.length ?? 0;
   return opened <= DEPTH_LIMITS.written && size <= SIZE_LIMITS.value ? null : scanTokens(text);
 }
@@ -45,7 +45,7 @@ function scanTokens(text: string): BlockFault | null {
         fix: 'Move it into a separate file.',
       };
     }
-    // The lexer's three marks (document, flow end, scalar) take no room in the text.
+    // The lexer's three marker tokens (document, flow end, scalar) do not appear in the source text.
     if (token !== '\u0002' && token !== '\u0018' && token !== '\u001f') offset += token.length;
   }
   return null;

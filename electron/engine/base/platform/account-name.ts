@@ -1,7 +1,7 @@
 import { userInfo } from 'node:os';
 import { attempt } from './attempt.ts';
 
-/** Who acts, where nobody gave a name. In a container the account may have none. */
+/** Returns the OS user name, which is the default actor. In a container, the account may have no name. */
 export function accountName(): string {
   return attempt(() => userInfo().username) ?? 'unknown';
 }

@@ -1,6 +1,6 @@
-/** For calls that can say "no" only by throwing, and for what they throw. */
+/** Helpers for calls that report failure only by throwing, and for inspecting what they throw. */
 
-/** Null when `work` throws, whatever the reason. Not for promises. */
+/** Returns null if `work` throws for any reason. `work` must be synchronous. */
 export function attempt<T>(work: () => T): T | null {
   try {
     return work();
@@ -9,7 +9,7 @@ export function attempt<T>(work: () => T): T | null {
   }
 }
 
-/** Undefined when the text is not JSON. */
+/** Returns undefined if the text is not valid JSON. */
 export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
@@ -18,7 +18,7 @@ export function parseJson(text: string): unknown {
   }
 }
 
-/** `ENOENT`, `Z_BUF_ERROR`, …; empty when it has none. */
+/** Returns the error's code, such as `ENOENT` or `Z_BUF_ERROR`, or an empty string if it has none. */
 export function errorCode(thrown: unknown): string {
   return thrown instanceof Error && 'code' in thrown ? String(thrown.code) : '';
 }

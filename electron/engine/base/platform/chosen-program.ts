@@ -1,4 +1,6 @@
-/** Which version of Blackstart this account has chosen from a kit. Every other version that it starts hands over to that one. */
+/**
+ * Tracks which Blackstart version this account has selected from a kit. Any other version delegates to it at startup.
+ */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import compare from 'semver/functions/compare.js';
@@ -12,20 +14,23 @@ export type Program = z.infer<typeof Program>;
 
 const ProgramChoice = z.object({
   current: Program,
-  /** The way back, the most recent last. */
+  /** Previous selections for rollback, most recent last. */
   earlier: z.array(Program),
-  /** The newest version that the choice knew of. One that is installed later and is newer runs itself. */
+  /** Latest version known when the selection was made. A newer version that is installed later does not delegate. */
   newest: Version,
 });
 export type ProgramChoice = z.infer<typeof ProgramChoice>;
 
-/** Negative when `a` is older than `b`. */
+/** Returns a negative number if `a` is older than `b`. */
 export const compareVersions = (a: string, b: string): number => compare(a, b);
 export const commandLineOf = ({ root }: Pick<Program, 'root'>): string =>
   join(root, 'build', 'engine', 'blackstart.mjs');
 export const isOnDisk = (program: Program): boolean => existsSync(program.node) && existsSync(commandLineOf(program));
 
-/** A damaged file counts as no choice: the installed program must always start. So does that of another account, as under sudo. */
+/**
+ * Returns null if the file is corrupt, because the installed program must always start. A file owned by another account
+ * (as under sudo) is also ignored.
+ */
 export function readProgramChoice(programsDir: string): ProgramChoice | null {
   const file = choiceFile(programsDir);
   return attempt(() => {
@@ -34,7 +39,7 @@ export function readProgramChoice(programsDir: string): ProgramChoice | null {
   });
 }
 
-/** @returns the program that has to run in place of this one; null when this one runs itself */
+/** Returns the program to delegate to, or null if the current one should run. */
 export function findSuccessor(choice: ProgramChoice | null, running: Omit<Program, 'node'>): Program | null {
   if (choice === null || compareVersions(running.version, choice.newest) > 0) return null;
   const { current } = choice;

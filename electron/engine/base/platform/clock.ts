@@ -1,20 +1,22 @@
-/** The machine's clocks: wall time, time since boot, and which boot this is. */
+/** Provides wall-clock time, uptime and the boot ID. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { hostname, uptime } from 'node:os';
 
 export interface Clock {
-  /** Milliseconds since 1970 on the wall clock. */
+  /** Returns wall-clock Unix time in milliseconds. */
   now(): number;
-  /** Milliseconds since boot, suspended time included. */
+  /** Returns milliseconds since boot, including time spent suspended. */
   uptime(): number;
   /** Changes at every boot. */
   bootId(): string;
-  /** Resolves after `ms`, or early when `signal` aborts (it never rejects). */
+  /** Resolves after `ms`, or earlier if `signal` aborts. Never rejects. */
   sleep(ms: number, signal?: AbortSignal): Promise<void>;
 }
 
-/** Linux names each boot; elsewhere the boot's own instant does, to the ten seconds that clock corrections may move it. */
+/**
+ * Linux provides a boot ID. Other platforms use the boot time, rounded to ten seconds to tolerate clock adjustments.
+ */
 function readBootId(): string {
   try {
     return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
@@ -25,7 +27,7 @@ function readBootId(): string {
   }
 }
 
-/** The longest that a timer of Node can wait; a longer one would fire at once. */
+/** Maximum delay of a Node timer. A longer delay would fire immediately. */
 const LONGEST_MS = 2 ** 31 - 1;
 
 async function sleep(ms: number, signal?: AbortSignal): Promise<void> {
@@ -49,12 +51,12 @@ function sleepOnce(ms: number, signal?: AbortSignal): Promise<void> {
   });
 }
 
-/** Read once: a boot cannot end while this process lives. */
+/** The boot ID is read once, because it cannot change during the life of this process. */
 export function systemClock(): Clock {
   const boot = readBootId();
   return {
     now: () => Date.now(),
-    // os.uptime counts suspended time, process.hrtime does not.
+    // os.uptime includes time spent suspended, but process.hrtime does not.
     uptime: () => Math.round(uptime() * 1000),
     bootId: () => boot,
     sleep,

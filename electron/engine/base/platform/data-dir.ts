@@ -1,12 +1,11 @@
-/** Where everything of one Blackstart lies: `--data-dir`, else `BLACKSTART_DATA`, else the platform's folder for data. */
+/** Resolves the data folder from `--data-dir`, then `BLACKSTART_DATA`, then the platform default. */
 import { join, posix, resolve, win32 } from 'node:path';
 
 export interface SystemEnvironment {
   platform: NodeJS.Platform;
   env: Record<string, string | undefined>;
-  /** The person's home folder. */
   home: string;
-  /** The folder that relative paths count from. */
+  /** Base for relative paths. */
   cwd: string;
 }
 
@@ -14,24 +13,27 @@ function platformDefault({ platform, env, home }: Omit<SystemEnvironment, 'cwd'>
   if (platform === 'win32')
     return win32.join(env['LOCALAPPDATA'] ?? win32.join(home, 'AppData', 'Local'), 'Blackstart');
   if (platform === 'darwin') return posix.join(home, 'Library', 'Application Support', 'Blackstart');
-  // The XDG specification tells to ignore a relative value.
+  // The XDG specification requires ignoring a relative path.
   const named = env['XDG_DATA_HOME'];
   const base = named !== undefined && posix.isAbsolute(named) ? named : posix.join(home, '.local', 'share');
   return posix.join(base, 'blackstart');
 }
 
 /**
- * Where this account keeps Electron and the versions that came in a kit. Never inside a data folder: that may be a copy
- * from another laptop, and opening it must not run its code.
+ * Returns the folder where this account stores Electron and versions installed from a kit. It is never inside a data
+ * folder, because that may have been copied from another laptop and opening it must not execute its code.
  */
 export function findProgramsDir(surroundings: Omit<SystemEnvironment, 'cwd'>): string {
   return `${platformDefault(surroundings)}-programs`;
 }
 
-/** Says which version is in use: see `chosen-program.ts`. */
+/** Returns the path of the file that records the selected version. See `chosen-program.ts`. */
 export const choiceFile = (programsDir: string): string => join(programsDir, 'chosen.json');
 
-/** @param named the value of `--data-dir`, if one was given @returns an absolute path; nothing is created */
+/**
+ * @param named the value of `--data-dir`, if given
+ * @returns an absolute path; the folder is not created
+ */
 export function findDataDir(named: string | undefined, surroundings: SystemEnvironment): string {
   const wanted = named ?? surroundings.env['BLACKSTART_DATA'];
   return wanted === undefined || wanted === '' ? platformDefault(surroundings) : resolve(surroundings.cwd, wanted);

@@ -1,16 +1,22 @@
-/** How paths and file names differ between systems. */
+/** Handles platform differences in paths and file names. */
 import { posix, win32 } from 'node:path';
 
 export function pathRules(platform: NodeJS.Platform): typeof posix {
   return platform === 'win32' ? win32 : posix;
 }
 
-/** As checksum lists, manifests and patterns write a path. Outside Windows a backslash is part of a name. */
+/**
+ * Converts to forward slashes, as used in checksum lists, manifests and patterns. Outside Windows, a backslash is a
+ * valid file name character.
+ */
 export function toSlashes(path: string, platform: NodeJS.Platform = process.platform): string {
   return platform === 'win32' ? path.replaceAll('\\', '/') : path;
 }
 
-/** The rest of `path` below `folder`, with slashes; null when it is not below it. Links and `..` are not resolved. */
+/**
+ * Returns `path` relative to `folder` with forward slashes, or null if it is outside. Symlinks and `..` are not
+ * resolved.
+ */
 export function pathBelow(folder: string, path: string, platform: NodeJS.Platform = process.platform): string | null {
   const [start, whole] = [`${toSlashes(folder, platform)}/`, toSlashes(path, platform)];
   const head = whole.slice(0, start.length);
@@ -20,7 +26,10 @@ export function pathBelow(folder: string, path: string, platform: NodeJS.Platfor
 
 const RESERVED_ON_WINDOWS = /[<>:"|?*\\\p{Cc}]|[. ]$|^(?:con|prn|aux|nul|com\d|lpt\d)(?:\.|$)/iu;
 
-/** Whether a file can have this relative path. Windows would write `a:b` into a hidden stream of the file `a`. */
+/**
+ * Returns true if the relative path is valid on this platform. Windows would write `a:b` to an alternate data stream of
+ * `a`.
+ */
 export function isStorableName(name: string, platform: NodeJS.Platform = process.platform): boolean {
   return platform !== 'win32' || !name.split('/').some((part) => RESERVED_ON_WINDOWS.test(part));
 }

@@ -1,4 +1,4 @@
-/** Masks secrets in what tools print, before anything of it is stored or shown. */
+/** Masks secrets in tool output before it is stored or displayed. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { SecretHandle } from './secret.ts';
 import { encodedFormsOf, MIN_SECRET_BYTES } from './mask-forms.ts';
@@ -6,23 +6,23 @@ import { MultiPatternSearch, type SearchPattern } from './multi-search.ts';
 import type { MaskedStream, Redactor } from './redactor.ts';
 
 export interface SecretRedactor extends Redactor {
-  /** Overwrites the forms that it searches for; it masks nothing afterwards. */
+  /** Zeroes the search patterns. Nothing is masked after this call. */
   forget(): void;
 }
 
-/** What stands in place of a secret. */
+/** Returns the placeholder that replaces a secret. */
 export function maskOf(name: string): string {
   return `‹masked:${name}›`;
 }
 
-/** Whether a masked text has lost a secret, so that it is no longer what the tool said. */
+/** Returns true if the text contains a mask and therefore differs from the tool's real output. */
 export function containsMask(text: string): boolean {
   return /‹masked:[a-z][a-z0-9_]{0,63}›/u.test(text);
 }
 
 /**
- * Whatever the chunks a stream comes in, its masked bytes are the same: at each place the longest form wins.
- * @throws EngineError `refused` for a secret that is too short to be masked
+ * The masked output does not depend on how the stream is chunked. At each position, the longest match wins.
+ * @throws EngineError `refused` if a secret is too short to mask
  */
 export function createRedactor(secrets: readonly SecretHandle[]): SecretRedactor {
   const patterns: SearchPattern[] = [];
@@ -37,7 +37,7 @@ export function createRedactor(secrets: readonly SecretHandle[]): SecretRedactor
   return redactorOf(patterns, masks);
 }
 
-/** @throws EngineError `refused` below `MIN_SECRET_BYTES` bytes */
+/** @throws EngineError `refused` if the secret is shorter than `MIN_SECRET_BYTES` */
 export function refuseShortSecret(name: string, length: number): void {
   if (length >= MIN_SECRET_BYTES) return;
   throw new EngineError(
@@ -65,7 +65,7 @@ function plainStream(): MaskedStream {
   return { push: (bytes) => bytes, end: () => new Uint8Array() };
 }
 
-/** Holds back only what may still become a secret, so a prompt appears at once. */
+/** Buffers only bytes that could be the start of a secret, so prompts appear immediately. */
 function maskingStream(search: MultiPatternSearch, masks: readonly Uint8Array[]): MaskedStream {
   let held: Uint8Array = new Uint8Array();
   return {
@@ -84,8 +84,9 @@ function maskingStream(search: MultiPatternSearch, masks: readonly Uint8Array[])
 }
 
 /**
- * A place is decided when no form can begin there and reach beyond the bytes available. A match that begins before the
- * first undecided place stands, and may cover it; then the next undecided place after the match counts.
+ * A position is settled once no pattern can start there and extend past the available bytes. A match that starts before
+ * the first unsettled position is final and may overlap it. The search for an unsettled position then resumes after the
+ * match.
  */
 function maskUpTo(
   search: MultiPatternSearch,

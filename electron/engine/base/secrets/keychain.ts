@@ -1,12 +1,14 @@
-/** The system's keychain: GNOME Keyring or KWallet over the Secret Service, macOS Keychain, Windows Credential Manager. */
+/**
+ * Accesses the OS keychain: GNOME Keyring or KWallet via Secret Service, macOS Keychain, or Windows Credential Manager.
+ */
 import type { AsyncEntry } from '@napi-rs/keyring';
 import { z } from 'zod';
 import { errorMessage } from '../platform/attempt.ts';
 
-/** Which library speaks to the keychain. Both are optional: an install without either still recovers. */
+/** The library that accesses the keychain. Both are optional, and recovery works without either. */
 export type KeychainLibrary = 'keyring' | 'keytar';
 
-/** "Absent" and "locked" ask for different deeds, so they are told apart wherever the system does. */
+/** "Absent" and "locked" need different fixes, so they are distinguished wherever the OS allows it. */
 export type KeychainResult =
   | { kind: 'found'; bytes: Uint8Array; where?: string }
   | { kind: 'absent' }
@@ -14,24 +16,24 @@ export type KeychainResult =
   | { kind: 'locked'; why?: string }
   | { kind: 'unavailable'; why: string };
 
-/** What came of changing an entry. `nothing`: there was no entry to remove. */
+/** The result of a write or removal. `nothing` means that there was no entry to remove. */
 export type KeychainChangeResult =
   { kind: 'done' } | { kind: 'nothing' } | { kind: 'locked'; why?: string } | { kind: 'unavailable'; why: string };
 
-/** Where secrets can be looked up. */
+/** Read access to a keychain. */
 export interface Keychain {
-  /** Never rejects: a keychain that cannot be asked is a state, not an error. `bytes` belong to the caller, who overwrites them. */
+  /** Never rejects: an unavailable keychain is returned as a result. The caller owns `bytes` and must zero them. */
   read(service: string, account: string): Promise<KeychainResult>;
 }
 
-/** Where secrets can be kept as well; never rejects either. */
+/** Read and write access to a keychain. These methods never reject either. */
 export interface WritableKeychain extends Keychain {
-  /** Replaces what was there. `bytes` stay the caller's. */
+  /** Overwrites any existing entry. The caller keeps ownership of `bytes`. */
   write(service: string, account: string, bytes: Uint8Array): Promise<KeychainChangeResult>;
   remove(service: string, account: string): Promise<KeychainChangeResult>;
 }
 
-/** A locked keychain may put up a window that nobody sees. */
+/** A locked keychain may show an unlock dialog that the user never sees. */
 const LIMIT_MS = 20_000;
 
 type NapiEntry = Pick<AsyncEntry, 'getSecret' | 'setSecret' | 'deleteCredential'>;
@@ -42,8 +44,8 @@ const NapiModule = z.object({
 });
 
 /**
- * The default: prebuilt, and it knows a locked keychain from an absent entry.
- * @param load brings the module; a missing one is an `unavailable` keychain
+ * Creates the default keychain. Its library is prebuilt and can distinguish a locked keychain from a missing entry.
+ * @param load imports the module; if it is missing, the keychain is `unavailable`
  */
 export function createSystemKeychain(
   limitMs = LIMIT_MS,
@@ -56,7 +58,7 @@ export function createSystemKeychain(
   ): Promise<T | ReturnType<typeof failure>> => {
     try {
       const { AsyncEntry: Entry } = NapiModule.parse(await loaded('@napi-rs/keyring', load));
-      // Pinned: the library's own fallback is the kernel's keyring, which forgets everything when the laptop starts again.
+      // Pin the store. The library would otherwise fall back to the kernel keyring, which is cleared on reboot.
       return await question(
         new Entry(service, account, { linux: { store: 'secret-service' } }),
         AbortSignal.timeout(limitMs),
@@ -86,7 +88,9 @@ export function createSystemKeychain(
   };
 }
 
-/** As much of keytar as is safe: its `findCredentials` crashes the process on a locked keychain and is never called. */
+/**
+ * The safe subset of keytar. `findCredentials` is never called, because it crashes the process on a locked keychain.
+ */
 const Keytar = z.object({
   getPassword: z.custom<(service: string, account: string) => Promise<string | null>>(
     (value) => typeof value === 'function',
@@ -100,9 +104,9 @@ const Keytar = z.object({
 });
 
 /**
- * Entries that keytar wrote, where it is installed. It answers `null` for a locked keychain as for an absent entry, and holds
- * text only.
- * @param load brings the module; it is optional and needs libsecret
+ * Accesses entries written by keytar, if it is installed. keytar stores only text and returns `null` for both a locked
+ * keychain and a missing entry.
+ * @param load imports the module, which is optional and requires libsecret
  */
 export function createKeytarKeychain(load: () => Promise<unknown> = loadKeytar, limitMs = LIMIT_MS): WritableKeychain {
   const ask = async <T>(
@@ -143,22 +147,22 @@ export function createKeytarKeychain(load: () => Promise<unknown> = loadKeytar, 
   };
 }
 
-/** Whether the keyring can be used now, and by which library. */
+/** Whether the keyring is currently usable, and through which library. */
 export type KeyringState =
   { kind: 'open'; by: KeychainLibrary } | { kind: 'locked'; why?: string } | { kind: 'unavailable'; why: string };
 
 export interface Keyring extends WritableKeychain {
-  /** May put an entry of no meaning into the keyring: only one that is there tells locked from open. */
+  /** May write a sentinel entry, because only an existing entry reveals whether the keyring is locked. */
   state(): Promise<KeyringState>;
 }
 
-/** Says nothing but that the keyring is open: a locked one finds that it is there, and cannot give it. */
+/** Sentinel entry. A locked keyring reports that it exists but cannot return its value. */
 const MARK = ['blackstart', 'the-keyring-is-open'] as const;
 
 /**
- * One keyring by two libraries. On Linux they name their entries by different attributes, so neither finds what the other
- * wrote; anybody who changed the library would lose their credentials. Reading asks the second where the first has nothing;
- * writing and removing leave no older value behind.
+ * Combines both libraries into one keyring. On Linux they use different attributes and cannot see each other's entries,
+ * so switching libraries would lose credentials. Reads fall back to the second library. Writes and removals leave no
+ * stale value in either.
  */
 export function createKeyring(
   libraries: Readonly<Record<KeychainLibrary, WritableKeychain>>,
@@ -169,7 +173,7 @@ export function createKeyring(
   return {
     async read(service, account) {
       const answer = await first.read(service, account);
-      // It is the same keyring: when it is locked for one library, it is for the other.
+      // Both libraries use the same keyring, so if it is locked for one, it is locked for both.
       if (answer.kind === 'found' || answer.kind === 'locked') return answer;
       const other = await second.read(service, account);
       if (other.kind === 'found' || other.kind === 'locked') return other;
@@ -191,7 +195,10 @@ export function createKeyring(
   };
 }
 
-/** keytar has no entry, or one that it cannot see in a locked keyring; the other library has none in any case. */
+/**
+ * Resolves keytar's ambiguous result: the entry is either missing or hidden by a locked keyring. The other library does
+ * not have it.
+ */
 async function tellApart(keyring: Keychain): Promise<KeychainResult> {
   const mark = await keyring.read(...MARK);
   switch (mark.kind) {
@@ -238,7 +245,7 @@ async function loaded(name: string, load: () => Promise<unknown>): Promise<unkno
   }
 }
 
-/** keytar knows no end of its own. */
+/** keytar has no timeout of its own. */
 async function within<T>(limitMs: number, question: Promise<T>): Promise<T> {
   const signal = AbortSignal.timeout(limitMs);
   return Promise.race([
@@ -249,7 +256,7 @@ async function within<T>(limitMs: number, question: Promise<T>): Promise<T> {
   ]);
 }
 
-/** Messages of the libraries name no value. */
+/** The libraries' error messages never contain a secret value. */
 function failure(error: unknown): { kind: 'locked'; why?: string } | { kind: 'unavailable'; why: string } {
   const message = errorMessage(error);
   if (

@@ -1,23 +1,29 @@
-/** The forms in which a secret turns up in a tool's output. */
+/** Generates the encodings in which a secret can appear in tool output. */
 
 import { LONGEST_WINDOW, type SearchPattern } from './multi-search.ts';
 
-/** Shorter secrets are part of ordinary words; masking them would garble the output and give them away. */
+/** Shorter secrets occur inside ordinary words. Masking them would garble the output and reveal the secret. */
 export const MIN_SECRET_BYTES = 6;
-/** A line of a secret (of a PEM key) that turns up alone, indented or reflowed, is masked from this length on. */
+/** Minimum length for masking a single line of a multi-line secret, such as a PEM key that is indented or reflowed. */
 const SHORTEST_LINE = 16;
 
 const UNRESERVED = /[A-Za-z0-9\-._~]/u;
-/** What encoders leave as it is beyond the unreserved characters: quote() of Python, encodeURIComponent, encodeURI, form fields. */
+/**
+ * Reserved characters that common encoders leave unescaped: Python's quote(), encodeURIComponent, encodeURI and form
+ * encoding.
+ */
 const KEPT = ['', '/', "!'()*", ";,/?:@&=+$!'()*#", '*'];
 
-/** Encoders break their lines at 60 to 76 characters; when that falls into the beginning of a form, its rest is masked. */
+/**
+ * Encoders wrap lines at 60 to 76 characters. If a line break falls near the start of an encoded secret, the remainder
+ * is masked.
+ */
 const FOLDED = 48;
 
 /**
- * Raw, with CR LF line ends (a terminal makes them), its lines, hex in both cases, base64 and base64url at three
- * alignments, percent-encoded and JSON-escaped. Each form is a byte string of at least `MIN_SECRET_BYTES` bytes; hex and
- * base64 may be folded into lines.
+ * Returns the search patterns for a secret: raw, with CRLF line endings (from a terminal), individual lines, upper- and
+ * lower-case hex, base64 and base64url at three alignments, percent-encoded and JSON-escaped. Each pattern is at least
+ * `MIN_SECRET_BYTES` long. Hex and base64 patterns also match across line breaks.
  */
 export function encodedFormsOf(secret: Uint8Array): SearchPattern[] {
   const raw = Buffer.from(secret);
@@ -51,8 +57,9 @@ function hexForms(raw: Buffer): Buffer[] {
 }
 
 /**
- * Where a secret begins inside longer data decides which of three texts it becomes; only the characters that it alone
- * decides are sought. At alignment 0 also the text of the secret alone, with and without padding.
+ * A secret embedded in longer data has three possible base64 encodings, depending on its offset. Only the characters
+ * that depend solely on the secret are matched. The encoding of the secret alone is also included, with and without
+ * padding.
  */
 function base64Forms(raw: Buffer): Buffer[] {
   const texts = [raw.toString('base64'), raw.toString('base64').replace(/=+$/u, '')];

@@ -1,43 +1,45 @@
 /**
- * Finds the leftmost, longest of many byte strings in one pass.
+ * Finds the leftmost-longest match of many byte patterns in a single pass.
  *
- * A match begins with a window of several bytes, so it is enough to take a sample of four bytes every so many places: one
- * sample lies wholly in each window. Only around a sample that some pattern has are the patterns compared, so a hundred
- * forms cost little more than one. The stride is fixed: the processor need not wait for one look-up to begin the next.
+ * Every match starts with a window of several bytes, so it is enough to sample four bytes at regular intervals: each
+ * window fully contains one sample. Patterns are compared only around samples that occur in some pattern, so a hundred
+ * patterns cost little more than one. The stride is fixed, which lets the CPU pipeline the lookups.
  */
 
 export const LONGEST_WINDOW = 12;
 const SAMPLE_BYTES = 4;
 
 export interface SearchPattern {
-  /** At least `SAMPLE_BYTES`. */
+  /** Must be at least `SAMPLE_BYTES` long. */
   bytes: Uint8Array;
-  /** Whether line ends may stand inside of it, as `base64` and `xxd` put them; not within its first `LONGEST_WINDOW` bytes. */
+  /**
+   * Whether a match may contain line breaks, as inserted by `base64` and `xxd`, after its first `LONGEST_WINDOW` bytes.
+   */
   folds: boolean;
 }
 
 export interface SearchMatch {
   at: number;
-  /** Bytes that the match takes up, line ends inside of it included. */
+  /** Length of the match in bytes, including any line breaks. */
   length: number;
-  /** Index of the pattern as given. */
+  /** Index into the constructor's `patterns`. */
   pattern: number;
 }
 
 export class MultiPatternSearch {
   readonly #patterns: readonly SearchPattern[];
-  /** Bytes from which a match is known: the length of the shortest pattern, as far as folded lines allow. */
+  /** Window size in bytes: the length of the shortest pattern, capped to allow for wrapped lines. */
   readonly #window: number;
-  /** By `sampleAt`: 1 where the window of a pattern has such a sample. */
+  /** Indexed by `sampleAt`. The value is 1 if that sample occurs in the window of a pattern. */
   readonly #samples = new Uint8Array(65_536);
-  /** By first two bytes: patterns that begin so, longest first; the flags spare most look-ups. */
+  /** Patterns indexed by their first two bytes, longest first. The flag arrays avoid most map lookups. */
   readonly #beginning = new Map<number, number[]>();
   readonly #begins = new Uint8Array(65_536);
   readonly #firstBytes = new Uint8Array(256);
-  /** Bytes that the longest match can take up. */
+  /** Maximum length of a match in bytes. */
   readonly #longest: number;
 
-  /** @param patterns at least one */
+  /** @param patterns must not be empty */
   constructor(patterns: readonly SearchPattern[]) {
     this.#patterns = patterns;
     this.#window = Math.min(LONGEST_WINDOW, ...patterns.map((pattern) => pattern.bytes.length));
@@ -46,7 +48,7 @@ export class MultiPatternSearch {
     for (const index of longestFirst(patterns)) this.#learn(index);
   }
 
-  /** The first match at `from` or later that lies wholly in the first `end` bytes; null when there is none. */
+  /** Returns the first match that is fully contained between `from` and `end`, or null if there is none. */
   find(bytes: Uint8Array, from: number, end: number): SearchMatch | null {
     const stride = this.#window - SAMPLE_BYTES + 1;
     const view = viewOf(bytes.subarray(0, end));
@@ -60,7 +62,10 @@ export class MultiPatternSearch {
     return null;
   }
 
-  /** The first position at `from` or later whose bytes, up to `end`, are the beginning of a pattern but not a whole one; `end` when there is none. */
+  /**
+   * Returns the first position from `from` where the bytes up to `end` are a proper prefix of a pattern, or `end` if
+   * there is none.
+   */
   unfinished(bytes: Uint8Array, from: number, end: number): number {
     for (let at = Math.max(from, end - this.#longest + 1); at < end - 1; at += 1) {
       const block = blockAt(bytes, at);
@@ -73,7 +78,7 @@ export class MultiPatternSearch {
     return end > from && this.#firstBytes[bytes[end - 1] ?? 0] === 1 ? end - 1 : end;
   }
 
-  /** Overwrites the patterns. */
+  /** Zeroes the patterns. */
   forget(): void {
     for (const pattern of this.#patterns) pattern.bytes.fill(0);
     this.#samples.fill(0);
@@ -100,14 +105,20 @@ export class MultiPatternSearch {
     return found;
   }
 
-  /** Without a line end in it: otherwise a match would depend on where the samples fall, and so on the chunks. */
+  /**
+   * The window must not contain a line break. Otherwise matches would depend on sample positions, and therefore on
+   * chunking.
+   */
   #hasWindow(bytes: Uint8Array, at: number, index: number): boolean {
     const pattern = this.#patterns[index]?.bytes;
     for (let offset = 0; offset < this.#window; offset += 1) if (pattern?.[offset] !== bytes[at + offset]) return false;
     return true;
   }
 
-  /** The bytes that the pattern takes up at `at`, or DIFFERENT, or CUT_OFF when all agree up to `end`. */
+  /**
+   * Returns the match length at `at`, DIFFERENT on a mismatch, or CUT_OFF if the input matches up to `end` but is
+   * incomplete.
+   */
   #compare(bytes: Uint8Array, at: number, end: number, index: number): number {
     const pattern = this.#patterns[index];
     if (pattern === undefined) return DIFFERENT;
@@ -122,14 +133,14 @@ export class MultiPatternSearch {
   }
 }
 
-/** -1 when there is none. Nearly all the time goes here, and V8 compiles the loop best where it stands alone. */
+/** Returns -1 if there is none. This is the hot loop, and V8 optimises it best as a separate function. */
 function nextKnownSample(known: Uint8Array, view: DataView, from: number, stride: number): number {
   const last = view.byteLength - SAMPLE_BYTES;
   for (let at = from; at <= last; at += stride) if (known[sampleAt(view, at)] === 1) return at;
   return -1;
 }
 
-/** Sixteen bits of the four bytes at a place, by Knuth's multiplicative hash. */
+/** Hashes the four bytes at `at` to 16 bits with Knuth's multiplicative hash. */
 function sampleAt(view: DataView, at: number): number {
   return Math.imul(view.getInt32(at, true), 0x9e3779b1) >>> 16;
 }
@@ -145,7 +156,7 @@ function viewOf(bytes: Uint8Array): DataView {
 const DIFFERENT = 0;
 const CUT_OFF = -1;
 
-/** Bytes of the line end at a place; a carriage return that is the last byte available counts as one, since more may come. */
+/** Returns the length of the line ending at `at`. A CR in the last available byte counts, because an LF may follow. */
 function lineEnd(bytes: Uint8Array, at: number, end: number): 0 | 1 | 2 {
   if (bytes[at] === 0x0a && at < end) return 1;
   if (bytes[at] !== 0x0d || at >= end) return 0;

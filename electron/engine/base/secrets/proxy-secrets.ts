@@ -1,4 +1,7 @@
-/** Names and passwords in the addresses of proxies: tools print such an address when they fail, so they are masked like any secret. */
+/**
+ * Extracts credentials from proxy URLs. Tools print these URLs in errors, so the credentials are masked like any other
+ * secret.
+ */
 import { proxyAddresses } from '../../../contract/network-environment.ts';
 import { attempt } from '../platform/attempt.ts';
 import { MIN_SECRET_BYTES } from './mask-forms.ts';
@@ -12,14 +15,17 @@ export function proxyPasswordSecrets(env: Readonly<Record<string, string | undef
   return store.all();
 }
 
-/** `http://kim:pa%40ss@proxy:3128`: name and password together, as they are sent in base64, and the password by itself; as written and as meant. */
+/**
+ * For `http://kim:pa%40ss@proxy:3128`, returns the user:password pair (which is sent as base64) and the password alone,
+ * both percent-encoded and decoded.
+ */
 function secretsOf(address: string): string[] {
   const written = /^(?:[a-z][a-z0-9+.-]*:\/\/)?([^/]+)@/iu.exec(address)?.[1];
   if (written === undefined) return [];
   const both = [written, decoded(written)];
   const passwords = both.flatMap((text) => (text.includes(':') ? [text.slice(text.indexOf(':') + 1)] : []));
   const long = [...both, ...passwords].filter((text) => Buffer.byteLength(text) >= MIN_SECRET_BYTES);
-  // A short pair is masked with the signs around it; by itself it would be part of ordinary words.
+  // A short pair could occur inside ordinary words, so it is masked together with its delimiters.
   return long.length > 0 ? long : [`//${written}@`].filter((text) => Buffer.byteLength(text) >= MIN_SECRET_BYTES);
 }
 

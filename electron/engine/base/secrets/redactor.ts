@@ -1,14 +1,14 @@
 /** Masks secrets in byte streams. */
 
-/** One stream's masking state: secrets split over chunks are found, so a few bytes may be held back until `end`. */
+/** Masking state of one stream. To find secrets that span chunks, it may buffer a few bytes until `end`. */
 export interface MaskedStream {
   push(bytes: Uint8Array): Uint8Array;
   end(): Uint8Array;
 }
 
 export interface Redactor {
-  /** A fresh stream; stdout and stderr need one each. */
+  /** Creates a new stream. stdout and stderr each need their own. */
   stream(): MaskedStream;
-  /** Masks a whole text, for argv, reasons and messages. */
+  /** Masks a complete string, such as an argument or an error message. */
   text(text: string): string;
 }

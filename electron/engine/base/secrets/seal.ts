@@ -1,6 +1,7 @@
 /**
- * The seed of a signing key, encrypted with AES-256-GCM. A passphrase becomes its key by scrypt (N = 2^17, r = 8, p = 1: about a
- * third of a second and 128 MB for each guess). Salt and nonce are new for every seal; binary fields are base64url.
+ * Encrypts the seed of a signing key with AES-256-GCM. The key is derived from a passphrase with scrypt (N = 2^17, r =
+ * 8, p = 1: about a third of a second and 128 MB per guess). Every encryption uses a fresh salt and nonce. Binary
+ * fields are base64url.
  */
 import { randomBytes, scrypt, createCipheriv, createDecipheriv } from 'node:crypto';
 import { z } from 'zod';
@@ -19,7 +20,7 @@ export const SealedKey = z.object({
 export type SealedKey = z.infer<typeof SealedKey>;
 type Sealed = Pick<SealedKey, 'nonce' | 'sealed'>;
 
-/** @param owner bound into the seal, so that one key cannot be put in the place of another */
+/** @param owner authenticated as associated data, so one encrypted key cannot be swapped for another */
 export async function sealWithPassphrase(seed: Uint8Array, passphrase: Uint8Array, owner: string): Promise<SealedKey> {
   const salt = randomBytes(16);
   const [typed = Buffer.alloc(0)] = passphraseSpellings(passphrase, 'NFKC');
@@ -32,7 +33,7 @@ export async function sealWithPassphrase(seed: Uint8Array, passphrase: Uint8Arra
   }
 }
 
-/** The seed, or null when the passphrase is wrong. */
+/** Returns the seed, or null if the passphrase is wrong. */
 export async function openWithPassphrase(
   key: SealedKey,
   passphrase: Uint8Array,
@@ -52,7 +53,7 @@ export async function openWithPassphrase(
   }
 }
 
-/** 32 bytes. */
+/** Derives a 32-byte key. */
 export function scryptKey(password: Uint8Array, salt: Uint8Array, cost = COST): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     scrypt(password, salt, 32, cost, (error, key) => (error === null ? resolve(key) : reject(error)));
@@ -66,7 +67,7 @@ export function sealWithKey(seed: Uint8Array, key: Uint8Array, owner: string): S
   return { nonce: nonce.toString('base64url'), sealed: sealed.toString('base64url') };
 }
 
-/** Null when the key is another, or a bit was changed. */
+/** Returns null if the key is wrong or the ciphertext was modified. */
 export function openWithKey({ nonce, sealed }: Sealed, key: Uint8Array, owner: string): Buffer | null {
   const [bytes, start] = [Buffer.from(sealed, 'base64url'), Buffer.from(nonce, 'base64url')];
   if (bytes.length !== 32 + TAG_BYTES || start.length !== 12) return null;

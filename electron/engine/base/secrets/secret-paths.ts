@@ -1,2 +1,5 @@
-/** The files in which this process holds a secret for a program right now. Only these are ever sent along to another host. */
+/**
+ * Paths of the secret files that this process currently provides to programs. Only these files are ever forwarded to a
+ * remote host.
+ */
 export const secretPaths = new Set<string>();

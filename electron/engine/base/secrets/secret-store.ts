@@ -1,9 +1,9 @@
-/** Secrets in memory, by name; overwritten with zeros when they are forgotten. */
+/** In-memory secret store, keyed by name. Secrets are zeroed when they are removed. */
 import { EngineError } from '../../../contract/errors.ts';
 import { refuseShortSecret } from './create-redactor.ts';
 import type { SecretHandle, SecretStore } from './secret.ts';
 
-/** The store takes the bytes over: it holds a copy and overwrites what it was given. */
+/** The store takes ownership of a secret: it copies the bytes and zeroes the caller's buffer. */
 export function createSecretStore(): SecretStore {
   const handles = new Map<string, SecretHandle>();
   return {
@@ -28,8 +28,8 @@ export function createSecretStore(): SecretStore {
 }
 
 /**
- * JavaScript cannot lock memory or promise that no copy is left elsewhere; what is ours is one buffer outside the pool,
- * which no log or dump of an object shows.
+ * JavaScript cannot lock memory or rule out other copies. As a best effort, the secret is kept in one unpooled buffer
+ * that does not appear when the handle is logged or inspected.
  */
 function holdSecret(name: string, given: Uint8Array, source: string, mayUseEnv: boolean): SecretHandle {
   const held = Buffer.alloc(given.length);
@@ -55,7 +55,7 @@ function holdSecret(name: string, given: Uint8Array, source: string, mayUseEnv: 
   };
 }
 
-/** A store of its own with the same secrets; the caller forgets it. */
+/** Returns an independent copy of the store. The caller must clear it with `forgetAll`. */
 export function copySecrets(store: SecretStore): SecretStore {
   const copy = createSecretStore();
   for (const { name, bytes, source, mayUseEnv } of store.all())

@@ -1,15 +1,15 @@
-/** A secret in memory. Handles are passed about, never values. */
+/** A secret in memory. Pass the handle around, never the value. */
 
 export interface SecretHandle {
   readonly name: string;
-  readonly length: number; // bytes
-  /** Where it came from, for the record: "file /media/kit/key", "prompt". Never the value. */
+  readonly length: number; // In bytes.
+  /** Origin for the audit log, such as "file /media/kit/key" or "prompt". It never contains the value. */
   readonly source: string;
-  /** Whether it may be put in a tool's environment: an escrowed key may not. */
+  /** Whether the secret may be passed in an environment variable. False for an escrowed key. */
   readonly mayUseEnv: boolean;
-  /** The live bytes; do not keep or copy them beyond the call. */
+  /** Returns the underlying buffer. Do not retain or copy it. */
   bytes(): Uint8Array;
-  /** Overwrites the bytes with zeros; afterwards `bytes()` throws. */
+  /** Zeroes the secret. `bytes()` throws afterwards. */
   forget(): void;
 }
 
@@ -18,7 +18,7 @@ export interface SecretStore {
   put(name: string, bytes: Uint8Array, source: string, options?: { mayUseEnv?: boolean }): SecretHandle;
   get(name: string): SecretHandle | null;
   all(): SecretHandle[];
-  /** Does nothing when there is none of that name. */
+  /** Does nothing if the name is unknown. */
   forget(name: string): void;
   forgetAll(): void;
 }

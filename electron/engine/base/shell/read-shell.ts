@@ -1,25 +1,28 @@
-/** The commands in a shell script, in the order in which they are written. Nothing is ever run. */
+/** Extracts the commands from a shell script in source order, without executing anything. */
 import { type Command, forEachChild, parse, type Redirection, type SyntaxNode, type Word, type WordPart } from 'unbash';
 import { attempt } from '../platform/attempt.ts';
 
 export interface ShellCommand {
-  /** Without quotes. Assignments before the program are among them. */
+  /** The argv with quotes removed, including any leading variable assignments. */
   words: string[];
-  /** The file to which `>` sends its output, or that of its pipe. */
+  /** The file that the command or its pipeline redirects to with `>`. */
   output: string | null;
-  /** The text that it or its pipe reads from a here-document or from `echo`. */
+  /** The text that the command or its pipeline reads from a here-document or `echo`. */
   input: string | null;
-  /** `nested`: inside `$( )` or a here-document, which a shell may read later. `guessed`: in text that is not valid shell. */
+  /**
+   * `nested` is inside `$( )` or a here-document that a shell may execute later. `guessed` is in text that is not valid
+   * shell.
+   */
   found: 'written' | 'nested' | 'guessed';
 }
 
-/** What stands in a word for `$NAME`, `$(command)` or a pattern. */
+/** Returns the replacement for `$NAME`, `$(command)` or a glob within a word. */
 export type Expand = (part: WordPart) => string;
 type Surroundings = Omit<ShellCommand, 'words'> & { expand: Expand };
 
 /**
- * One by one, so that what a command teaches the caller counts for the next. Text that is not valid shell is never passed
- * over: every piece of it that could be a command is given as `guessed`.
+ * Yields commands lazily, so what the caller learns from one command can affect the next. Invalid shell syntax is never
+ * skipped: every fragment that could be a command is yielded as `guessed`.
  */
 export function* readShell(script: string, expand: Expand = ({ text }) => text): Generator<ShellCommand> {
   const tree = attempt(() => parse(script));
@@ -81,7 +84,10 @@ function spell(node: Command['args'][number] | Word | WordPart, expand: Expand):
     : expand(node);
 }
 
-/** For text in another language, or with a fault: a command may begin after any operator, also inside quotes. */
+/**
+ * Fallback for invalid shell or another language. Assumes that a command can start after any operator, even inside
+ * quotes.
+ */
 export function guessCommands(text: string): ShellCommand[] {
   return text.split(/[\n;&|`]|\$\(/u).map((piece) => {
     const words = [...piece.matchAll(/"([^"]*)"|'([^']*)'|[^\s"'()]+/gu)].map(

@@ -1,8 +1,9 @@
 /**
- * C2SP signed notes: text, an empty line, then `— NAME BASE64(KEYID‖SIGNATURE)` lines.
+ * C2SP signed notes: the text, an empty line, then `— NAME BASE64(KEYID‖SIGNATURE)` lines.
  *
- * Sources: https://c2sp.org/signed-note (Ed25519, key type 0x01) and https://c2sp.org/tlog-cosignature (key type 0x04,
- * a timestamped signature). The one signature format of the record: checkpoints, manifests, approvals, trust.
+ * See https://c2sp.org/signed-note (Ed25519, key type 0x01) and https://c2sp.org/tlog-cosignature (key type 0x04, a
+ * timestamped signature). The audit log uses this format for all signatures: checkpoints, manifests, approvals and
+ * trust statements.
  */
 import { EngineError } from '../../../contract/errors.ts';
 import {
@@ -15,27 +16,27 @@ import {
   type KeyObject,
 } from 'node:crypto';
 
-/** What a key signs: a plain note, or a note with the time at which its holder saw it. */
+/** A key signs either the note alone, or the note and the time at which the signer saw it. */
 type KeyType = 'ed25519' | 'cosignature/v1';
 
 const TYPE_BYTE: Readonly<Record<KeyType, number>> = { ed25519: 0x01, 'cosignature/v1': 0x04 };
 const PKCS8_PREFIX = Buffer.from('302e020100300506032b657004220420', 'hex');
 const SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex');
 const DASH = '\u2014 ';
-/** More lines than that are an attack on our patience, not a note. */
+/** Limits the work that a malicious note can cause. */
 const MAX_SIGNATURES = 100;
 const MAX_NOTE_BYTES = 16 * 1024 * 1024;
 
 /** Holds a private key in memory. */
 export interface Signer {
   readonly name: string;
-  /** Eight hex digits. */
+  /** Key ID as eight hex digits. */
   readonly keyId: string;
-  /** `name+keyid+base64`, what a verifier needs. */
+  /** Verifier key in the form `name+keyid+base64`. */
   readonly vkey: string;
-  /** The same key as a timestamping cosigner. */
+  /** Verifier key for timestamped cosignatures by the same key. */
   readonly cosignerVkey: string;
-  /** 64 bytes of Ed25519 signature over `message`. */
+  /** Returns the 64-byte Ed25519 signature of `message`. */
   sign(message: Uint8Array): Uint8Array;
 }
 
@@ -44,13 +45,13 @@ export interface Verifier {
   readonly keyId: string;
   readonly type: KeyType;
   readonly vkey: string;
-  /** 32 bytes in hex. */
+  /** The 32-byte public key, hex-encoded. */
   readonly publicKey: string;
-  /** Null when `signature` (without the key id) is not this key's over `text`. */
+  /** Returns null if `signature` (without the key ID) is not a valid signature of `text` by this key. */
   verify(text: string, signature: Uint8Array): { time: number | null } | null;
 }
 
-/** A known key whose signature holds; `time` in seconds since 1970 for a cosignature, else null. */
+/** A valid signature by a known key. `time` is Unix time in seconds for a cosignature, and null otherwise. */
 export interface NoteSignature {
   name: string;
   keyId: string;
@@ -73,7 +74,7 @@ function refuse(message: string, hint = 'Get an unchanged copy of the file.'): n
   throw new EngineError('refused', message, { hint });
 }
 
-/** Whether `name` may name a key: no spaces, no `+`, nothing invisible. */
+/** Returns true if `name` is a valid key name: no whitespace, `+` or invisible characters. */
 export function isKeyName(name: string): boolean {
   return name.length > 0 && !/[\s+\p{Cc}\p{Cf}\p{Cs}]/u.test(name);
 }
@@ -99,23 +100,26 @@ function vkeyOf(name: string, type: KeyType, publicKey: Uint8Array): string {
   return `${name}+${keyIdOf(name, type, publicKey)}+${Buffer.concat([Uint8Array.of(TYPE_BYTE[type]), publicKey]).toString('base64')}`;
 }
 
-/** The same key as a timestamping cosigner: what a laptop or a person is known by as a witness. @param publicKey 32 bytes */
+/**
+ * Returns the cosignature verifier key, which identifies a laptop or person as a witness.
+ * @param publicKey the 32-byte public key
+ */
 export function cosignerVkey(name: string, publicKey: Uint8Array): string {
   return vkeyOf(name, 'cosignature/v1', publicKey);
 }
 
-/** Base64 of exactly one spelling: a flipped padding bit is an error, not the same bytes. */
+/** Accepts only canonical base64, so a flipped padding bit is an error instead of decoding to the same bytes. */
 function decodeBase64(text: string): Buffer | null {
   const bytes = Buffer.from(text, 'base64');
   return bytes.toString('base64') === text ? bytes : null;
 }
 
-/** 32 fresh secret bytes, the private half of a key. */
+/** Generates a random 32-byte private key seed. */
 export function generateSeed(): Uint8Array {
   return randomBytes(32);
 }
 
-/** @param seed 32 bytes, as RFC 8032 names the private key */
+/** @param seed the 32-byte private key, as defined in RFC 8032 */
 export function signerFromSeed(name: string, seed: Uint8Array): Signer {
   requireKeyName(name);
   if (seed.length !== 32) refuse('A signing key holds 32 bytes.');
@@ -134,13 +138,16 @@ export function generateSigner(name: string): Signer {
   return signerFromSeed(name, generateSeed());
 }
 
-/** The key file format of Go's `note` package: `PRIVATE+KEY+name+keyid+base64(0x01‖seed)`. */
+/** Uses the key file format of Go's `note` package: `PRIVATE+KEY+name+keyid+base64(0x01‖seed)`. */
 export function formatSigningKey(name: string, seed: Uint8Array): string {
   const { keyId } = signerFromSeed(name, seed);
   return `PRIVATE+KEY+${name}+${keyId}+${Buffer.concat([Uint8Array.of(TYPE_BYTE.ed25519), seed]).toString('base64')}`;
 }
 
-/** Reads what `formatSigningKey` wrote. EngineError `refused` otherwise; the message never holds the key. */
+/**
+ * Parses the output of `formatSigningKey`.
+ * @throws EngineError `refused` if the text is invalid. The message never contains the key.
+ */
 export function parseSigningKey(text: string): Signer {
   const match = /^PRIVATE\+KEY\+([^+]+)\+([0-9a-f]{8})\+(\S+)$/u.exec(text.trim());
   const [, name, keyId, encoded] = match ?? [];
@@ -153,7 +160,10 @@ export function parseSigningKey(text: string): Signer {
   return signer;
 }
 
-/** @param vkey `name+keyid+base64`, Ed25519 or cosignature/v1. EngineError `refused` when malformed or when the id does not match. */
+/**
+ * @param vkey `name+keyid+base64`, of type Ed25519 or cosignature/v1
+ * @throws EngineError `refused` if the key is malformed or its ID does not match
+ */
 export function parseVerifier(vkey: string): Verifier {
   const match = /^([^+]+)\+([0-9a-f]{8})\+(\S+)$/u.exec(vkey.trim());
   const [, name, keyId, encoded] = match ?? [];
@@ -203,7 +213,7 @@ function cosignedMessage(text: string, seconds: bigint): Buffer {
 
 function requireText(text: string): void {
   if (!text.endsWith('\n')) refuse('The text of a note must end with a newline.');
-  // Spelled by property: newline is the one control character that a note may hold.
+  // Newline is the only control character that a note may contain.
   if (/[^\P{Cc}\n]|\p{Cs}/u.test(text)) refuse('The text of a note contains control characters.');
 }
 
@@ -211,7 +221,10 @@ function signatureLine(name: string, keyId: string, signature: Uint8Array): stri
   return `${DASH}${name} ${Buffer.concat([Buffer.from(keyId, 'hex'), signature]).toString('base64')}\n`;
 }
 
-/** @param text ends with a newline, no other control characters. EngineError `refused` otherwise. */
+/**
+ * @param text must end with a newline and contain no other control characters
+ * @throws EngineError `refused` if the text is invalid
+ */
 export function signNote(text: string, signers: readonly Signer[]): string {
   requireText(text);
   if (signers.length === 0) refuse('A note needs at least one signature.');
@@ -219,7 +232,10 @@ export function signNote(text: string, signers: readonly Signer[]): string {
   return `${text}\n${signers.map((signer) => signatureLine(signer.name, signer.keyId, signer.sign(message))).join('')}`;
 }
 
-/** Adds a witness's timestamped signature to a note. @param seconds since 1970 */
+/**
+ * Adds a witness's timestamped signature to a note.
+ * @param seconds Unix time
+ */
 export function cosignNote(note: string, signer: Signer, seconds: number): string {
   const { text } = splitNote(note);
   const time = Buffer.alloc(8);
@@ -238,7 +254,10 @@ function parseLine(line: string): SignatureLine {
   return { name, keyId: bytes.toString('hex', 0, 4), signature: bytes.subarray(4) };
 }
 
-/** Text and signature lines as they stand, nothing verified. EngineError `refused` when malformed. */
+/**
+ * Splits a note into its text and signature lines without verifying them.
+ * @throws EngineError `refused` if the note is malformed
+ */
 export function splitNote(note: string): { text: string; lines: SignatureLine[] } {
   if (note.length > MAX_NOTE_BYTES) refuse('The note is too large.');
   const split = note.lastIndexOf('\n\n');
@@ -269,11 +288,11 @@ function indexVerifiers(verifiers: readonly Verifier[]): Map<string, Verifier> {
 }
 
 /**
- * Checks a note against known keys. Signatures of unknown keys are ignored; one wrong signature of a known key refuses
- * the note, whatever the others say.
+ * Verifies a note against known keys. Signatures by unknown keys are ignored. A single invalid signature by a known key
+ * rejects the note, even if the others are valid.
  *
- * @param options.require how many different keys (not names) must have signed; default 1
- * @throws EngineError `refused` when malformed, wrongly signed, or signed by too few
+ * @param options.require number of distinct keys (not names) that must have signed; defaults to 1
+ * @throws EngineError `refused` if the note is malformed, has an invalid signature or has too few signatures
  */
 export function openNote(
   note: string | Uint8Array,
@@ -323,7 +342,7 @@ function decodeText(bytes: Uint8Array): string {
   }
 }
 
-/** A name as it can stand in a note. */
+/** Sanitises a name for use on a single line of a note. */
 export function toNoteLine(name: string): string {
   return name.replace(/[\p{Cc}\p{Cs}\u2028\u2029]+/gu, ' ').trim();
 }

@@ -1,4 +1,4 @@
-/** Keeps the beginning of a stream in memory, in one buffer: a million tiny chunks cost no more than their bytes. */
+/** Captures the start of a stream in a single buffer, so many small chunks add no memory overhead. */
 import type { CapturedText } from './tool.ts';
 
 export class CapturedBytes {
@@ -20,7 +20,7 @@ export class CapturedBytes {
     this.#size += kept.length;
   }
 
-  /** Invalid UTF-8 reads as U+FFFD. */
+  /** Invalid UTF-8 is decoded as U+FFFD. */
   text(): CapturedText {
     return { text: this.#buffer.toString('utf8', 0, this.#size), truncated: this.#truncated };
   }

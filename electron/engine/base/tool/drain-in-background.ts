@@ -1,9 +1,9 @@
-/** For a program that outlives this process: without a reader, its next line would end it (SIGPIPE). */
+/** Drains the output of a program that outlives this process. Without a reader, its next write would raise SIGPIPE. */
 import { spawn } from 'node:child_process';
 import { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
 
-/** Hands the pipe to a `cat` that throws away what comes and ends with the program; this process reads it no more. */
+/** Passes the pipe to a `cat` that discards the output and exits with the program. This process stops reading it. */
 export function drainInBackground(stream: Readable): void {
   if (!(stream instanceof Socket) || stream.destroyed || process.platform === 'win32') return;
   stream.pause();
@@ -13,7 +13,7 @@ export function drainInBackground(stream: Readable): void {
     cwd: '/',
     env: { PATH: process.env['PATH'] },
   });
-  reader.on('error', () => undefined); // without a `cat` the program goes on until it prints something
+  reader.on('error', () => undefined); // Without `cat`, the program runs until its next write.
   reader.unref();
   stream.destroy();
 }

@@ -1,4 +1,7 @@
-/** Ends the programs of a run when Blackstart is killed. SIGKILL cannot be handled, so a shell waits for the end of a pipe. */
+/**
+ * Terminates a run's programs if Blackstart is killed. SIGKILL cannot be caught, so a watchdog shell waits for EOF on a
+ * pipe.
+ */
 import { spawn } from 'node:child_process';
 import { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
@@ -6,8 +9,9 @@ import { MARKER_NAME } from './processes-without-proc.ts';
 import type { RunTool } from './tool.ts';
 
 /**
- * Each line lists what is running, separated by tabs: `-GROUP` for a process group, and `NAME=MARKER` for processes that have
- * left their group, which only Linux can find. `$0` is a process whose survival cancels the clean-up, or `none`.
+ * Each input line is a tab-separated list of what is running: `-GROUP` for a process group, and `NAME=MARKER` for
+ * processes that have left their group (Linux only). `$0` is a PID, or `none`. If that process is still alive, the
+ * cleanup is cancelled.
  */
 const WAIT_AND_END = `while IFS= read -r line; do running=$line; done
 [ -n "$running" ] || exit
@@ -29,9 +33,10 @@ for name in TERM CONT 0 0 0 0 KILL; do
 done`;
 
 /**
- * Background services and interactive terminals are left alone, since they may outlive a run. On Windows, the job object of
- * Node already ends the programs.
- * @param shellPid the window's main process. While it is alive, only the engine has crashed, and the programs continue.
+ * Background services and interactive terminals are not killed, because they may outlive a run. On Windows, Node's job
+ * object already terminates the programs.
+ * @param shellPid PID of the Electron main process. If it is still alive, only the engine has crashed and the programs
+ * keep running.
  */
 export function endingWhenKilled(runTool: RunTool, shellPid?: number): RunTool {
   if (process.platform === 'win32') return runTool;
@@ -50,7 +55,7 @@ export function endingWhenKilled(runTool: RunTool, shellPid?: number): RunTool {
       return await runTool({
         ...request,
         onSpawn(started) {
-          // The last stage of a pipeline is ended first. Otherwise it could take a truncated input for a complete one.
+          // Kill the last stage of a pipeline first. Otherwise it could mistake truncated input for complete input.
           targets.unshift(`-${started.pid}`);
           report();
           request.onSpawn?.(started);

@@ -1,20 +1,20 @@
-/** The environment of tools: a short list of inherited variables, and nothing that loads foreign code into a tool. */
+/** Builds the environment for tools from a short allowlist, excluding variables that can inject code. */
 import { EngineError } from '../../../contract/errors.ts';
 import { isNetworkVariable } from '../../../contract/network-environment.ts';
 import { pathRules } from '../platform/paths.ts';
 
-/** Every tool gets these and the ways to the network, as far as they are set; `env_pass` of the runbook adds to them. */
+/** Every tool inherits these and the network settings, if set. The runbook's `env_pass` extends the list. */
 const INHERITED = ['PATH', 'HOME', 'USER', 'LANG', 'TZ', 'TMPDIR', 'TERM'];
 const INHERITED_PREFIX = 'LC_';
-/** Without these, Windows programs do not start, or do not find their settings. */
+/** Windows programs need these to start and to find their settings. */
 const INHERITED_WINDOWS = [
   ...['SYSTEMROOT', 'SYSTEMDRIVE', 'WINDIR', 'COMSPEC', 'PATHEXT', 'TEMP', 'TMP', 'PROGRAMDATA', 'PROGRAMFILES'],
   ...['USERNAME', 'USERPROFILE', 'HOMEDRIVE', 'HOMEPATH', 'APPDATA', 'LOCALAPPDATA'],
 ];
-/** An app that is opened in the Finder has only the system's folders on its PATH. */
+/** An app launched from Finder has only the system folders on its PATH. */
 const HOMEBREW_FOLDERS = ['/opt/homebrew/bin', '/usr/local/bin'];
 
-/** Variables with which a loader, a shell or a language runtime runs code before the tool's own. */
+/** Variables that make a loader, shell or language runtime execute code before the tool starts. */
 const CODE_LOADING = [
   /^LD_/u,
   /^DYLD_/u,
@@ -39,15 +39,14 @@ const CODE_LOADING = [
   /^GIT_(?:SSH|SSH_COMMAND|EXEC_PATH|PAGER|EDITOR|EXTERNAL_DIFF|CONFIG.*)$/u,
 ];
 
-/** Whether a variable of that name can make a tool run foreign code. */
 export function canInjectCode(name: string): boolean {
   return CODE_LOADING.some((pattern) => pattern.test(name.toUpperCase()));
 }
 
 /**
- * What a tool inherits from `processEnv`; a step's own `env` comes on top.
- * @param envPass further names, from the runbook's `env_pass`
- * @throws EngineError `refused` when `envPass` names a variable that can load foreign code
+ * Returns the variables that a tool inherits from `processEnv`. A step's `env` is applied on top.
+ * @param envPass additional names from the runbook's `env_pass`
+ * @throws EngineError `refused` if `envPass` includes a variable that can inject code
  */
 export function toolEnvironment(
   processEnv: Readonly<Record<string, string | undefined>>,
@@ -78,15 +77,15 @@ export function toolEnvironment(
   return environment;
 }
 
-/** On macOS, the PATH with Homebrew's folders at its end. */
+/** Appends the Homebrew folders to the PATH on macOS. */
 export function withHomebrew(path: string, platform: NodeJS.Platform = process.platform): string {
   return platform === 'darwin' ? [...new Set([...path.split(':'), ...HOMEBREW_FOLDERS])].join(':') : path;
 }
 
-/** The absolute folders of a PATH in order; an empty or relative entry and `cwd` itself are left out. */
+/** Returns the absolute folders of a PATH in order. Empty entries, relative entries and `cwd` are skipped. */
 export function pathFolders(path: string, cwd: string, platform: NodeJS.Platform = process.platform): string[] {
   const rules = pathRules(platform);
-  return (platform === 'win32' ? path.replaceAll('"', '') : path) // Windows allows quotes around a folder
+  return (platform === 'win32' ? path.replaceAll('"', '') : path) // Windows allows quoted PATH entries.
     .split(rules.delimiter)
     .filter((folder) => rules.isAbsolute(folder) && rules.relative(folder, cwd) !== '');
 }

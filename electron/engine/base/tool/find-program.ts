@@ -1,17 +1,17 @@
-/** Which file a program's name in an argv stands for. */
+/** Resolves the program name in an argv to an executable file. */
 import { accessSync, constants } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 import { isFile } from '../files/file-access.ts';
 import { attempt } from '../platform/attempt.ts';
 import { pathFolders } from './environment.ts';
 
-/** `searched`: the folders of the PATH, when none of them has a file of that name. */
+/** `searched` lists the PATH folders if the program was not found in any of them. */
 export type FoundProgram = { path: string } | { problem: string; searched?: string[] };
 
 /**
- * A bare name is looked up on the PATH of `env` alone, never in `cwd`. A name with a slash is a path and is taken as it is.
- * Windows batch files are refused: they hand their arguments to a shell, which reads `&` and `%` in them.
- * @returns `path` absolute, or `problem` in words for the operator
+ * Looks up a bare name only on the PATH in `env`, never in `cwd`. A name that contains a slash is used as a path.
+ * Windows batch files are rejected, because they pass their arguments to a shell that interprets `&` and `%`.
+ * @returns the absolute `path`, or a `problem` message for the operator
  */
 export function findProgram(
   name: string,
@@ -54,7 +54,7 @@ function onPath(
   return { problem: `${name} was not found: ${where}. Install it, or write its whole path.`, searched };
 }
 
-/** Windows starts only these files itself; any other would be handed to a shell. */
+/** Windows can execute only these file types directly. Anything else would go through a shell. */
 function endingsOf(name: string, platform: NodeJS.Platform): string[] {
   return platform === 'win32' && !/\.(?:exe|com)$/iu.test(name) ? ['.exe', '.com'] : [''];
 }
@@ -63,7 +63,7 @@ function noWindowsProgram(name: string): string {
   return `${name} is not a Windows program (.exe). If it is a script, write its interpreter before it, such as bash or python.`;
 }
 
-/** Null when there is nothing at `path`; a file that may not be run is a problem worth telling. */
+/** Returns null if `path` is not a file, and a problem if the file is not executable. */
 function judge(path: string): FoundProgram | null {
   if (!isReachableFile(path)) return null;
   try {
@@ -81,14 +81,14 @@ function batchFile(name: string): string {
 }
 
 /**
- * For who asks only whether a program is there.
- * @param env its PATH is searched, never this process's own
- * @returns absolute path, or null when there is no such program
+ * Simplified lookup for callers that only need to know whether a program exists.
+ * @param env provides the PATH to search; the PATH of this process is never used
+ * @returns the absolute path, or null if the program is not found
  */
 export function findProgramPath(name: string, env: Readonly<Record<string, string>>): string | null {
   const found = findProgram(name, env, env['HOME'] ?? '/');
   return 'path' in found ? found.path : null;
 }
 
-/** A folder of the PATH that may not be entered is passed over, as a shell does. */
+/** Inaccessible PATH folders are skipped, as in a shell. */
 const isReachableFile = (path: string): boolean => attempt(() => isFile(path)) === true;

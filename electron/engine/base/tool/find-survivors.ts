@@ -1,12 +1,14 @@
-/** Finds and ends the processes that a step left behind, no matter who their parent is by now. */
+/** Finds and kills a step's leftover processes, even if they have been reparented. */
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { livingProcesses, readMarker, readProcess, type ProcessEntry } from './process-table.ts';
 import { attempt } from '../platform/attempt.ts';
 
-/** What is known of a step's processes: from the journal after a crash, from memory while it runs. */
+/**
+ * Identifies a step's processes. The data comes from memory while the step runs, and from the journal after a crash.
+ */
 export interface StepTrace {
-  /** Processes that the step started since this boot, with their recorded start time; a reused pid is told apart by it. */
+  /** Processes that the step started since the last boot. The start time is used to detect PID reuse. */
   processes: readonly { pid: number; startTime: string | null }[];
   /** `RUN/STEP/ATTEMPT`, or a prefix of it that ends in `/`. */
   marker: string;
@@ -19,9 +21,9 @@ export interface Survivor {
 }
 
 /**
- * Living processes of a step: those recorded, everything in their sessions, process groups and below them, and every
- * process that carries the marker. A child that has both left its session and been started with an emptied environment
- * is not found once its parent has ended. On Windows the list is empty.
+ * Returns a step's live processes: the recorded ones, their descendants, the members of their sessions and process
+ * groups, and any process with the marker. A child that left its session and was started with an empty environment
+ * cannot be found after its parent exits. On Windows, the list is always empty.
  */
 export function findSurvivors(trace: StepTrace): Survivor[] {
   const living = livingProcesses();
@@ -47,9 +49,9 @@ export function findSurvivors(trace: StepTrace): Survivor[] {
 }
 
 /**
- * TERM to all, then KILL to what is left after `graceMs`, until none lives.
- * @param find asked again and again, since a dying tree can still fork
- * @returns pids that outlived even that, for example in an uninterruptible read of a dead disk
+ * Sends SIGTERM to all processes, then SIGKILL to any that remain after `graceMs`, until none is left.
+ * @param find called repeatedly, because a terminating process tree can still fork
+ * @returns the PIDs that survived, for example in an uninterruptible read from a failed disk
  */
 export async function killSurvivors(find: () => Survivor[], graceMs = 5_000, lastMs = 3_000): Promise<number[]> {
   const start = performance.now();
@@ -69,7 +71,7 @@ export async function killSurvivors(find: () => Survivor[], graceMs = 5_000, las
   }
 }
 
-/** A stopped process takes a TERM only once it goes on. */
+/** A stopped process handles SIGTERM only after SIGCONT. */
 function terminate(survivor: Survivor): void {
   signal(survivor, 'SIGTERM');
   signal(survivor, 'SIGCONT');
@@ -80,7 +82,7 @@ function signal(survivor: Survivor, name: NodeJS.Signals): void {
   try {
     process.kill(survivor.pid, name);
   } catch {
-    // It has ended in between, or is another user's: the next look tells.
+    // The process has already exited or belongs to another user. The next scan shows which.
   }
 }
 
@@ -94,7 +96,10 @@ function isSame(known: StepTrace['processes'][number], living: readonly ProcessE
   );
 }
 
-/** A group keeps its number after its leader has ended, so the leader's absence proves nothing; another process at its pid does. */
+/**
+ * A process group keeps its ID after the leader exits, so only a different process with the leader's PID indicates
+ * reuse.
+ */
 function isReused(known: StepTrace['processes'][number], living: readonly ProcessEntry[]): boolean {
   return living.some((entry) => entry.pid === known.pid) && !isSame(known, living);
 }
@@ -112,8 +117,8 @@ function addDescendants(found: Set<number>, living: readonly ProcessEntry[]): vo
 }
 
 /**
- * The name of the program that a process runs, as the system knows it (at most 15 bytes), without its arguments, which may
- * hold what nobody should read. Null when the process has ended, or where the system does not say.
+ * Returns the kernel's name for a process (at most 15 bytes). Arguments are omitted, because they may contain secrets.
+ * Returns null if the process has exited or the platform does not provide the name.
  */
 export function programNameOfProcess(pid: number): string | null {
   return attempt(() => readFileSync(`/proc/${pid}/comm`, 'utf8').trim());

@@ -1,4 +1,4 @@
-/** Where the parts of this installation lie; the same relative places in a checkout, a build and a package. */
+/** Locates the parts of this installation. The relative layout is the same in a checkout, a build and a package. */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -7,15 +7,15 @@ import { isCheckout } from '../platform/checkout.ts';
 import type { RunTool } from './tool.ts';
 
 export interface Installation {
-  /** `app`: from a package of the system, or a copy of one. `npm`: from npm, without Electron of its own. */
+  /** `app` is an OS package or a copy of one. `npm` is an npm installation, which does not bundle Electron. */
   kind: 'checkout' | 'app' | 'npm';
-  /** The folder with `build/` and `runbooks/`. */
+  /** The folder that contains `build/` and `runbooks/`. */
   root: string;
-  /** The bundled runbooks. */
+  /** Folder of the bundled runbooks. */
   runbooks: string;
-  /** The program that `{{blackstart}}` names. */
+  /** The executable that `{{blackstart}}` expands to. */
   launcher: string;
-  /** A Node that runs our own child processes; Electron's executable cannot. */
+  /** Node binary for Blackstart's child processes. Electron's executable cannot be used for them. */
   node: string;
 }
 
@@ -23,7 +23,7 @@ export function findInstallation(
   node: string = process.execPath,
   platform: NodeJS.Platform = process.platform,
 ): Installation {
-  // Each place is written out: the bundler moves only what it can read.
+  // Each URL must be a literal, because the bundler only rewrites paths that it can resolve statically.
   const launcher =
     platform === 'win32'
       ? new URL('../../../cli/blackstart.cmd', import.meta.url)
@@ -39,8 +39,8 @@ export function kindOfInstallation(root: string): Installation['kind'] {
 }
 
 /**
- * Steps may not run batch files, since Windows hands their arguments to a shell. Our own launcher there is one, so a step that
- * names it is started as what the launcher starts: Node with the command line's program.
+ * Steps cannot run batch files, because Windows passes their arguments to a shell. Blackstart's Windows launcher is a
+ * batch file, so calls to it are rewritten to run Node with the CLI script directly.
  */
 export function withNodeLauncher(
   runTool: RunTool,
@@ -57,12 +57,12 @@ export function withNodeLauncher(
     });
 }
 
-/** First line of the signed list of everything in a package. */
+/** First line of a package's signed manifest. */
 const PACKAGE_HEADER = 'blackstart/bundle/v1\n';
-/** The list lies at the top of the package, a few folders above the program. */
+/** The manifest is in the package root, a few levels above the program. */
 const FOLDERS_UP = 7;
 
-/** SHA-256 of the signed list of the package that this program came in; null when it runs from its source. */
+/** Returns the SHA-256 of this package's signed manifest, or null when running from source. */
 export function packageDigest(from: string = fileURLToPath(import.meta.url)): string | null {
   let folder = dirname(from);
   for (let up = 0; up < FOLDERS_UP; up += 1, folder = dirname(folder)) {

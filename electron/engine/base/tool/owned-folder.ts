@@ -1,20 +1,25 @@
-/** Folders that live no longer than the process that made them; after a crash the next one removes them. */
+/**
+ * Folders that are tied to the lifetime of the process that created them. After a crash, the next process removes them.
+ */
 import { lstatSync, mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isFolder } from '../files/file-access.ts';
 import { isLiving, startTimeOf } from './process-table.ts';
 
-/** Makes a folder of mode 0700. Its name tells its owner: `PREFIX-PID-STARTTIME-RANDOM`. */
+/** Creates a folder with mode 0700. The name identifies the owning process: `PREFIX-PID-STARTTIME-RANDOM`. */
 export function makeOwnedFolder(parent: string, prefix: string): string {
   return mkdtempSync(join(parent, `${prefix}-${ownedFolderMark()}-`));
 }
 
-/** Only Linux compares the start time. On macOS it would bring the path of gpg's socket close to its limit. */
+/** The start time is used only on Linux. On macOS it would bring gpg's socket path close to the length limit. */
 export function ownedFolderMark(): string {
   return `${process.pid}-${(process.platform === 'linux' ? startTimeOf(process.pid) : null) ?? '0'}`;
 }
 
-/** Folders of this user below `parent` whose owner no longer lives (as `isLiving` has it). In a folder that everybody may write to, a name alone proves nothing. */
+/**
+ * Lists the folders under `parent` whose owning process has exited (see `isLiving`). They must belong to the current
+ * user, because a name cannot be trusted in a world-writable folder.
+ */
 export function orphanedFolders(parent: string, prefix: string): string[] {
   if (!isFolder(parent)) return [];
   const pattern = new RegExp(`^${prefix}-(\\d+)-(\\d+)-[^-]+$`, 'u');

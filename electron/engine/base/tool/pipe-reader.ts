@@ -1,13 +1,13 @@
 /**
- * Reads a pipe into one buffer, again and again. A plain socket makes a new buffer for each read, and under a flood
- * V8 answers that with a collection of the whole heap every few megabytes.
+ * Reads a pipe into a single reused buffer. A plain socket allocates a buffer per read, which at high throughput
+ * triggers a full garbage collection every few megabytes.
  */
 import { Socket } from 'node:net';
 
-/** What a pipe of Linux holds. */
+/** Capacity of a Linux pipe. */
 const PIPE_BYTES = 64 * 1024;
 
-/** Only for `for await`, which ends when the pipe ends or breaks. Each chunk is overwritten by the next. */
+/** Use only with `for await`. The loop ends on EOF or an error. Each chunk overwrites the previous one. */
 export class PipeReader extends Socket {
   #chunk: Buffer | null = null;
   #wake: () => void = () => {};
@@ -17,10 +17,10 @@ export class PipeReader extends Socket {
     const callback = (size: number): boolean => {
       this.#chunk = buffer.subarray(0, size);
       this.#wake();
-      return false; // nothing is read until `resume`
+      return false; // Pauses reading until `resume`.
     };
     super({ fd: descriptor, readable: true, writable: false, onread: { buffer, callback } });
-    this.on('error', () => {}).once('close', () => this.#wake()); // an error closes it
+    this.on('error', () => {}).once('close', () => this.#wake()); // An error also closes the socket.
   }
 
   override async *[Symbol.asyncIterator](): AsyncGenerator<Buffer, undefined> {

@@ -1,21 +1,21 @@
-/** Bytes through a program that reads its standard input, without a file in between. */
+/** Streams bytes through a program's stdin without a temporary file. */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { MARKER_NAME } from './process-table.ts';
 
 const WORDS = 16 * 1024;
 
-/** Gives null at its end. */
+/** `next` resolves to null at the end of the input. */
 type ByteSource = { next(): Promise<Buffer | null> };
 type Environment = Readonly<Record<string, string>>;
 
 export interface PipeResult {
   exitCode: number | null;
-  /** What it printed as errors, up to some kilobytes. */
+  /** The program's stderr, truncated to a few kilobytes. */
   words: string;
 }
 
 /**
- * Gives what the program prints; @returns how it ended. What the source throws is thrown on.
+ * Yields the program's stdout and returns its exit result. Errors from the source are rethrown.
  * @param program an absolute path
  */
 export async function* pipeThroughProgram(
@@ -36,7 +36,7 @@ export async function* pipeThroughProgram(
     child.once('close', resolve);
     child.once('error', reject);
   });
-  ended.catch(() => {}); // it is awaited below, unless the reader has gone
+  ended.catch(() => {}); // Awaited below, unless the consumer stops early.
   let said = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     said = (said + text).slice(0, WORDS);
@@ -61,7 +61,7 @@ export async function* pipeThroughProgram(
   }
 }
 
-/** For a program that writes files; what it prints is dropped. */
+/** Like `pipeThroughProgram`, but discards stdout. Use it for programs that write files. */
 export async function feedProgram(...parts: Parameters<typeof pipeThroughProgram>): Promise<PipeResult> {
   const printed = pipeThroughProgram(...parts);
   for (;;) {
@@ -74,7 +74,7 @@ function rethrow(fault: { thrown: unknown } | null): void {
   if (fault !== null) throw fault.thrown;
 }
 
-/** A program may end before it has read everything. */
+/** The program may exit before it has read all its input. */
 async function feed(source: ByteSource, child: ChildProcessWithoutNullStreams): Promise<void> {
   let goOn = (): void => {};
   let isOpen = true;

@@ -1,9 +1,9 @@
 /**
- * Kernel pipes between the engine and a tool's file descriptors.
+ * Creates real pipes between the engine and a tool's file descriptors.
  *
- * Node hands its children sockets in place of pipes, and on a socket `echo > /dev/stderr` or `tar -f /dev/stdin` fails
- * with ENXIO. Named pipes behave as in any terminal, but for one thing: who opens `/dev/stdin` after the last writer has
- * gone waits for a writer. `wake` lets them go on, to an end of file.
+ * Node gives child processes sockets instead of pipes, and on a socket `echo > /dev/stderr` or `tar -f /dev/stdin`
+ * fails with ENXIO. Named pipes behave like shell pipes, with one exception: opening `/dev/stdin` after the last writer
+ * has closed blocks until a new writer appears. `wake` unblocks such a reader, which then sees EOF.
  */
 import { execa } from 'execa';
 import { closeSync, constants, existsSync, mkdtempSync, openSync, rmSync } from 'node:fs';
@@ -12,24 +12,24 @@ import { join } from 'node:path';
 import { makeOwnedFolder, orphanedFolders } from './owned-folder.ts';
 import type { Spawner } from './spawner.ts';
 
-/** File descriptors; each end is to be closed by whoever takes it. */
+/** The caller must close each file descriptor that it uses. */
 export interface Pipe {
   path: string;
   readEnd: number;
   writeEnd: number;
-  /** Opens and closes the pipe for writing, if anybody can read from it. Harmless at any time. */
+  /** Opens and closes the write end if the pipe has a reader. Safe to call at any time. */
   wake(): void;
 }
 
 export interface PipeSet {
   pipes: Pipe[];
-  /** Takes the names away; open ends stay usable. */
+  /** Unlinks the pipes. Open file descriptors remain usable. */
   remove(): void;
 }
 
 const MKFIFO = ['/usr/bin/mkfifo', '/bin/mkfifo'].find((path) => existsSync(path));
 
-/** @returns null where the system has no named pipes (Windows) */
+/** Returns null on platforms without FIFOs (Windows). */
 export async function openPipes(count: number, spawner: Spawner | null = null): Promise<PipeSet | null> {
   if (MKFIFO === undefined || process.platform === 'win32') return null;
   const paths = await takeNames(MKFIFO, count, spawner);
@@ -42,14 +42,14 @@ export async function openPipes(count: number, spawner: Spawner | null = null): 
   }
 }
 
-/** Names that were made and not yet used. `mkfifo` is a program, and starting it for every tool would double the cost of one. */
+/** Pool of unused FIFOs. Spawning `mkfifo` for every tool would double the cost of starting it. */
 const spare: string[] = [];
 const AT_ONCE = 128;
 const PREFIX = 'blackstart-pipe';
 let folder: string | null = null;
 
 async function takeNames(mkfifo: string, count: number, spawner: Spawner | null): Promise<string[]> {
-  // Something that tidies temporary folders may have taken them away.
+  // A temporary file cleaner may have removed them.
   if (spare.length < count || !spare.slice(0, count).every((path) => existsSync(path)))
     spare.splice(0, Infinity, ...(await makeNames(mkfifo, Math.max(AT_ONCE, count), spawner)));
   return spare.splice(0, count);
@@ -75,17 +75,19 @@ async function makeNames(mkfifo: string, count: number, spawner: Spawner | null)
   return paths;
 }
 
-/** One folder a process, removed at its end. */
+/** Each process has one folder, which is removed on exit. */
 function pipeFolder(): string {
   if (folder !== null && existsSync(folder)) return folder;
-  for (const orphan of orphanedFolders(tmpdir(), PREFIX)) rmSync(orphan, { recursive: true, force: true }); // of a process that was killed
+  for (const orphan of orphanedFolders(tmpdir(), PREFIX)) rmSync(orphan, { recursive: true, force: true }); // Left by a killed process.
   const made = makeOwnedFolder(tmpdir(), PREFIX);
   process.once('exit', () => rmSync(made, { recursive: true, force: true }));
   folder = made;
   return made;
 }
 
-/** Both ends block, as tools expect; a descriptor open for reading and writing lets either open return at once. */
+/**
+ * Both ends are blocking, as tools expect. Opening the FIFO read-write first keeps the two open calls from blocking.
+ */
 function openBothEnds(path: string): Pipe {
   const both = openSync(path, constants.O_RDWR);
   try {
@@ -104,6 +106,6 @@ function wake(path: string): void {
   try {
     closeSync(openSync(path, constants.O_WRONLY | constants.O_NONBLOCK));
   } catch {
-    // ENXIO: nobody can read from it any more.
+    // ENXIO means that the pipe has no reader left.
   }
 }

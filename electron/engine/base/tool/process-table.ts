@@ -1,7 +1,7 @@
 /**
- * The system's processes as Linux shows them under /proc, and macOS with `ps`. On Windows the table is empty.
+ * Reads the process table from /proc on Linux and from `ps` on macOS. On Windows, the table is empty.
  *
- * Source: proc(5). `kill -0` is no test for life, since it succeeds for a process that has ended and was never reaped.
+ * See proc(5). `kill -0` is not a reliable liveness check, because it also succeeds for zombies.
  */
 import { openSync, readdirSync, readFileSync, readSync } from 'node:fs';
 import { withFile } from '../files/file-access.ts';
@@ -10,21 +10,21 @@ import { listWithPs, MARKER_NAME, type ProcessEntry } from './processes-without-
 
 export { MARKER_NAME, type ProcessEntry };
 
-/** Without it, an empty list of processes means that nobody knows. */
+/** If false, an empty process list means unknown. */
 export const HAS_PROCESS_TABLE = process.platform === 'linux' || process.platform === 'darwin';
 
-/** Counted from 1, as in proc(5). */
+/** 1-based field number, as in proc(5). */
 const START_TIME = 22;
-/** Environments are at most a few pages; what lies behind is not searched. */
+/** Read limit for a process environment. Real environments are only a few pages long. */
 const MAX_ENVIRONMENT = 4 * 1024 * 1024;
 
-/** Every process that has not ended, zombies left out. */
+/** Lists all live processes, excluding zombies. */
 export function livingProcesses(): ProcessEntry[] {
   if (process.platform === 'darwin') return listWithPs();
   return pids().flatMap((pid) => readProcess(pid) ?? []);
 }
 
-/** Null when there is no such process, or it has ended and only waits to be reaped. */
+/** Returns null if the process does not exist or is a zombie. */
 export function readProcess(pid: number): ProcessEntry | null {
   if (process.platform === 'darwin') return listWithPs(pid)[0] ?? null;
   const [state, parent, group, session, ...rest] = statFields(pid);
@@ -33,25 +33,30 @@ export function readProcess(pid: number): ProcessEntry | null {
   return { pid, parent: Number(parent), group: Number(group), session: Number(session), startTime };
 }
 
-/** Whether the process that began then still runs. Without /proc a reused pid cannot be told from it. */
+/**
+ * Returns true if the process with this PID and start time is still running. Without /proc, PID reuse cannot be
+ * detected.
+ */
 export function isLiving({ pid, startTime }: { pid: number; startTime: string | null }): boolean {
   if (process.platform === 'linux') return startTime !== null && readProcess(pid)?.startTime === startTime;
   return attempt(() => process.kill(pid, 0)) !== null;
 }
 
-/** Also of a process that has ended but was not yet reaped; null where it cannot be known. */
+/** Also works for zombies. Returns null if the start time is unavailable. */
 export function startTimeOf(pid: number): string | null {
   if (process.platform === 'darwin') return readProcess(pid)?.startTime ?? null;
   return statFields(pid)[START_TIME - 3] ?? null;
 }
 
-/** Fields 3 and up of /proc/PID/stat. The second is the program's name in parentheses, with any characters in it. */
+/**
+ * Returns fields 3 and up of /proc/PID/stat. Field 2 is the program name in parentheses and can contain any character.
+ */
 function statFields(pid: number): string[] {
   const stat = readProc(`/proc/${pid}/stat`)?.toString('latin1');
   return stat === undefined ? [] : stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
-/** The value of `BLACKSTART_STEP` with which a process was started; null without one, or when it may not be read. */
+/** Returns `BLACKSTART_STEP` from a process's initial environment, or null if it is unset or unreadable. */
 export function readMarker(pid: number): string | null {
   const environment = readProc(`/proc/${pid}/environ`);
   if (environment === null) return null;
@@ -71,7 +76,7 @@ function pids(): number[] {
     .map(Number);
 }
 
-/** A process may end between any two calls, so every failure to read means "not there". */
+/** A process can exit at any time, so every read error is treated as "not found". */
 function readProc(path: string): Buffer | null {
   if (process.platform !== 'linux') return null;
   return attempt(() => (path.endsWith('/environ') ? readPrefix(path) : readFileSync(path)));

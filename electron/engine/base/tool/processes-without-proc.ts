@@ -1,4 +1,4 @@
-/** Processes on systems without /proc: macOS lists them with `ps`, Windows ends a tree of them with `taskkill`. */
+/** Process handling without /proc: `ps` lists processes on macOS, and `taskkill` kills process trees on Windows. */
 import { spawnSync } from 'node:child_process';
 import { win32 } from 'node:path';
 import { attempt } from '../platform/attempt.ts';
@@ -10,9 +10,9 @@ export interface ProcessEntry {
   parent: number;
   group: number;
   session: number;
-  /** Linux: clock ticks since boot. macOS: seconds since 1970. */
+  /** Clock ticks since boot on Linux, and Unix time in seconds on macOS. */
   startTime: string;
-  /** Only where the list itself has it. */
+  /** Set only if the process listing includes it. */
   marker?: string | null;
 }
 
@@ -21,9 +21,9 @@ const PS_COLUMNS = ['pid', 'ppid', 'pgid', 'stat', 'lstart', 'command'].flatMap(
 const PS_LINE = /^ *(\d+) +(\d+) +(\d+) +([^ZX\s]\S*) +\w{3} (\w{3} +\d+) ([\d:]{8}) (\d{4})(.*)$/gmu;
 const PS_MARKER = new RegExp(`.* ${MARKER_NAME}=(\\S+)`, 'u');
 
-/** All living processes of macOS, or one. Empty when `ps` does not answer. */
+/** Lists all live processes on macOS, or only `pid`. Returns an empty list if `ps` fails. */
 export function listWithPs(pid?: number): ProcessEntry[] {
-  const which = pid === undefined ? ['-A', '-E'] : ['-p', String(pid)]; // -E appends the environment to the command
+  const which = pid === undefined ? ['-A', '-E'] : ['-p', String(pid)]; // -E appends the environment to the command.
   const { stdout } = spawnSync('/bin/ps', [...which, '-ww', ...PS_COLUMNS], {
     env: { LC_ALL: 'C', TZ: 'UTC' },
     encoding: 'latin1',
@@ -33,7 +33,7 @@ export function listWithPs(pid?: number): ProcessEntry[] {
   return parsePsOutput(stdout ?? '');
 }
 
-/** Zombies are left out. macOS shows no session numbers; a step's session has the number of its group. */
+/** Zombies are skipped. macOS does not report session IDs, but a step's session ID equals its process group ID. */
 export function parsePsOutput(text: string): ProcessEntry[] {
   return [...text.matchAll(PS_LINE)].map(([, pid, parent, group, , day, time, year, command = '']) => ({
     pid: Number(pid),
@@ -45,14 +45,16 @@ export function parsePsOutput(text: string): ProcessEntry[] {
   }));
 }
 
-/** Windows has no process groups and no TERM. By its whole path, since Windows looks in the current folder first. */
+/**
+ * Windows has no process groups or SIGTERM. The full path is used, because Windows searches the current folder first.
+ */
 export function taskkillCommand(pid: number, systemRoot = 'C:\\Windows'): [string, string[]] {
   return [win32.join(systemRoot, 'System32', 'taskkill.exe'), ['/PID', String(pid), '/T', '/F']];
 }
 
-/** Ends a living process of Windows and everything below it. A child whose parent has ended is not found. */
+/** Kills a running Windows process and its descendants. Children whose parent has already exited are not found. */
 export function killWindowsTree(pid: number): void {
-  if (pid <= 0) return; // 0 means this process
+  if (pid <= 0) return; // PID 0 would mean this process.
   const [program, args] = taskkillCommand(pid, process.env['SystemRoot']);
   const { status } = spawnSync(program, args, { stdio: 'ignore', windowsHide: true, timeout: HELPER_MS });
   if (status !== 0) attempt(() => process.kill(pid, 'SIGKILL'));

@@ -1,4 +1,4 @@
-/** Carries a stream's bytes through a mask to their taker, one chunk at a time. */
+/** Pumps a stream through the secret mask to a consumer, one chunk at a time. */
 import { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
 import type { MaskedStream } from '../secrets/redactor.ts';
@@ -7,13 +7,13 @@ export interface StreamPump {
   /** Resolves at the end of the stream. Never rejects. */
   closed: Promise<void>;
   /**
-   * Hands over what the mask still holds back; bytes that come later are thrown away. The pipe stays open, so that a
-   * service which the tool left running does not die of SIGPIPE at its next line.
+   * Flushes the bytes that the mask has buffered and discards any later input. The pipe stays open, so a service that
+   * the tool left running does not get SIGPIPE on its next write.
    */
   finish(): Promise<void>;
 }
 
-/** @param take must not reject; the next chunk is read when it resolves */
+/** @param take must not reject; the next chunk is read after it resolves */
 export function pumpStream(
   stream: Readable,
   masked: MaskedStream,
@@ -27,7 +27,7 @@ export function pumpStream(
         if (!finished && bytes instanceof Uint8Array) await take(masked.push(bytes));
       }
     } catch {
-      // A pipe that breaks while it is read has ended.
+      // A read error is treated as the end of the stream.
     }
   };
   return {

@@ -1,10 +1,10 @@
-/** A process that is killed cannot end its programs or remove its folders. A shell that waits beside it does. */
+/** A killed process cannot stop its programs or remove its folders, so a watchdog shell does that instead. */
 import { spawn } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { ownedFolderMark } from './owned-folder.ts';
 import { MARKER_NAME } from './processes-without-proc.ts';
 
-/** Its input ends without a line only when the owner is gone. The pause lets the owner's servers end. */
+/** EOF without a line means that the owner has died. The sleep gives the owner's servers time to exit. */
 const WAIT_AND_REMOVE = `read -r _ && exit
 [ -z "$1" ] || kill $(grep -lzxF -- "${MARKER_NAME}=$1" /proc/[0-9]*/environ | cut -d / -f 3)
 shift
@@ -13,7 +13,7 @@ for parent; do rm -rf -- "$parent"/bs-*-"$0"-?????? || exit; done`;
 
 interface Leftovers {
   scratchDir: string;
-  /** Programs with this marker are ended, on Linux. A step gives none: see `endingWhenKilled`. */
+  /** On Linux, programs with this marker are killed. Steps do not set it (see `endingWhenKilled`). */
   marker?: string;
 }
 
@@ -26,10 +26,13 @@ export async function removeWhenKilled<T>(leftovers: Leftovers, work: () => Prom
   }
 }
 
-/** Without a shell, and after a power cut, the folders stay for the next start. @returns a function that cancels the removal */
+/**
+ * Returns a function that cancels the removal. If no shell is available or the power fails, the folders remain until
+ * the next startup.
+ */
 export function scheduleRemovalOnKill({ scratchDir, marker = '' }: Leftovers): () => void {
   if (process.platform === 'win32') return () => {};
-  // The scratch folder is last, because what is left in it tells the next start to look in the others.
+  // Remove from `scratchDir` last, because leftovers there tell the next startup to check the other folders.
   const parents = ['/dev/shm', '/tmp', tmpdir(), scratchDir];
   const shell = spawn('/bin/sh', ['-c', WAIT_AND_REMOVE, ownedFolderMark(), marker, ...parents], {
     detached: true,

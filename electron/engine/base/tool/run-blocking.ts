@@ -1,21 +1,21 @@
-/** A program for which this process waits, doing nothing else. Its input and output are not masked, stored or passed on. */
+/** Runs a program synchronously. Its input and output are not masked, stored or forwarded. */
 import { spawnSync } from 'node:child_process';
 
 const OUTPUT_BYTES = 64 * 1024 * 1024;
 
 export interface BlockingRequest {
   cwd?: string;
-  /** The whole environment. */
+  /** The complete environment. Nothing is inherited. */
   env: Readonly<Record<string, string>>;
   input?: Uint8Array;
   timeoutMs: number;
   keepsOutput?: boolean;
-  /** Of the output; `latin1` keeps every byte. */
+  /** Output encoding. `latin1` preserves every byte. */
   encoding?: 'utf8' | 'latin1';
   keepsErrors?: boolean;
 }
 
-/** @returns `status` is null when it did not start, was killed or ran out of time */
+/** `status` is null if the program failed to start, was killed or timed out. */
 export function runBlocking(
   [program = '', ...args]: readonly string[],
   { timeoutMs, keepsOutput = false, keepsErrors = false, encoding = 'utf8', ...request }: BlockingRequest,

@@ -1,10 +1,13 @@
-/** A program that belongs to no step: what it prints is not stored, and only its last words are told. */
+/** Runs a program outside any step. Its output is not stored, and only the tail is reported on failure. */
 import { nonEmptyLines } from '../files/characters.ts';
 import { createRedactor } from '../secrets/create-redactor.ts';
 import { runTool } from './run-tool.ts';
 import type { ToolRequest } from './tool.ts';
 
-/** @returns `problem` is null when it ended with status 0 @throws the signal's reason */
+/**
+ * @returns a result whose `problem` is null if the exit code was 0
+ * @throws the abort reason if aborted
+ */
 export async function runQuietly(
   argv: readonly string[],
   request: Pick<ToolRequest, 'cwd' | 'env' | 'signal' | 'marker' | 'timeoutMs'>,

@@ -1,8 +1,8 @@
 /**
- * Runs a tool or a pipe of tools to its end, and ends it with everything it started when time is up.
+ * Runs a tool or pipeline to completion. On timeout, the tool and all its descendants are killed.
  *
- * The arguments reach the program as they are; no shell is involved. On Windows, a program whose parent has ended
- * cannot be found, and is not ended.
+ * Arguments are passed to the program verbatim, without a shell. On Windows, a process whose parent has exited cannot
+ * be found and is not killed.
  */
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -29,26 +29,29 @@ import { killWindowsTree } from './processes-without-proc.ts';
 import { attempt } from '../platform/attempt.ts';
 
 const KEEP_BYTES = 16 * 1024 * 1024;
-/** The longest that a timer of Node can wait. */
+/** Maximum delay of a Node timer. */
 const LONGEST_TIMER = 2 ** 31 - 1;
 
 export interface RunToolOptions {
-  /** Between TERM and KILL, milliseconds. */
+  /** Delay between SIGTERM and SIGKILL in milliseconds. */
   graceMs?: number;
-  /** How long output is still taken after the process has ended, while a child holds its pipes. */
+  /** How long to keep reading output after the process exits, if a child still holds its pipes open. */
   drainMs?: number;
-  /** A Node; the spawner runs in it. Without one every program is started from this process. */
+  /** Node binary for the spawner. If omitted, programs are spawned directly from this process. */
   node?: string;
 }
 
-/** Never rejects for what a tool does; rejects when the output cannot be stored or `onSpawn` throws, after the tool is stopped. */
+/**
+ * A tool failure never causes a rejection. If the output cannot be stored or `onSpawn` throws, the tool is stopped and
+ * the promise rejects.
+ */
 export function createRunTool(options: RunToolOptions = {}): RunTool {
   return (request) => new ToolRun(request, options).run();
 }
 
 export const runTool: RunTool = createRunTool();
 
-/** Why we ended the tool; null while it may go on. */
+/** The reason for stopping the tool. It is null until the tool is stopped. */
 type Stop = 'timed-out' | 'killed' | 'fault';
 
 class ToolRun {
@@ -59,7 +62,7 @@ class ToolRun {
   readonly #kept: { stdout: CapturedBytes; stderr: CapturedBytes };
   #stages: readonly StartedStage[] = [];
   #stop: Stop | null = null;
-  /** Resolves with what is left when the killing is over; pending for ever when there was none. */
+  /** Resolves to the surviving PIDs after a kill. Stays pending if the tool is never killed. */
   readonly #killed: Promise<number[]>;
   #kill: () => void = () => {};
   #fault: { thrown: unknown } | null = null;
@@ -72,7 +75,7 @@ class ToolRun {
     this.#request = request;
     this.#graceMs = graceMs;
     this.#drainMs = drainMs;
-    this.#spawner = node === undefined || process.platform === 'win32' ? null : () => spawnerIn(node); // it needs named pipes
+    this.#spawner = node === undefined || process.platform === 'win32' ? null : () => spawnerIn(node); // The spawner requires named pipes.
     this.#killed = new Promise((resolve, reject) => {
       this.#kill = () => void this.#killAll().then(resolve, reject);
     });
@@ -125,7 +128,7 @@ class ToolRun {
         : setTimeout(() => this.#end('timed-out'), Math.min(this.#request.timeoutMs, LONGEST_TIMER));
     const abort = (): void => this.#end('killed');
     this.#request.signal?.addEventListener('abort', abort, { once: true });
-    if (this.#request.signal?.aborted === true) abort(); // it was aborted while the tool was being started
+    if (this.#request.signal?.aborted === true) abort(); // The abort happened during startup.
     this.#announce();
     const stdout = this.#pump(tool.stdout, this.#kept.stdout);
     const stderr = this.#pump(tool.stderr, this.#kept.stderr);
@@ -141,7 +144,7 @@ class ToolRun {
     return this.#outcome(outcomes, survivors, output);
   }
 
-  /** The journal learns each pid before anything else happens; when it cannot, the tool must not go on. */
+  /** Records each PID in the journal before anything else happens. If that fails, the tool must be stopped. */
   #announce(): void {
     for (const stage of this.#stages) {
       try {
@@ -176,7 +179,7 @@ class ToolRun {
     const trace = { processes: this.#stages, marker: this.#request.marker };
     const left = await killSurvivors(() => findSurvivors(trace), this.#graceMs);
     if (process.platform === 'linux') return left;
-    // What no list has shown. A stage that has ended is left alone: Windows soon gives its pid to another process.
+    // Kill any stage that the process table missed. Skip exited stages, because Windows reuses PIDs quickly.
     for (const { pid } of await stagesRunningAfter(this.#stages, 0)) {
       if (process.platform === 'win32') killWindowsTree(pid);
       else attempt(() => process.kill(-pid, 'SIGKILL'));
@@ -184,7 +187,10 @@ class ToolRun {
     return [...new Set([...left, ...(await stagesRunningAfter(this.#stages, this.#graceMs)).map(({ pid }) => pid)])];
   }
 
-  /** A process that even KILL does not end (it waits for a dead disk) is given up once the killing is. */
+  /**
+   * Stops waiting for a process that survives SIGKILL (for example, blocked on a failed disk) once the kill attempt
+   * ends.
+   */
   async #ended(): Promise<StageOutcome[]> {
     const all = Promise.all(this.#stages.map((stage) => stage.ended));
     const givenUp = this.#killed.then((left) =>
@@ -195,7 +201,7 @@ class ToolRun {
     return Promise.race([all, givenUp]);
   }
 
-  /** Pending for ever while nobody lets the tool go. */
+  /** Stays pending unless the caller detaches the tool. */
   #letGo(tool: StartedTool): Promise<StageOutcome[]> {
     const { letGo } = this.#request;
     return new Promise((resolve) => {
@@ -211,7 +217,7 @@ class ToolRun {
     });
   }
 
-  /** Masks, keeps, shows and stores what comes, and stops reading while the store is behind. */
+  /** Masks, captures, displays and stores the output, with backpressure when storage falls behind. */
   #pump(stream: Readable, kept: CapturedBytes): StreamPump {
     const masked = this.#request.redactor.stream();
     return pumpStream(stream, masked, async (bytes) => {
@@ -289,7 +295,7 @@ class ToolRun {
   }
 }
 
-/** Leaves no timer behind, which would hold the process after its answer. */
+/** Cancels its timer afterwards, so the timer does not keep the process alive. */
 async function waitAtMost(work: Promise<unknown>, ms: number): Promise<void> {
   const over = new AbortController();
   await Promise.race([work, delay(ms, undefined, { signal: over.signal }).catch(() => {})]);
@@ -307,7 +313,7 @@ function ended(stage: StageOutcome, name = stage.program === null ? 'a stage' : 
   return `${name} ended with exit code ${stage.exitCode ?? 'unknown'}`;
 }
 
-/** 90000 → "1m30s". */
+/** Formats a duration, such as "1m30s" for 90000. */
 function spoken(milliseconds: number): string {
   if (milliseconds < 10_000) return `${milliseconds / 1000} s`;
   const seconds = Math.round(milliseconds / 1000);

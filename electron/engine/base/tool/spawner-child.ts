@@ -1,9 +1,9 @@
 /**
- * Starts programs for the engine and tells how they ended; it knows nothing else.
+ * Helper process that spawns programs for the engine and reports their exit status.
  *
- * Its only virtue is to be small: Linux copies a process's page tables at every fork, which takes ten times as long from
- * the engine as from here. So it loads as little as it can, and not the library that the engine starts programs with.
- * It ends with the engine. What it started goes on, as it would have with the engine for a parent.
+ * It must stay small. Linux copies the page tables on every fork, so forking from the engine takes ten times as long as
+ * forking from here. This file therefore imports as little as possible and avoids the engine's process library. The
+ * helper exits with the engine. Its children keep running, as they would if the engine were their parent.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, constants, openSync } from 'node:fs';
@@ -14,10 +14,10 @@ import { StartOrder, type SpawnerNotice } from './spawner-protocol.ts';
 const WithCode = z.object({ code: z.string() });
 
 function tell(notice: SpawnerNotice): void {
-  if (process.connected) process.send?.(notice, undefined, undefined, () => undefined); // an engine that is gone needs no answer
+  if (process.connected) process.send?.(notice, undefined, undefined, () => undefined); // Ignore send errors, because the engine may have exited.
 }
 
-/** Descriptors of a program, opened by name and closed again when it has its own. */
+/** Opens a program's stdio by path. The descriptors are closed again once the child has inherited them. */
 function openAll({ stdin, stdout, stderr }: StartOrder): number[] {
   const opened: number[] = [];
   try {
@@ -51,7 +51,7 @@ function start(order: StartOrder): void {
     const child = spawnWith(order);
     child.once('error', (error) => (child.pid === undefined ? refuse(error) : undefined));
     if (child.pid === undefined) return;
-    // Nothing is reaped before this turn is over, so the process is there to be read even if it has ended.
+    // The child is not reaped during this tick, so its start time is readable even if it has already exited.
     tell({ started: id, pid: child.pid, startTime: startTimeOf(child.pid) });
     child.once('exit', (exitCode, signal) => tell({ ended: id, exitCode, signal }));
   } catch (thrown) {
@@ -59,7 +59,7 @@ function start(order: StartOrder): void {
   }
 }
 
-// A signal to the whole group is meant for the engine, and that decides when we are no longer needed.
+// Ignore signals sent to the whole process group. The engine handles them and decides when the spawner exits.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => undefined);
 process.on('message', (message) => start(StartOrder.parse(message)));
 process.on('disconnect', () => process.exit());

@@ -1,19 +1,19 @@
 /**
- * The engine's side of the spawner: a small process that starts programs in its place (see spawner-child.ts). One serves
- * the whole engine; it is started with the first tool and used from when it is ready. A caller that finds none starts programs
- * from this process, which takes longer and is otherwise the same.
+ * Client for the spawner, a small process that spawns programs on the engine's behalf (see spawner-child.ts). The
+ * engine has one spawner, which is started with the first tool and used once it is ready. Until then, callers spawn
+ * programs directly, which is slower but otherwise equivalent.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { isLiving } from './process-table.ts';
 import { SpawnerNotice, type StartOrder } from './spawner-protocol.ts';
 
-/** Source in a checkout, a bundle in the package. */
+/** Resolves to the source file in a checkout, and to a bundle in the package. */
 const CHILD = fileURLToPath(new URL('./spawner-child.ts', import.meta.url));
-/** How often a process is looked for whose end nobody reports. */
+/** Polling interval for a process whose exit will not be reported. */
 const LOOK_MS = 100;
 
-/** Both null where the end was not observed. */
+/** Both fields are null if the exit was not observed. */
 export interface ProcessEnd {
   exitCode: number | null;
   signal: string | null;
@@ -23,10 +23,10 @@ export type SpawnResult =
       pid: number;
       startTime: string | null;
       ended: Promise<ProcessEnd>;
-      /** Nobody waits for its end any more. */ forget(): void;
+      /** Stops waiting for the exit. */ forget(): void;
     }
-  | { code: string | null } // an errno; nothing runs
-  | 'lost'; // the spawner died over it: the program may run or not
+  | { code: string | null } // An errno. Nothing was started.
+  | 'lost'; // The spawner died during the request, so the program may or may not be running.
 
 interface Order {
   started: (spawned: SpawnResult) => void;
@@ -38,12 +38,12 @@ export class Spawner {
   readonly #orders = new Map<number, Order>();
   #next = 1;
   #state: 'starting' | 'ready' | 'gone' = 'starting';
-  /** Whether it ever served; one that never did would not at the next try either. */
+  /** True if the spawner was ever ready. If it never was, a restart would fail too. */
   served = false;
 
-  /** @param node a Node; Electron's executable is none */
+  /** @param node path of a Node binary, not Electron's executable */
   constructor(node: string) {
-    // A session of its own: an interrupt from the terminal is for the engine to heed.
+    // Use a separate session, so that terminal interrupts go only to the engine.
     this.#child = spawn(node, ['--disable-warning=ExperimentalWarning', CHILD], {
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
       env: {},
@@ -71,8 +71,8 @@ export class Spawner {
     this.#next += 1;
     return new Promise((started) => {
       this.#orders.set(start, { started, process: null });
-      this.#child.channel?.ref(); // this process must not end before it knows
-      this.#child.send({ start, ...order } satisfies StartOrder, () => undefined); // a channel that breaks shows as a disconnect
+      this.#child.channel?.ref(); // Keep this process alive until the reply arrives.
+      this.#child.send({ start, ...order } satisfies StartOrder, () => undefined); // A broken channel is reported as a disconnect.
     });
   }
 
@@ -112,7 +112,7 @@ export class Spawner {
   }
 }
 
-/** An exit status is told to the parent alone; without one only the absence can be seen. */
+/** Only the parent receives an exit status, so this polls until the process disappears. */
 function awaitEnd(known: { pid: number; startTime: string | null }, ended: (ending: ProcessEnd) => void): void {
   const timer = setInterval(() => {
     if (isLiving(known)) return;
@@ -123,7 +123,7 @@ function awaitEnd(known: { pid: number; startTime: string | null }, ended: (endi
 
 const spawners = new Map<string, Spawner>();
 
-/** @returns the spawner that runs in this Node, or null while there is none; the first call starts it */
+/** Returns the spawner for this Node binary, or null if it is not ready. The first call starts it. */
 export function spawnerIn(node: string): Spawner | null {
   const present = spawners.get(node);
   if (present?.state === 'ready') return present;

@@ -1,2 +1,5 @@
-/** Begins the first option of an `ssh` that goes to a place of a system. Typed by hand, it changes nothing. */
+/**
+ * Prefix of the first option of an `ssh` command that connects to a system's target. It has no effect if the command is
+ * run manually.
+ */
 export const PLACE_OPTION = '-oSetEnv=BLACKSTART_PLACE=';

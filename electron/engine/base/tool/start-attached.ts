@@ -1,4 +1,6 @@
-/** Programs that a program of a step starts itself. That step masks and stores what they print, and ends what is left of them. */
+/**
+ * Spawns subprocesses from within a step's program. The step masks and stores their output and kills any that remain.
+ */
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { Readable } from 'node:stream';
 
@@ -6,7 +8,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 const OUTPUT_BYTES = 16 * 1024 * 1024;
 
 export interface AttachedProgram {
-  /** Its exit status; 127 when it did not start, 137 when it was killed. */
+  /** Resolves to the exit code: 127 if the program failed to start, or 137 if it was killed. */
   ended: Promise<number>;
   kill(): void;
 }
@@ -17,13 +19,17 @@ export interface ProgramAnswer {
   stderr: string;
 }
 
-/** It prints where this process prints. */
+/** The program inherits stdout and stderr. */
 export function startAttached([program = '', ...args]: readonly string[], env: Environment): AttachedProgram {
   const child = spawn(program, args, { env, stdio: ['ignore', 'inherit', 'inherit'] });
   return { ended: endOf(child), kill: () => void child.kill('SIGKILL') };
 }
 
-/** The same with an input. The program may end before it has read everything. @returns its exit status @throws what `input` throws */
+/**
+ * Like `startAttached`, but streams `input` to stdin. The program may exit before it has read all of it.
+ * @returns the exit code
+ * @throws any error from `input`
+ */
 export async function feedAttached(
   [program = '', ...args]: readonly string[],
   env: Environment,
@@ -52,7 +58,7 @@ export function askProgram([program = '', ...args]: readonly string[], env: Envi
   });
 }
 
-/** A shell runs `script` when the returned function is called, or when this process ends in any other way. */
+/** Runs `script` in a shell when the returned function is called, or when this process exits for any reason. */
 export function runAtEnd(script: string, args: readonly string[], env: Environment): () => Promise<number> {
   const shell = spawn('/bin/sh', ['-c', `trap '' HUP INT TERM; read -r _; ${script}`, 'sh', ...args], {
     env,

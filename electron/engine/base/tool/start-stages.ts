@@ -1,4 +1,4 @@
-/** Starts the stages of a tool with pipes between them; each stage leads its own session and process group. */
+/** Starts the stages of a pipeline. Each stage is the leader of its own session and process group. */
 import { execa } from 'execa';
 import { closeSync, createReadStream, createWriteStream, fstatSync, openSync, realpathSync, statSync } from 'node:fs';
 import { Socket } from 'node:net';
@@ -13,17 +13,17 @@ import type { ProcessEnd, Spawner } from './spawner.ts';
 import type { StageOutcome, ToolInput, ToolProcess } from './tool.ts';
 
 export interface PipelineStage {
-  program: string; // absolute
+  program: string; // An absolute path.
   arguments: readonly string[];
 }
 
 export interface StartedStage extends ToolProcess {
   program: string;
-  /** Resolves when the process has ended, no matter who still holds its pipes. Never rejects. */
+  /** Resolves when the process exits, even if another process still holds its pipes. Never rejects. */
   ended: Promise<StageOutcome>;
-  /** Nobody waits for its end any more: this process may end before it. */
+  /** Stops waiting for the stage, so this process can exit first. */
   forget?(): void;
-  /** Of a program on a terminal: tells it that the terminal has closed. */
+  /** Signals a hangup to a program that runs on a terminal. */
   hangUp?(): void;
 }
 
@@ -37,17 +37,17 @@ export interface StartOptions {
   cwd: string;
   env: Readonly<Record<string, string>>;
   stdin: ToolInput | undefined;
-  /** Whether the tool may go on after this process has ended. */
+  /** Whether the tool may keep running after this process exits. */
   mayOutlive?: boolean;
-  /** Starts the programs in place of this process; asked for again with every tool. */
+  /** Returns the spawner that starts programs on behalf of this process. It is called again for each tool. */
   spawner?: () => Spawner | null;
 }
 
-/** A stage that did not start; those before it may run already. The message is for the operator. */
+/** Thrown when a stage fails to start. Earlier stages may already be running. The message is shown to the operator. */
 export class StartFailure extends Error {
   override readonly name = 'StartFailure';
   readonly started: readonly StartedStage[];
-  /** Whether the stage itself may run all the same. */
+  /** True if the failed stage might be running anyway. */
   readonly unclear: boolean;
   constructor(message: string, started: readonly StartedStage[], unclear = false) {
     super(message);
@@ -57,7 +57,7 @@ export class StartFailure extends Error {
 }
 
 type Source = 'ignore' | 'pipe' | number;
-/** A descriptor with the name under which another process opens the same; null where it has none. */
+/** A file descriptor and the path at which another process can open it, or null if there is no such path. */
 interface End {
   descriptor: number;
   path: string | null;
@@ -123,7 +123,7 @@ async function startOverPipes(
   return { stages: started, stdout: new PipeReader(stdout.readEnd), stderr: new PipeReader(stderr.readEnd) };
 }
 
-/** Input, output, errors; without an input there is nothing to read. */
+/** A null stdin means empty input. */
 type Ends = [stdin: End | null, stdout: NamedEnd, stderr: NamedEnd];
 type NamedEnd = End & { path: string };
 
@@ -135,7 +135,7 @@ function toWrite(pipe: Pipe): NamedEnd {
   return { descriptor: pipe.writeEnd, path: pipe.path };
 }
 
-/** A child of this process. */
+/** Starts the stage as a child of this process. */
 async function startBelow(
   stage: PipelineStage,
   index: number,
@@ -148,7 +148,7 @@ async function startBelow(
   ).stage;
 }
 
-/** A child of the spawner, which opens the same pipes by their names. */
+/** Starts the stage as a child of the spawner, which opens the same pipes by path. */
 async function startElsewhere(
   spawner: Spawner,
   stage: PipelineStage,
@@ -185,7 +185,7 @@ async function startElsewhere(
   };
 }
 
-/** See pipes.ts: a stage that opens /dev/stdin late must not wait for ever. */
+/** Keeps a stage that opens /dev/stdin late from blocking forever. See pipes.ts. */
 function keepAwake(stages: readonly StartedStage[], inputs: readonly Pipe[], remove: () => void): void {
   if (inputs.length === 0) return remove();
   const timer = setInterval(() => inputs.forEach((pipe) => pipe.wake()), WAKE_MS).unref();
@@ -195,7 +195,7 @@ function keepAwake(stages: readonly StartedStage[], inputs: readonly Pipe[], rem
   });
 }
 
-/** Where there are no named pipes, Node carries the bytes from stage to stage. */
+/** Fallback for platforms without named pipes: Node copies the data between stages. */
 export async function startOverSockets(
   stages: readonly PipelineStage[],
   options: StartOptions,
@@ -212,7 +212,7 @@ export async function startOverSockets(
       started.push(one.stage);
       if (before !== null && one.stdin !== null) connect(before, one.stdin);
       if (index === 0 && bytes !== null) one.stdin?.end(bytes);
-      one.stdin?.on('error', () => {}); // the stage may end before it has read everything
+      one.stdin?.on('error', () => {}); // The stage may exit before it has read all its input.
       before = one.stdout;
       if (one.stderr !== null) errors.push(one.stderr);
     }
@@ -222,7 +222,7 @@ export async function startOverSockets(
   return { stages: started, stdout: before ?? Readable.from([]), stderr: merged(errors) };
 }
 
-/** As with a real pipe, a writer whose reader has gone fails and does not wait for ever. */
+/** As with a real pipe, the writer fails instead of blocking when the reader closes. */
 function connect(from: Readable, to: Writable): void {
   from.pipe(to).once('close', () => from.destroy());
 }
@@ -248,7 +248,7 @@ async function startOne(
     stdin: incoming(stdio[0]),
     stdout: outgoing(stdio[1]),
     stderr: outgoing(stdio[2]),
-    // On Windows it takes the console away: PowerShell then does nothing, and each child opens a window.
+    // On Windows, `detached` removes the console. PowerShell then does nothing, and each child opens a window.
     detached: process.platform !== 'win32' || options.mayOutlive === true,
     cleanup: false,
     buffer: false,
@@ -257,7 +257,7 @@ async function startOne(
   });
   const pid = child.pid;
   if (pid === undefined) throw new StartFailure(whyNotStarted(stage, (await child).code), before);
-  // execa's own promise also waits for the streams, which a service that the program has started may hold for ever.
+  // execa's promise also waits for the streams, which a service started by the program may keep open indefinitely.
   const ended = new Promise<StageOutcome>((resolve) => {
     child.nodeChildProcess.once('exit', (exitCode, signal) => {
       if (child.stderr instanceof Socket) child.stderr.unref();
@@ -279,7 +279,10 @@ async function startOne(
   };
 }
 
-/** Streams that are never read or written here: they only carry a descriptor to the child, of which execa's types know nine. */
+/**
+ * These streams only pass a file descriptor to the child and are never read or written here. execa's types allow only
+ * nine numeric descriptors.
+ */
 function incoming(source: Source): 'ignore' | 'pipe' | Readable {
   return typeof source === 'number' ? createReadStream('', { fd: source, autoClose: false }) : source;
 }
@@ -290,7 +293,7 @@ function outgoing(target: Source): 'ignore' | 'pipe' | Writable {
 
 const Signal = z.custom<NodeJS.Signals>((name) => typeof name === 'string' && Object.hasOwn(constants.signals, name));
 
-/** A signal's exit code is 128 + its number, as shells have it. */
+/** Maps a signal to exit code 128 + the signal number, as shells do. */
 export function toExitStatus({ exitCode, signal }: ProcessEnd): ProcessEnd {
   return { exitCode: signal === null ? exitCode : 128 + constants.signals[Signal.parse(signal)], signal };
 }
@@ -329,7 +332,10 @@ function openInput(file: string): End {
   throw new StartFailure(`Its input ${file} is a folder.`, []);
 }
 
-/** The name of a plain file; a device or a pipe may be another one in another process, or be read only once. */
+/**
+ * Returns a path only for a regular file. A device or pipe may resolve differently in another process, or be readable
+ * only once.
+ */
 function nameOf(file: string, descriptor: number): string | null {
   const opened = fstatSync(descriptor);
   if (!opened.isFile()) return null;
@@ -338,13 +344,13 @@ function nameOf(file: string, descriptor: number): string | null {
     const named = statSync(path);
     return named.ino === opened.ino && named.dev === opened.dev ? path : null;
   } catch {
-    return null; // it was removed while it is open
+    return null; // The file was deleted after it was opened.
   }
 }
 
 function feedBytes(stream: Writable, bytes: Uint8Array): void {
-  stream.on('error', () => {}); // EPIPE: a tool need not read all of its input
-  stream.write(bytes, () => stream.destroy()); // an `end` would wait for the other direction, which a pipe has not
+  stream.on('error', () => {}); // Ignore EPIPE: a tool does not have to read all its input.
+  stream.write(bytes, () => stream.destroy()); // `end` would wait for the read side, which a one-way pipe does not have.
 }
 
 function merged(streams: readonly Readable[]): Readable {

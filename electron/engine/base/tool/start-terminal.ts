@@ -1,4 +1,4 @@
-/** Starts a program on a terminal of its own (a PTY), for tools that ask the operator or refuse to work without one. */
+/** Starts a program on its own PTY, for tools that prompt the operator or require a terminal. */
 import { spawn, type IPty } from '@lydell/node-pty';
 import { constants } from 'node:os';
 import { Readable } from 'node:stream';
@@ -7,7 +7,10 @@ import { startTimeOf } from './process-table.ts';
 import { toExitStatus, StartFailure, type PipelineStage, type StartedTool, type StartOptions } from './start-stages.ts';
 import type { StageOutcome } from './tool.ts';
 
-/** Linux takes at most 128 KiB in one argument and 2 MiB in all; behind a PTY there is nobody left to tell us. */
+/**
+ * Linux limits one argument to 128 KiB and all arguments to 2 MiB. The limits are checked in advance, because exec
+ * errors are not reported through a PTY.
+ */
 const LONGEST_ARGUMENT = 131_071;
 const ALL_ARGUMENTS = 2_000_000;
 
@@ -38,7 +41,7 @@ export function startOnTerminal(
   });
   const started = {
     stage: 0,
-    /** Windows may know it only a moment later. */
+    /** On Windows, the PID may not be available immediately. */
     get pid() {
       return terminal.pid;
     },
@@ -53,7 +56,7 @@ export function startOnTerminal(
 
 function screen(terminal: IPty): Readable {
   const stream = new Readable({ read: () => terminal.resume() });
-  // Typed as text by the library, but bytes with `encoding: null`.
+  // The library types the data as a string, but it is a buffer with `encoding: null`.
   terminal.onData((data: string | Uint8Array) => {
     if (!stream.push(typeof data === 'string' ? Buffer.from(data) : data)) terminal.pause();
   });
@@ -62,7 +65,7 @@ function screen(terminal: IPty): Readable {
 }
 
 function signalName(number: number | undefined): NodeJS.Signals | null {
-  if (number === undefined) return null; // Windows; it would match each signal that Windows lacks
+  if (number === undefined) return null; // On Windows, undefined would match every unsupported signal.
   return SIGNALS.find((name) => constants.signals[name] === number) ?? null;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Temporary folders of checks. What a crash left behind is known by its dead owner, and removed by the next check with the
- * processes that still work in it; it can hold the plain text of sealed backups.
+ * Temporary folders for checks. They can contain decrypted backups, so after a crash the next check removes any folder
+ * whose owner has exited and kills the processes that still use it.
  */
 import { chmodSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
@@ -19,13 +19,13 @@ export function createTemporaryFolder(parent: string): string {
   return makeOwnedFolder(parent, TEMPORARY);
 }
 
-/** For plain text of sealed backups and for secrets: in memory when `bytes` fit well into it, else in `parent`. */
+/** For decrypted backups and secrets. Uses memory if there is ample room for `bytes`, and `parent` otherwise. */
 export function createPrivateTemporaryFolder(parent: string, bytes: number): string {
   const fits = process.platform === 'linux' && (attempt(() => freeBytes(MEMORY)) ?? 0) > bytes * 4;
   return createTemporaryFolder(fits ? MEMORY : parent);
 }
 
-/** Removes the folder when `work` has ended, in whatever way. */
+/** Removes the folder after `work` succeeds or fails. */
 export async function removeAfter<T>(folder: string, work: (folder: string) => Promise<T>): Promise<T> {
   try {
     return await work(folder);
@@ -34,26 +34,29 @@ export async function removeAfter<T>(folder: string, work: (folder: string) => P
   }
 }
 
-/** Removes folders whose owner has ended, and processes of ours that still work in them; @returns how many folders */
+/**
+ * Removes folders whose owner has exited, and kills this user's processes that still use them.
+ * @returns the number of folders removed
+ */
 export function removeLeftoverFolders(parent: string, prefix: string = TEMPORARY): number {
   const left = orphanedFolders(parent, prefix);
   for (const path of left) {
     endProcessesIn(path);
-    attempt(() => makeAccessibleToOwner(path)); // another process may be removing it too
+    attempt(() => makeAccessibleToOwner(path)); // Another process may be removing it concurrently.
     rmSync(path, { recursive: true, force: true, maxRetries: 5 });
   }
   return left.length;
 }
 
-/** Whether the process that made this temporary folder has ended. */
+/** Returns true if the process that created this temporary folder has exited. */
 export function isLeftover(path: string): boolean {
   return orphanedFolders(dirname(path), TEMPORARY).includes(path);
 }
 
 /**
- * Two things can hold up the first attempt. Restored files have somebody else's rights, so that an ordinary account cannot
- * even look into some of its own folders. And Windows can keep a folder while a file in it is open: the second attempt
- * does not block, so that a stream that was just given up can close its file.
+ * The first attempt can fail for two reasons. Restored files keep their original permissions, which can lock an
+ * unprivileged account out of its own folders. Windows also cannot remove a folder that contains an open file, so the
+ * second attempt is asynchronous and lets an abandoned stream close its file.
  */
 export async function removeRestoredFolder(path: string): Promise<void> {
   try {
@@ -64,7 +67,7 @@ export async function removeRestoredFolder(path: string): Promise<void> {
   }
 }
 
-/** Everything below can then be read and removed by the account that restored it. Links are not followed. */
+/** Recursively grants the owner the permissions needed to read and remove everything. Symlinks are not followed. */
 export function makeAccessibleToOwner(path: string): void {
   const state = lstatSync(path);
   if (!state.isDirectory() && !state.isFile()) return;
@@ -73,19 +76,19 @@ export function makeAccessibleToOwner(path: string): void {
   if (state.isDirectory()) for (const name of readdirSync(path)) makeAccessibleToOwner(join(path, name));
 }
 
-/** Everywhere that checks put temporary folders. */
+/** Cleans every location in which checks create temporary folders. */
 export function removeLeftoverTemporaryFolders(scratchDir: string): number {
   return [...new Set([scratchDir, MEMORY, tmpdir()])].reduce((sum, parent) => sum + removeLeftoverFolders(parent), 0);
 }
 
-/** A server names its folders in its arguments. Only processes of this user are ended, and only where /proc tells. */
+/** Finds servers by the folder path in their arguments. Kills only this user's processes, and requires /proc. */
 function endProcessesIn(path: string): void {
   if (process.platform !== 'linux') return;
   for (const { pid } of livingProcesses()) {
     try {
       if (readFileSync(`/proc/${pid}/cmdline`, 'latin1').includes(`${path}/`)) process.kill(pid, 'SIGKILL');
     } catch {
-      // it has ended, or it is not ours to see
+      // The process has exited or belongs to another user.
     }
   }
 }

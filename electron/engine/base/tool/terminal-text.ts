@@ -1,11 +1,11 @@
 /**
- * What a terminal would only act on, taken out of a tool's output where it is used as plain text: reports, messages, the
- * command line. The stored bytes stay as they came.
+ * Strips terminal control sequences from tool output that is shown as plain text in reports, messages and the CLI. The
+ * stored output is not modified.
  *
- * Sources: ECMA-48 (control functions), xterm's ctlseqs (OSC 8 links, titles), Unicode TR 9 (bidirectional controls).
+ * See ECMA-48 (control functions), xterm's ctlseqs (OSC 8 links, titles) and Unicode TR 9 (bidirectional controls).
  */
 
-/** Text so far; memory does not grow with the length of a line. */
+/** Returns text incrementally. Memory use does not depend on line length. */
 export interface PlainTextStream {
   push(bytes: Uint8Array): string;
   end(): string;
@@ -13,12 +13,18 @@ export interface PlainTextStream {
 
 type State = 'text' | 'escape' | 'sequence' | 'string' | 'string-escape' | 'return';
 
-/** A control string that is longer than that, or goes over a line's end, was never one: what follows is text again. */
+/**
+ * A control string that is longer than this or spans a line break is considered unterminated, and the rest is treated
+ * as text.
+ */
 const LONGEST_STRING = 4096;
-/** C0 but tab and newline, DEL, C1, and the controls that reorder what stands around them. */
+/** Matches C0 controls except tab and newline, DEL, C1 controls and bidirectional controls. */
 const NEEDS_CARE = /(?![\t\n])[\p{Cc}\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/u;
 
-/** Invalid UTF-8 reads as U+FFFD, carriage returns as newlines; escape sequences, titles and links are gone, their text stays. */
+/**
+ * Decodes invalid UTF-8 as U+FFFD and converts carriage returns to newlines. Escape sequences, titles and links are
+ * stripped, but their visible text is kept.
+ */
 export function plainTextStream(): PlainTextStream {
   const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
   const cleaner = new Cleaner();
@@ -28,7 +34,7 @@ export function plainTextStream(): PlainTextStream {
   };
 }
 
-/** A whole text at once. */
+/** Non-streaming version of `plainTextStream`. */
 export function plainText(text: string | Uint8Array): string {
   const stream = plainTextStream();
   return typeof text === 'string' ? new Cleaner().clean(text) : stream.push(text) + stream.end();
@@ -36,7 +42,7 @@ export function plainText(text: string | Uint8Array): string {
 
 class Cleaner {
   #state: State = 'text';
-  #length = 0; // characters of the control string so far
+  #length = 0; // Length of the current control string.
 
   clean(text: string): string {
     if (this.#state === 'text' && !NEEDS_CARE.test(text)) return text;
@@ -58,7 +64,7 @@ class Cleaner {
         return this.#sequence(character, code);
       case 'string':
         return this.#string(character, code);
-      case 'string-escape': // ESC \ ends the string; any other ESC begins something new
+      case 'string-escape': // ESC \ ends the string. Any other ESC starts a new sequence.
         this.#state = 'escape';
         return code === 0x5c ? this.#become('text') : this.#escape(character, code);
     }
@@ -78,7 +84,7 @@ class Cleaner {
   }
 
   #escape(character: string, code: number): string {
-    if (code >= 0x20 && code <= 0x2f) return ''; // intermediate: the final character is still to come
+    if (code >= 0x20 && code <= 0x2f) return ''; // An intermediate byte. The final byte follows.
     if (character === '[') return this.#become('sequence');
     if (character === ']' || character === 'P' || character === 'X' || character === '^' || character === '_')
       return this.#become('string');

@@ -1,21 +1,21 @@
 /**
- * One run of a tool, or of a pipe of tools, and the one shape of its outcome: succeeded, failed, timed out,
- * killed or never started, the shape stays the same.
+ * Types for running a tool or pipeline. The outcome has the same shape whether the tool succeeded, failed, timed out,
+ * was killed or never started.
  */
 import type { HostKey } from '../../../contract/host-key.ts';
 import type { Redactor } from '../secrets/redactor.ts';
 
-/** Where a finished output lies: a content-addressed blob. Bytes are masked. */
+/** Reference to the content-addressed blob that holds the masked output. */
 export interface StoredOutput {
   sha256: string;
-  size: number; // bytes
+  size: number; // In bytes.
 }
 
-/** Receives the masked bytes as they come and stores them; the journal's blob store provides it. */
+/** Stores masked output as it arrives. The journal's blob store implements this. */
 export interface OutputSink {
-  /** Copy what is to be kept: the bytes are overwritten later. */
+  /** The buffer is reused, so copy anything that must be kept. */
   write(bytes: Uint8Array): void;
-  /** Resolves when the sink can take more; keeps memory flat under a flood. */
+  /** Resolves when the sink can accept more. This backpressure keeps memory use constant. */
   ready(): Promise<void>;
   finish(): Promise<StoredOutput>;
 }
@@ -23,46 +23,48 @@ export interface OutputSink {
 export type ToolInput = { file: string } | { bytes: Uint8Array };
 
 export interface ToolRequest {
-  /** One argv for a tool; several for a pipe, first to last. */
+  /** One argv per pipeline stage, in order. */
   stages: readonly (readonly string[])[];
-  /** What messages call the stages; by default their programs. */
+  /** Stage names for messages. Defaults to the program names. */
   names?: readonly string[];
-  /** On another host, it does not start while a program that was started under the same name still runs there. */
+  /**
+   * Lock name for remote commands. The tool does not start while another with the same name is running on that host.
+   */
   exclusive?: string;
   cwd: string;
-  /** The whole environment, nothing is inherited; `BLACKSTART_STEP` is set to `marker` on top. */
+  /** The complete environment. Nothing is inherited, but `BLACKSTART_STEP` is set to `marker`. */
   env: Readonly<Record<string, string>>;
-  /** `RUN/STEP/ATTEMPT`, found again in the environment of survivors. */
+  /** `RUN/STEP/ATTEMPT`. Leftover processes are identified by this value in their environment. */
   marker: string;
   stdin?: ToolInput;
-  /** `hangsUp`: it is stopped like a terminal that closes, so a daemon that a person started in it goes on. */
+  /** With `hangsUp`, the tool is stopped by a terminal hangup, so daemons that the user started in it keep running. */
   tty?: { columns: number; rows: number; hangsUp?: boolean };
   timeoutMs?: number;
   okExitCodes: readonly number[];
   redactor: Redactor;
-  /** Everything the tool prints, as shown and stored: stdout and stderr in order of arrival, masked. */
+  /** Receives the masked stdout and stderr, interleaved in order of arrival. */
   output: OutputSink;
-  /** Keep at most so many masked bytes of stdout in memory for assertions and captures; default 16 MiB. */
+  /** Maximum bytes of masked stdout to keep in memory for assertions and captures. Defaults to 16 MiB. */
   keepBytes?: number;
   onSpawn?: (process: ToolProcess) => void;
-  /** Copy what is to be kept: the bytes are overwritten later. */
+  /** The buffer is reused, so copy anything that must be kept. */
   onOutput?: (bytes: Uint8Array) => void;
   signal?: AbortSignal;
-  /** Aborted when the tool is to go on without this process: what it prints from then on is kept nowhere. */
+  /** Abort this signal to detach the tool. It keeps running, and its further output is discarded. */
   letGo?: AbortSignal;
 }
 
 export interface ToolProcess {
   stage: number;
   pid: number;
-  /** When the process started, as `ProcessEntry` has it, or null where unknown. */
+  /** Start time in the format of `ProcessEntry`, or null if unknown. */
   startTime: string | null;
-  /** For `tty` runs: sends what the operator types. */
+  /** Sends the operator's keystrokes. Only available with `tty`. */
   type?: (text: string) => void;
 }
 
 export interface StageOutcome {
-  /** Absolute path of the program that ran, or null when it was not found. */
+  /** Absolute path of the program, or null if it was not found. */
   program: string | null;
   exitCode: number | null;
   signal: string | null;
@@ -70,25 +72,28 @@ export interface StageOutcome {
 
 export interface ToolOutcome {
   how: 'exited' | 'timed-out' | 'killed' | 'not-started';
-  /** True when it exited and every stage's exit code is an allowed one. */
+  /** True if every stage exited with an allowed exit code. */
   ok: boolean;
-  /** In words for the operator, when not ok: "pg_restore ended with exit code 1". */
+  /** Failure message for the operator, such as "pg_restore exited with code 1". Null on success. */
   reason: string | null;
   stages: StageOutcome[];
   durationMs: number;
   stdout: CapturedText;
   stderr: CapturedText;
   output: StoredOutput;
-  /** Processes of this step that were still alive after the kill; empty when all is well. */
+  /** PIDs that survived the kill. Normally empty. */
   survivors: number[];
-  /** What went wrong on the way to another host; `reason` says it in words. */
+  /** The SSH failure, if any. `reason` contains the message. */
   ssh?: SshProblem;
 }
 
-/** `lost`: it has begun, and nobody knows how it ended, or whether it has. With all others, it has not begun. */
+/**
+ * `lost` means that the command started and its outcome is unknown; it may still be running. All other kinds mean that
+ * it did not start.
+ */
 export type SshProblem = { kind: 'unreachable' | 'busy' | 'lost' } | { kind: 'host-key'; key: HostKey };
 
-/** Masked text kept in memory for assertions; `truncated` when it grew beyond `keepBytes`. */
+/** Masked output kept in memory for assertions. `truncated` is true if it exceeded `keepBytes`. */
 export interface CapturedText {
   text: string;
   truncated: boolean;

@@ -1,4 +1,7 @@
-/** Action items with the right to write, and the debrief. Every word is somebody's, has a reason, and is journaled before it counts. */
+/**
+ * Creates and updates action items and debriefs. Every change has an author and a reason, and is journaled before it
+ * takes effect.
+ */
 import { EngineError } from '../../../contract/errors.ts';
 import {
   compareByDueDate,
@@ -37,11 +40,11 @@ export interface ActionItemsDeps {
   people: People;
   clock: Clock;
   runbooks(): readonly Runbook[];
-  /** EngineError `not-found` when there is no such run. */
+  /** @throws EngineError `not-found` if the run does not exist */
   run(name: string): RunView;
 }
 
-/** For those who only look. */
+/** Read-only access to the action item history. */
 export function readActionItems(journal: Pick<JournalReader, 'events' | 'blobs'>): ActionItemHistory {
   return reduceActionItems(journal.events({ types: ACTION_ITEM_EVENT_TYPES }), (sha256) =>
     readBlobText(journal.blobs, sha256),
@@ -71,7 +74,7 @@ export function listRunbookActionItems(recorded: ActionItemHistory, runbook: Run
     .sort(compareByDueDate);
 }
 
-/** @param wanted an id, or `RUNBOOK/ID` */
+/** @param wanted an ID or `RUNBOOK/ID` */
 export function findActionItem(
   recorded: ActionItemHistory,
   runbooks: readonly Runbook[],
@@ -112,12 +115,12 @@ export class ActionItems {
     this.#host = host;
   }
 
-  /** @param runbooks where they were read already; default: those available */
+  /** @param runbooks runbooks that are already loaded; defaults to all available runbooks */
   plan(runbooks = this.#host.runbooks()): ImprovementPlan {
     return createImprovementPlan(this.#readNewEvents(), runbooks, this.#host.clock.now());
   }
 
-  /** Those of one runbook, closed ones too. */
+  /** Returns a runbook's action items, including closed ones. */
   forRunbook(runbook: Runbook): ActionItem[] {
     return listRunbookActionItems(this.#readNewEvents(), runbook, this.#host.clock.now());
   }
@@ -126,7 +129,10 @@ export class ActionItems {
     return this.#readNewEvents().washes.get(run) ?? null;
   }
 
-  /** EngineError `refused` for a run that is under way or a debrief that says nothing. A later one corrects. */
+  /**
+   * Records a debrief. A later debrief corrects an earlier one.
+   * @throws EngineError `refused` if the run is in progress or the debrief is empty
+   */
   recordHotWash(run: string, by: string, said: HotWash): RecordedHotWash {
     const { journal } = this.#host;
     const view = this.#overRun(run, 'A debrief is recorded when the run has ended');
@@ -144,14 +150,20 @@ export class ActionItems {
     return this.hotWash(view.id) ?? { said: words, by: who.name, at: '', earlier: 0 };
   }
 
-  /** EngineError `usage` without a runbook or run, `not-found` for one that is not here, `refused` for an id that is taken. */
+  /**
+   * @throws EngineError `usage` if neither a runbook nor a run is given, `not-found` if it does not exist, or `refused`
+   * if the ID is already in use
+   */
   raise(item: NewActionItem): ActionItem {
     const { runbook, id, event } = this.#prepare(item, []);
     this.#host.journal.append(event);
     return this.#find(`${runbook}/${id}`);
   }
 
-  /** For a caller that records them in one commit with events of its own. Refuses as `raise`. */
+  /**
+   * Returns the events without appending them, so the caller can commit them together with its own. Throws like
+   * `raise`.
+   */
   toRaisingEvents(items: readonly NewActionItem[]): NewEvent[] {
     const prepared: PreparedItem[] = [];
     for (const item of items) prepared.push(this.#prepare(item, prepared));
@@ -185,7 +197,10 @@ export class ActionItems {
     return { runbook, id: made, event };
   }
 
-  /** EngineError `usage` without name or reason, `not-found`, `refused` where it changes nothing or what it says cannot be. */
+  /**
+   * @throws EngineError `usage` if the name or reason is missing, `not-found` if the item does not exist, or `refused`
+   * if the change is empty or invalid
+   */
   change({ id, by, reason, set, without_retest }: ActionItemCorrection): ActionItem {
     const finding = this.#find(id);
     if (reason.trim() === '')
@@ -293,7 +308,7 @@ export class ActionItems {
     return view;
   }
 
-  /** A drill that is planned has to be one that the runbook knows. */
+  /** A planned retest must be an exercise that the runbook defines. */
   #refuseDrill(runbook: string, drill: string | null | undefined): void {
     if (drill === undefined || drill === null) return;
     const drills = (withParts(this.#host.runbooks()).find(({ front }) => front.id === runbook)?.front.drills ?? []).map(
@@ -308,7 +323,7 @@ export class ActionItems {
       });
   }
 
-  /** A retest is a run that ended well, and not the one that found it. */
+  /** A retest must be a successful run other than the one that raised the item. */
   #retest({ run: origin }: ActionItem, name: string): string {
     const view = this.#overRun(name, 'Only a run that has ended can be a retest');
     if (view.id === origin)
@@ -330,7 +345,7 @@ function suggestion(typed: string, known: readonly string[]): string {
   return meant === null ? 'To see all action items, run: blackstart finding list --all' : `Did you mean ${meant}?`;
 }
 
-/** Closing what is severe, unproven, takes a reason of its own. */
+/** Closing a severe item without a retest requires a separate reason. */
 function refuseUntested(
   next: Pick<ActionItem, 'status' | 'severity' | 'retest_run'>,
   before: ActionItem,
@@ -353,7 +368,7 @@ function refuseUntested(
   );
 }
 
-/** `The key came late` → `the-key-came-late`, with a number where that is taken. */
+/** Derives an ID from the title, such as `the-key-came-late`, and appends a number if it is already in use. */
 function freeId(title: string, taken: ReadonlySet<string>): string {
   const words = title
     .normalize('NFKD')

@@ -1,4 +1,7 @@
-/** Action items and debriefs from the journal. What reports said of action items before they lived on by themselves counts as raising them. */
+/**
+ * Builds action items and debriefs from journal events. Items in older reports, which predate action item events, count
+ * as raised by the report.
+ */
 import { z } from 'zod';
 import {
   ActionItemPatch,
@@ -29,7 +32,7 @@ export const ACTION_ITEM_EVENT_TYPES: readonly string[] = [
 ];
 
 const Blob = z.object({ sha256: z.string(), size: z.int() });
-/** `set`: a blob of `ActionItemPatch` as JSON, since its texts may be longer than an event. */
+/** `set` is a blob with an `ActionItemPatch` as JSON, because its text can exceed the event size limit. */
 const Raised = z.object({ id: z.string(), runbook: z.string(), by: z.string(), set: Blob });
 const Changed = Raised.extend({ reason: z.string(), without_retest: z.string().nullable() });
 const Washed = z.object({ by: z.string(), said: Blob });
@@ -43,7 +46,10 @@ const Lesson = z.object({
 });
 const Created = z.object({ runbook: z.object({ id: z.string() }) });
 
-/** What was said of one action item, in order. `own`: by an event of its own, not only in a report. */
+/**
+ * All updates to one action item, in order. `own` is true if the item has its own events and does not appear only in a
+ * report.
+ */
 interface ItemHistory {
   runbook: string;
   id: string;
@@ -54,13 +60,13 @@ interface ItemHistory {
 }
 
 export interface ActionItemHistory {
-  /** By `RUNBOOK/ID`. */
+  /** Keyed by `RUNBOOK/ID`. */
   said: Map<string, ItemHistory>;
-  /** By run. */
+  /** Debriefs, keyed by run ID. */
   washes: Map<string, RecordedHotWash>;
-  /** Runbook of each run. */
+  /** Maps each run ID to its runbook ID. */
   runbooks: Map<string, string>;
-  /** The keys of the items that are lessons of a tabletop, by run and title. */
+  /** Keys of the items that came from tabletop lessons, indexed by run and title. */
   lessons: Map<string, string>;
 }
 
@@ -70,7 +76,10 @@ export function emptyHistory(): ActionItemHistory {
   return { said: new Map(), washes: new Map(), runbooks: new Map(), lessons: new Map() };
 }
 
-/** @param readText the text of a blob; null when it is missing: then what it said is not known, and nothing breaks */
+/**
+ * @param readText returns the text of a blob, or null if it is missing. A missing blob leaves its content unknown and
+ * is not an error.
+ */
 export function reduceActionItems(
   events: Iterable<JournalEvent>,
   readText: ReadText,
@@ -86,7 +95,7 @@ export function actionItemKey(runbook: string, id: string): string {
 
 function note(recorded: ActionItemHistory, event: JournalEvent, readText: ReadText): void {
   const { type, data, run, wall } = event;
-  // A run that cannot be read says so when it is opened. It must not hold up the others.
+  // Skip an unreadable run here, so it does not block the others. The error is reported when that run is opened.
   const created = type === 'run.created' ? Created.safeParse(data).data : undefined;
   if (created !== undefined && run !== null) recorded.runbooks.set(run, created.runbook.id);
   if (type === HOT_WASH_RECORDED && run !== null) {
@@ -132,7 +141,9 @@ function lessonKey(run: string | null, title: string): string {
   return `${run ?? ''} ${title.toLowerCase().replace(/\s+/gu, ' ').replace(/\.$/u, '')}`;
 }
 
-/** An item that repeats a lesson of its run replaces it, so that none is listed twice. Not after the lesson was changed. */
+/**
+ * An item that repeats a lesson from the same run replaces it to avoid a duplicate, unless the lesson has been edited.
+ */
 function takeLesson({ lessons, said }: ActionItemHistory, run: string | null, title = ''): ItemHistory | undefined {
   const key = lessons.get(lessonKey(run, title));
   const lesson = key === undefined ? undefined : said.get(key);
@@ -141,7 +152,7 @@ function takeLesson({ lessons, said }: ActionItemHistory, run: string | null, ti
   return lesson;
 }
 
-/** A lesson with an owner needs no event of its own. The number of its entry is an id that never changes. */
+/** A lesson with an owner becomes an action item without a separate event. Its sequence number provides a stable ID. */
 function fromLesson(recorded: ActionItemHistory, { data, run, wall, seq }: JournalEvent): void {
   const lesson = Lesson.safeParse(data).data;
   const runbook = run === null ? undefined : recorded.runbooks.get(run);
@@ -161,7 +172,7 @@ function fromLesson(recorded: ActionItemHistory, { data, run, wall, seq }: Journ
   recorded.lessons.set(lessonKey(run, title), actionItemKey(runbook, id));
 }
 
-/** A note may be longer than the title of an action item, and have several lines. */
+/** A note can be multi-line and longer than an action item title allows. */
 function toItemLine(text: string): string {
   const line = toNoteLine(text);
   return line.length <= MAX_LINE_LENGTH ? line : `${toNoteLine(line.slice(0, MAX_LINE_LENGTH - 1))}…`;
@@ -173,7 +184,7 @@ function fromReport(recorded: ActionItemHistory, { data, run, wall }: JournalEve
   if (runbook === undefined) return;
   const { findings = [] } = ReportFacts.parse(JSON.parse(readText(facts.sha256) ?? '{}'));
   for (const { id, retest, status, ...said } of findings) {
-    // a retest was free text: it is kept as the words that it was
+    // In reports, the retest was free text, so it is kept verbatim.
     const set: ActionItemPatch = {
       ...said,
       ...(status === undefined ? {} : { status: parseActionItemStatus(status) }),
@@ -187,14 +198,14 @@ function fromReport(recorded: ActionItemHistory, { data, run, wall }: JournalEve
   }
 }
 
-/** An action item is late from the day after its date on, in UTC. */
+/** An action item is overdue from the day after its due date, in UTC. */
 function overdueDays(due: string | null, now: number): number {
   return due === null ? 0 : Math.max(0, Math.floor((now - Date.parse(`${due}T00:00:00Z`)) / DAY_MS));
 }
 
 /**
- * As they stand, of these runbooks and of runs whose runbook is not here any more.
- * @param now milliseconds since 1970
+ * Returns the current action items of these runbooks, and of runs whose runbook is no longer available.
+ * @param now Unix time in milliseconds
  */
 export function listActionItems(recorded: ActionItemHistory, runbooks: readonly Runbook[], now: number): ActionItem[] {
   const all = withParts(runbooks);
@@ -203,7 +214,7 @@ export function listActionItems(recorded: ActionItemHistory, runbooks: readonly 
       findings.map((gap) => [actionItemKey(front.id, gap.id), { runbook: front.id, gap }] as const),
     ),
   );
-  // A gap that a part only shares with its file is listed once, unless somebody spoke of it under the part's id.
+  // A known issue that a part shares with its file is listed once, unless it was updated under the part's ID.
   const ofFiles = runbooks
     .flatMap(({ front, findings, parts = [] }) => [{ id: front.id, findings }, ...parts])
     .flatMap((owner) => (owner.findings ?? []).map(({ id }) => actionItemKey(owner.id, id)));
@@ -222,13 +233,19 @@ export function listActionItems(recorded: ActionItemHistory, runbooks: readonly 
   });
 }
 
-/** What was said of a gap that the runbook names: it stays the runbook's, unless somebody raised it under that id before. */
+/**
+ * Returns the history of a known issue from the runbook. Its source remains the runbook, unless an item with that ID
+ * was raised earlier.
+ */
 function ofGap(runbook: string, id: string, said: ItemHistory | undefined): ItemHistory {
   if (said === undefined) return { runbook, id, run: null, source: 'runbook', own: false, words: [] };
   return said.source === 'raised' ? said : { ...said, source: 'runbook' };
 }
 
-/** Those of a run, and of its runbook's gaps those that somebody spoke of: what a report says of them beyond the runbook and the facts. */
+/**
+ * Returns the items that a report adds to the runbook and the facts: the run's action items, and any known issues that
+ * have updates.
+ */
 export function listRunActionItems(
   recorded: ActionItemHistory,
   runbook: Runbook,
@@ -256,7 +273,7 @@ function fromRunbook({ title, text, severity, owner, due, status }: Runbook['fin
   };
 }
 
-/** Null for one of which nothing is left that names it: the gap of a runbook that is gone. */
+/** Returns null if the item has no title left, which happens for a known issue of a removed runbook. */
 function currentItem(said: ItemHistory | undefined, base: ActionItemPatch, now: number): ActionItem | null {
   if (said === undefined) return null;
   const { words, own: _own, ...whose } = said;

@@ -1,15 +1,15 @@
-/** What open action items say to the person who looks at the readiness of their runbook. They warn; they never keep a recovery from starting. */
+/** Turns open action items into readiness warnings for their runbook. They never block a recovery. */
 import { describeDueDate, type ActionItem } from '../../../contract/after-action.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { ACTION_ITEM_STATUS_LABELS } from '../../../contract/vocabulary.ts';
 
-/** More would hide the checks. */
+/** More warnings would crowd out the checks. */
 const SHOWN = 5;
 
-/** @param findings of one runbook, the most urgent first */
+/** @param findings one runbook's action items, most urgent first */
 export function actionItemWarnings(findings: readonly ActionItem[]): string[] {
   const open = findings.filter(({ closed }) => !closed);
-  // gaps that the runbook itself names and nobody has spoken of stand together: its reader knows them
+  // Known issues without updates are grouped into one warning, because the runbook already lists them.
   const gaps = open.filter(({ source, history }) => source === 'runbook' && history.length === 0);
   const others = open.filter((finding) => !gaps.includes(finding));
   return [

@@ -1,6 +1,7 @@
 /**
- * age's passphrase recipient (https://c2sp.org/age#the-scrypt-recipient-type), by the system's scrypt: the library's own is
- * JavaScript, holds the engine up for seconds, and takes the passphrase as a string, which nobody can overwrite.
+ * Implements age's passphrase recipient (https://c2sp.org/age#the-scrypt-recipient-type) with native scrypt. The
+ * library's JavaScript version blocks the engine for seconds and takes the passphrase as a string, which cannot be
+ * zeroed.
  */
 import { chacha20poly1305 } from '@noble/ciphers/chacha.js';
 import { Stanza, type Identity, type Recipient } from 'age-encryption';
@@ -9,14 +10,14 @@ import { scryptKey } from '../../base/secrets/seal.ts';
 
 const LABEL = Buffer.from('age-encryption.org/v1/scrypt');
 const SALT_BYTES = 16;
-/** log2 of scrypt's N: what the `age` program takes too; about a second and 256 MB a guess. */
+/** log2 of scrypt's N, the same as in the `age` CLI. Each guess costs about one second and 256 MB. */
 const WORK_FACTOR = 18;
-/** A file that asks for more is not ours: it would take the laptop's memory. */
+/** Blackstart never writes a higher work factor, and accepting one could exhaust memory. */
 const HIGHEST_WORK_FACTOR = 20;
 const FILE_KEY_BYTES = 16;
 const NONCE = new Uint8Array(12);
 
-/** @param passphrase stays the caller's */
+/** @param passphrase remains owned by the caller */
 export function passphraseRecipient(passphrase: Uint8Array, workFactor = WORK_FACTOR): Recipient {
   return {
     async wrapFileKey(fileKey) {
@@ -33,7 +34,7 @@ export function passphraseRecipient(passphrase: Uint8Array, workFactor = WORK_FA
   };
 }
 
-/** Gives null for another passphrase; throws for a header that no age program writes. */
+/** Unwrapping returns null for a wrong passphrase, and throws for a malformed header. */
 export function passphraseIdentity(passphrase: Uint8Array): Identity {
   return {
     async unwrapFileKey(stanzas) {

@@ -1,6 +1,6 @@
 /**
- * The credential file: credentials without any keyring, in one file that the `age` program reads alone (`age -d vault.age`). It is
- * replaced as a whole, so that after a power cut the old one is there or the new one.
+ * The credential file stores credentials without a keyring, and the `age` CLI can decrypt it (`age -d vault.age`). It
+ * is replaced atomically, so a power loss leaves either the old or the new version.
  */
 import type { Stanza } from 'age-encryption';
 import { fstatSync, openSync, readFileSync, rmSync, statSync } from 'node:fs';
@@ -11,16 +11,16 @@ import { listTemporaryFiles, withDiskErrors, writeFileDurably } from '../../base
 import { tryReadText, withFile } from '../../base/files/file-access.ts';
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
 
-/** By `SERVICE/ACCOUNT`. */
+/** Keyed by `SERVICE/ACCOUNT`. */
 export type CredentialEntries = Map<string, Uint8Array>;
 
 const LARGEST_FILE = 4 * 1024 * 1024;
 const MOST_ENTRIES = 1_000;
-/** Keys and passwords are small. */
-export const MAX_CREDENTIAL_BYTES = 64 * 1024; // bytes
+/** Keys and passwords are always well below this limit. */
+export const MAX_CREDENTIAL_BYTES = 64 * 1024;
 const MAGIC = 'age-encryption.org/v1\n';
 
-/** The text inside: readable for anybody who decrypts it by hand. Bytes that are no text stand as base64. */
+/** The plaintext format, which is readable after manual decryption. Binary values are base64-encoded. */
 const VaultText = z.strictObject({
   format: z.literal('blackstart/vault/v1'),
   entries: z.record(
@@ -33,22 +33,22 @@ export function credentialFilePath(dataDir: string): string {
   return join(dataDir, 'vault.age');
 }
 
-/** Loaded when a credential file is used: no start of the console should wait for it. */
+/** Imported lazily to keep it off the startup path. */
 async function loadAge() {
   const [age, passphrase] = await Promise.all([import('age-encryption'), import('./age-passphrase.ts')]);
   return { ...age, ...passphrase };
 }
 
-/** What tells one version of the file from the next; null when there is no credential file. */
+/** Returns a token that changes with each version of the file, or null if the file does not exist. */
 export function credentialFileVersion(path: string): string | null {
   const state = statSync(path, { throwIfNoEntry: false, bigint: true });
   return state === undefined ? null : `${state.ino} ${state.mtimeNs} ${state.size}`;
 }
 
 /**
- * Null when the passphrase is not the one.
- * @throws EngineError `refused` for a file that is damaged, altered or none of ours, `disk` when it cannot be read; the message
- *   holds nothing of the content
+ * Returns null if the passphrase is wrong.
+ * @throws EngineError `refused` if the file is corrupt, modified or not a credential file, or `disk` if it cannot be
+ * read. The message never includes file content.
  */
 export async function readCredentialFile(path: string, passphrase: Uint8Array): Promise<CredentialEntries | null> {
   const sealed = readSealed(path);
@@ -60,7 +60,7 @@ export async function readCredentialFile(path: string, passphrase: Uint8Array): 
     unwrapFileKey: async (stanzas: Stanza[]) => {
       const key = await identity.unwrapFileKey(stanzas);
       isOpen = key !== null;
-      // Headers are authenticated by the key that they wrap: with another passphrase nothing more can be said.
+      // The header is authenticated with the key that it wraps, so nothing more can be checked with a wrong passphrase.
       if (!isOpen) throw new OtherPassphrase();
       return key;
     },
@@ -86,7 +86,7 @@ class OtherPassphrase extends Error {
   override readonly name = 'OtherPassphrase';
 }
 
-/** @throws EngineError `disk` when the disk refuses; then the credential file is as it was */
+/** @throws EngineError `disk` if the write fails, in which case the credential file is unchanged */
 export async function writeCredentialFile(
   path: string,
   entries: CredentialEntries,
@@ -120,7 +120,7 @@ export async function writeCredentialFile(
   }
 }
 
-/** What a crash left of an earlier write would keep a removed credential, and open with the old passphrase. */
+/** A temporary file left by a crash would still contain removed credentials and open with the old passphrase. */
 function removeUnfinishedCopies(folder: string): void {
   for (const path of listTemporaryFiles(folder))
     if (tryReadText(path)?.startsWith(MAGIC) === true) rmSync(path, { force: true });

@@ -1,4 +1,6 @@
-/** The credential file while it is in use: locked until somebody gives its passphrase, and forgotten at the end. */
+/**
+ * In-memory state of the credential file. It is locked until the user enters the passphrase, and is wiped after use.
+ */
 import { EngineError, describeError } from '../../../contract/errors.ts';
 import { passphraseSpellings, normalizePassphrase } from '../../base/files/typed-secret.ts';
 import type { KeychainResult, KeychainChangeResult, WritableKeychain } from '../../base/secrets/keychain.ts';
@@ -10,15 +12,15 @@ import {
   type CredentialEntries,
 } from './credential-file-format.ts';
 
-/** `none`: there is no file. `broken`: there is one, and it cannot be used. */
+/** `none` means that the file does not exist. `broken` means that it exists but is unusable. */
 export type CredentialFileState =
   { kind: 'none' } | { kind: 'locked' } | { kind: 'open' } | { kind: 'broken'; why: string };
 
 const SHORTEST_PASSPHRASE = 8;
 
 /**
- * @param askPassphrase asked once, when the credential file is needed and locked; null when nobody can be asked
- * @param workFactor log2 of scrypt's N, default 18; less makes guessing cheaper
+ * @param askPassphrase called once when the file is needed and locked; resolves to null in a non-interactive session
+ * @param workFactor log2 of scrypt's N; defaults to 18. Lower values make brute-forcing cheaper.
  */
 export function openCredentialFile(
   dataDir: string,
@@ -35,10 +37,10 @@ export class CredentialFile implements WritableKeychain {
   #asked: Promise<void> | null = null;
   #passphrase: Buffer | null = null;
   #entries: CredentialEntries = new Map();
-  /** Of the file that `#entries` was read from. */
+  /** Version of the file that `#entries` was read from. */
   #version: string | null = null;
   #broken: string | null = null;
-  /** Changes come one after the other. */
+  /** Serialises changes. */
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(path: string, ask: () => Promise<Uint8Array | null>, workFactor: number | undefined) {
@@ -54,9 +56,9 @@ export class CredentialFile implements WritableKeychain {
   }
 
   /**
-   * Opens the credential file, or gives a new one its passphrase; it is written with its first entry.
-   * @param passphrase is overwritten
-   * @throws EngineError `refused` when it is not the one, too short for a new credential file, or when the file is damaged
+   * Unlocks the credential file, or sets the passphrase for a new one. A new file is created with its first entry.
+   * @param passphrase zeroed by this call
+   * @throws EngineError `refused` if the passphrase is wrong or too short for a new file, or if the file is corrupt
    */
   async unlock(passphrase: Uint8Array): Promise<void> {
     const given =
@@ -65,7 +67,11 @@ export class CredentialFile implements WritableKeychain {
     this.#passphrase = given;
   }
 
-  /** Seals everything again. EngineError `refused` while it is locked, or for a short passphrase. @param passphrase is overwritten */
+  /**
+   * Re-encrypts the file with a new passphrase.
+   * @param passphrase zeroed by this call
+   * @throws EngineError `refused` if the file is locked or the passphrase is too short
+   */
   async changePassphrase(passphrase: Uint8Array): Promise<void> {
     const given = newPassphrase(passphrase);
     try {
@@ -83,7 +89,7 @@ export class CredentialFile implements WritableKeychain {
     }
   }
 
-  /** Overwrites what is held in memory. */
+  /** Zeroes the passphrase and credentials in memory. */
   lock(): void {
     this.#passphrase?.fill(0);
     this.#passphrase = null;
@@ -116,7 +122,7 @@ export class CredentialFile implements WritableKeychain {
     });
   }
 
-  /** @param edit changes a copy; false when there was nothing to change */
+  /** @param edit modifies a copy of the entries, and returns false if nothing changed */
   async #change(edit: (entries: CredentialEntries) => boolean): Promise<KeychainChangeResult> {
     return this.#inTurn(async (): Promise<KeychainChangeResult> => {
       const stopped = await this.#stopped();
@@ -142,7 +148,7 @@ export class CredentialFile implements WritableKeychain {
     this.#version = credentialFileVersion(this.path);
   }
 
-  /** Null when the credential file is open and its content is that of the file. */
+  /** Returns why the file is unavailable, or null if it is unlocked and the cached entries are current. */
   async #stopped(): Promise<{ kind: 'locked'; why: string } | { kind: 'unavailable'; why: string } | null> {
     try {
       if (await this.#isOpen()) return null;
@@ -156,7 +162,7 @@ export class CredentialFile implements WritableKeychain {
     }
   }
 
-  /** Asks for the passphrase at most once, and reads again what another process has written. */
+  /** Prompts for the passphrase at most once, and reloads the file if another process has changed it. */
   async #isOpen(): Promise<boolean> {
     if (this.#passphrase === null) {
       this.#asked ??= this.#ask().then(async (given) => (given === null ? undefined : this.unlock(given)));
@@ -164,12 +170,15 @@ export class CredentialFile implements WritableKeychain {
     }
     if (this.#passphrase === null) return false;
     const version = credentialFileVersion(this.path);
-    // If another process has changed the passphrase, the new one has to be given here too.
+    // If another process has changed the passphrase, lock the file until the new one is entered.
     if (version !== null && version !== this.#version && !(await this.#tryLoad(this.#passphrase))) this.lock();
     return this.#passphrase !== null;
   }
 
-  /** @returns the spelling that opened it @param passphrase is overwritten */
+  /**
+   * @param passphrase zeroed by this call
+   * @returns the passphrase variant that decrypted the file
+   */
   async #loadByAny(passphrase: Uint8Array): Promise<Buffer> {
     const spellings = passphraseSpellings(passphrase, 'NFC');
     passphrase.fill(0);
@@ -181,7 +190,7 @@ export class CredentialFile implements WritableKeychain {
     }
   }
 
-  /** False for another passphrase. */
+  /** Returns false if the passphrase is wrong. */
   async #tryLoad(passphrase: Uint8Array): Promise<boolean> {
     const version = credentialFileVersion(this.path);
     let entries: CredentialEntries | null;
@@ -232,7 +241,10 @@ function otherPassphrase(path: string): EngineError {
   });
 }
 
-/** In the composed form, which `age` gets on a terminal. @param passphrase is overwritten */
+/**
+ * Normalises to NFC, which is what `age` receives from a terminal.
+ * @param passphrase zeroed by this call
+ */
 function newPassphrase(passphrase: Uint8Array): Buffer {
   try {
     const typed = normalizePassphrase(passphrase, 'The passphrase of the credential file');

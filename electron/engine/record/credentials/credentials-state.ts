@@ -1,4 +1,7 @@
-/** Which credentials were set on this laptop, and where they are kept: from the journal, which holds names only. */
+/**
+ * Derives from the journal which credentials are set on this laptop and in which store. The journal contains only their
+ * names.
+ */
 import { z } from 'zod';
 import {
   CredentialName,
@@ -13,13 +16,13 @@ export const CREDENTIAL_CHANGE_STARTED = 'credential.changing';
 export const CREDENTIAL_CHANGE_FINISHED = 'credential.changed';
 export const CREDENTIAL_STORE_CHOSEN = 'credentials.placed';
 
-/** The intent: durable before the keyring or the credential file is touched. */
+/** The intent, which is journaled before the keyring or credential file is modified. */
 export const CredentialChange = z.object({
   name: CredentialName,
   action: z.enum(['set', 'remove']),
   place: CredentialStore,
 });
-/** Its result; one without a result was cut off. */
+/** The result of a change. An intent without a result was interrupted. */
 export const CredentialChangeResult = CredentialChange.extend({
   outcome: z.enum(['done', 'nothing', 'failed']),
   why: z.string().nullable(),
@@ -33,7 +36,7 @@ export interface CredentialsState {
 
 export function readCredentialsState(journal: Pick<JournalReader, 'events'>): CredentialsState {
   const known = new Map<string, Credential>();
-  /** What was there when a change began. */
+  /** State of each credential before its change started. */
   const before = new Map<string, Credential | undefined>();
   let setting: CredentialStoreSetting | null = null;
   for (const event of journal.events({
@@ -48,7 +51,7 @@ export function readCredentialsState(journal: Pick<JournalReader, 'events'>): Cr
 
 type Known = Map<string, Credential>;
 
-/** Until its result nobody knows which of the two values is there. */
+/** Until the result is recorded, the store may hold either the old or the new value. */
 function takeIntent(known: Known, before: Map<string, Credential | undefined>, event: JournalEvent): void {
   const { name, place, action } = CredentialChange.parse(event.data);
   const key = keyOf(name, place);
@@ -67,7 +70,7 @@ function takeResult(known: Known, before: ReadonlyMap<string, Credential | undef
   else known.set(key, { name, place, at: event.wall, by: personOf(event), state: 'kept' });
 }
 
-/** One name can be kept in both places, when somebody changed the place between. */
+/** A name can exist in both stores if the user switched stores in between. */
 function keyOf(name: string, place: CredentialStore): string {
   return `${place === 'vault' ? 'vault' : 'keyring'} ${name}`;
 }

@@ -1,6 +1,6 @@
 /**
- * The credentials of this laptop: one door to the keyring and the credential file. What is looked for is asked of the place that was
- * chosen, then of the other; what is set goes to one place, and its name into the journal before.
+ * Single interface to the keyring and the credential file. Reads try the selected store first, then the other. Writes
+ * go to one store, and the credential name is journaled first.
  */
 import {
   CredentialName,
@@ -33,17 +33,17 @@ import {
 import { openCredentialFile, type CredentialFile } from './credential-file.ts';
 import { MAX_CREDENTIAL_BYTES } from './credential-file-format.ts';
 
-/** Decides the place for one process; the setting in the record decides for all. */
+/** Overrides the store for one process. The setting in the audit log applies to all processes. */
 const VARIABLE = 'BLACKSTART_CREDENTIALS';
 
 export interface CredentialsOptions {
   dataDir: string;
-  /** To set and remove something it must be the writer's. */
+  /** Must be writable to set or remove credentials. */
   journal: Pick<JournalReader, 'events'> & Partial<Pick<Journal, 'append'>>;
   env: Readonly<Record<string, string | undefined>>;
-  /** Asked once when the credential file is needed and locked; null when nobody can be asked. */
+  /** Called once when the credential file is needed and locked. Resolves to null in a non-interactive session. */
   askVaultPassphrase?: (() => Promise<Uint8Array | null>) | undefined;
-  /** Default: the system's, by both libraries. */
+  /** Defaults to the system keyring, through both libraries. */
   libraries?: Readonly<Record<KeychainLibrary, WritableKeychain>> | undefined;
 }
 
@@ -53,7 +53,7 @@ export function createCredentials(options: CredentialsOptions): Credentials {
 
 export class Credentials implements Keychain {
   readonly vault: CredentialFile;
-  /** The system's keyring alone, for what must not lie in the credential file. */
+  /** Direct access to the system keyring, for secrets that must not be stored in the credential file. */
   readonly keyring: Keyring;
   readonly #keytar: Keyring;
   readonly #journal: CredentialsOptions['journal'];
@@ -78,7 +78,7 @@ export class Credentials implements Keychain {
       if (answer.kind === 'found') return answer;
       answers.push(answer);
     }
-    // What is locked may hold it, so that says more than an absence elsewhere.
+    // A locked store may contain the credential, so "locked" takes precedence over "absent".
     return (
       answers.find(({ kind }) => kind === 'locked') ??
       answers.find(({ kind }) => kind === 'absent-or-locked') ??
@@ -103,9 +103,11 @@ export class Credentials implements Keychain {
   }
 
   /**
-   * @param bytes are overwritten @param actor `person/ID` or `engine` @param place default: the one that `view` names
-   * @throws EngineError `refused` for a name or value that cannot be kept, `waiting` where a keyring or vault is locked,
-   *   `not-found` where there is none, `disk`
+   * @param bytes zeroed by this call
+   * @param actor `person/ID` or `engine`
+   * @param place the store to write to; defaults to the one that `view` reports
+   * @throws EngineError `refused` for an invalid name or value, `waiting` if the store is locked, `not-found` if it is
+   * unavailable, or `disk`
    */
   async set(name: string, bytes: Uint8Array, actor: string, place?: CredentialStore): Promise<CredentialStore> {
     try {
@@ -121,12 +123,15 @@ export class Credentials implements Keychain {
     }
   }
 
-  /** From wherever it is kept. EngineError `not-found` when it is nowhere, `waiting` where a keyring or vault is locked. */
+  /**
+   * Removes the credential from every store that has it.
+   * @throws EngineError `not-found` if no store has it, or `waiting` if a store is locked
+   */
   async remove(name: string, actor: string): Promise<void> {
     const [service, account] = partsOf(name);
     let removed = 0;
     for (const place of this.#order()) {
-      // A place that nothing was put into is not changed, and its lock is nobody's business.
+      // Skip a store that does not have the credential, so it does not matter whether that store is locked.
       const isKept = this.list().some((one) => one.name === name && (one.place === 'vault') === (place === 'vault'));
       const found = isKept ? 'found' : (await this.#at(place).read(service, account)).kind;
       if (found !== 'found') continue;
@@ -141,7 +146,7 @@ export class Credentials implements Keychain {
       });
   }
 
-  /** The place for what is set from now on; for the record. */
+  /** Selects the store for new credentials and records the choice in the audit log. */
   use(setting: CredentialStoreSetting, actor: string): void {
     this.#writer().append({ type: CREDENTIAL_STORE_CHOSEN, run: null, actor, data: { setting } });
   }
@@ -161,7 +166,7 @@ export class Credentials implements Keychain {
     }
   }
 
-  /** The chosen place first; whatever is chosen, the keyring and the credential file are both asked. */
+  /** Returns the lookup order. The selected store comes first, but both are always queried. */
   #order(): CredentialStore[] {
     const chosen = this.#forced() ?? readCredentialsState(this.#journal).setting ?? 'auto';
     return chosen === 'vault' ? ['vault', 'keyring'] : [chosen === 'keytar' ? 'keytar' : 'keyring', 'vault'];
@@ -187,7 +192,7 @@ export class Credentials implements Keychain {
     return place;
   }
 
-  /** No keyring here: then it is the credential file's answer that counts, unless there is no credential file either. */
+  /** Without a keyring, the credential file's result applies, unless that file is also unavailable. */
   #without(answers: readonly KeychainResult[]): KeychainResult {
     const broken = answers.find(({ kind }) => kind === 'unavailable');
     return broken !== undefined && (this.vault.state().kind === 'none' || this.vault.state().kind === 'broken')

@@ -1,24 +1,28 @@
-/** How a secret comes out of escrow, as its sources see it; the register is behind it. */
+/** Interface through which secret sources obtain a key from escrow. The escrow register implements it. */
 import type { SecretSourceResult } from './read-source.ts';
 
 export interface EscrowKeyRequest {
-  /** Name of the secret that the key becomes. */
+  /** Name under which the key is stored as a secret. */
   secret: string;
-  /** What it is for, for the record: a run's step, the checks of a runbook. */
+  /** Purpose for the audit log, such as a step of a run or a runbook's checks. */
   for: string;
   run: string | null;
-  /** `live`: a recovery takes the key even when one of more shares than needed is bad; `drill` says so and stops; `check` gives the reason. */
+  /**
+   * Controls what happens if a share is bad but enough others are valid. `live` uses the key anyway, `drill` reports
+   * the share and stops, and `check` returns the reason.
+   */
   mode: 'live' | 'drill' | 'check';
-  /** Files of shares; default those in the place that the register names. */
+  /** Share files. Defaults to those at the location recorded in the register. */
   files?: readonly string[];
   passphrase?: Uint8Array;
 }
 
 export interface EscrowAccess {
   /**
-   * Rebuilds the key from a quorum of share files, compares it with its commitment, and records the verification.
-   * @throws EngineError `bad` for shares that do not make the key, `refused` or `not-found` for files that cannot be read; in
-   *   the mode `check` these are reasons of an absent secret
+   * Reconstructs the key from a quorum of share files, verifies it against its public hash and records the
+   * verification.
+   * @throws EngineError `bad` if the shares do not reconstruct the key, or `refused` or `not-found` if a file is
+   * unreadable. In `check` mode, these are returned as the reason for an absent secret instead.
    */
   obtain(key: string, wish: EscrowKeyRequest): Promise<SecretSourceResult>;
 }

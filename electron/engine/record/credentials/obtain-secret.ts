@@ -1,4 +1,4 @@
-/** Brings a secret into the store: from the first source that has it, or as a person gave it. */
+/** Loads a secret into the store from the first source that has it, or from user input. */
 import type { SecretSource, SecretSpec } from '../../../contract/front-matter.ts';
 import type { EscrowAccess, EscrowKeyRequest } from './escrow-access.ts';
 import { normalizeSecret } from '../../base/files/typed-secret.ts';
@@ -6,22 +6,22 @@ import { requireFingerprint } from '../../base/secrets/fingerprint.ts';
 import { readSecretSource, type SecretSourceResult, type SecretSourceContext } from './read-source.ts';
 import type { SecretHandle, SecretStore } from '../../base/secrets/secret.ts';
 
-/** `tried` says of every source asked why it had nothing; `prompt` whether a person may be asked. */
+/** `tried` lists each source and why it failed. `prompt` is true if the user may be prompted. */
 export type ObtainedSecret =
   | { kind: 'found'; secret: SecretHandle }
   | { kind: 'missing'; tried: Extract<SecretSourceResult, { kind: 'absent' }>[]; prompt: boolean };
 
 export interface ObtainContext extends SecretSourceContext {
   store: SecretStore;
-  /** Names that the outage has taken; a source that needs one of them is passed over. */
+  /** Services that are down. Sources that depend on one of them are skipped. */
   dead: readonly string[];
-  /** Keys out of escrow; without it such a source has nothing. */
+  /** Access to escrowed keys. Without it, escrow sources report the secret as absent. */
   escrow?: { access: EscrowAccess; wish: Omit<EscrowKeyRequest, 'secret'> };
 }
 
 /**
- * Asks the sources in their order; one that is kept already is not asked for again.
- * @throws EngineError `bad` when the value is not the one that the fingerprint names, `refused` when it is too short
+ * Tries the sources in order. A secret that is already in the store is not fetched again.
+ * @throws EngineError `bad` if the value does not match the fingerprint, or `refused` if it is too short
  */
 export async function obtainSecret(name: string, spec: SecretSpec, context: ObtainContext): Promise<ObtainedSecret> {
   const kept = context.store.get(name);
@@ -38,9 +38,9 @@ export async function obtainSecret(name: string, spec: SecretSpec, context: Obta
 }
 
 /**
- * Takes a value over, from a source or from a person (`source` is then "prompt"); `bytes` is overwritten.
- * Unless the secret is binary, a byte-order mark and one final newline are dropped, and UTF-16 becomes UTF-8.
- * @throws EngineError `bad` or `refused`; nothing is kept then
+ * Stores a value from a source or from the user (with `source` set to "prompt"), and zeroes `bytes`. Unless the secret
+ * is binary, a byte order mark and one trailing newline are stripped, and UTF-16 is converted to UTF-8.
+ * @throws EngineError `bad` or `refused`, in which case nothing is stored
  */
 export function storeSecret(
   name: string,
@@ -62,7 +62,7 @@ export function storeSecret(
   }
 }
 
-/** A key that has an escrow is worth more than a password, wherever this copy of it came from. */
+/** An escrowed key needs more protection than a password, regardless of which source provided it. */
 function isEscrowed(spec: SecretSpec): boolean {
   return spec.sources.some((source) => source !== 'prompt' && 'escrow' in source);
 }

@@ -1,4 +1,4 @@
-/** Looks for a secret where a runbook says that it may be. */
+/** Reads a secret from one of the sources listed in a runbook. */
 import { open } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
@@ -10,19 +10,19 @@ import type { Keychain } from '../../base/secrets/keychain.ts';
 import { parseEnvFile } from '../../base/files/read-settings.ts';
 
 export interface SecretSourceContext {
-  /** Relative paths are relative to it: the runbook's folder. */
+  /** The runbook's folder, which is the base for relative paths. */
   folder: string;
   processEnv: Readonly<Record<string, string | undefined>>;
   keychain: Keychain;
 }
 
-/** `source` is for the record: "file /media/kit/key". An absent secret has a reason in words. */
+/** `source` is the label for the audit log, such as "file /media/kit/key". `why` explains why a secret is absent. */
 export type SecretSourceResult =
   { kind: 'found'; source: string; bytes: Uint8Array } | { kind: 'absent'; source: string; why: string };
 
 /**
- * Templates in `file` are filled before. Escrows are asked elsewhere (`escrow-access.ts`).
- * @throws EngineError `refused` for a keychain entry without an account
+ * Templates in `file` must already be expanded. Escrow sources are handled in `escrow-access.ts`.
+ * @throws EngineError `refused` if a keychain entry has no account
  */
 export async function readSecretSource(
   source: Exclude<SecretSource, 'prompt' | { escrow: string }>,
@@ -74,7 +74,7 @@ function fromEnvironment(name: string, env: SecretSourceContext['processEnv']): 
     : { kind: 'found', source, bytes: Buffer.from(value) };
 }
 
-/** @param entry `SERVICE/ACCOUNT`; the account may hold further slashes */
+/** @param entry `SERVICE/ACCOUNT`, where the account may contain slashes */
 async function fromKeychain(entry: string, keychain: Keychain): Promise<SecretSourceResult> {
   const [, service, account] = /^([^/]+)\/(.+)$/u.exec(entry) ?? [];
   if (service === undefined || account === undefined) {

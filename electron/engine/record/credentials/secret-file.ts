@@ -1,4 +1,7 @@
-/** Secrets as files for tools that take nothing else: readable by their owner alone, in memory where there is such a folder. */
+/**
+ * Writes secrets to files for tools that accept them in no other way. The files are owner-only and are on a
+ * memory-backed file system if one is available.
+ */
 import { randomBytes } from 'node:crypto';
 import {
   accessSync,
@@ -23,25 +26,25 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { secretPaths } from '../../base/secrets/secret-paths.ts';
 
 export interface SecretFile {
-  /** Absolute; says nothing about the secret but its name. */
+  /** Absolute path. It reveals only the secret's name. */
   path: string;
-  /** False when it lies on a disk, from which it can be recovered even after its removal. */
+  /** False if the file is on disk, where it may be recoverable after deletion. */
   inMemory: boolean;
-  /** Overwrites and removes it; a second call does nothing. */
+  /** Overwrites and deletes the file. Idempotent. */
   remove(): void;
 }
 
 const PREFIX = 'blackstart-secret';
-/** `f_type` of statfs(2). */
+/** `f_type` values from statfs(2). */
 const MEMORY_FILESYSTEMS = new Set([0x01021994 /* tmpfs */, 0x858458f6 /* ramfs */]);
 
-/** @param otherwise folder on disk for systems without a memory-backed one, such as the run's own */
+/** @param fallbackDir folder on disk, such as the run's folder, if no memory-backed folder exists */
 export function writeSecretFile(secret: SecretHandle, otherwise: string): SecretFile {
   const { folder, inMemory } = deliveryFolder(otherwise);
   const own = makeOwnedFolder(folder, PREFIX);
   const path = join(own, secret.name);
   try {
-    writeFileSync(path, secret.bytes(), { flag: 'wx', mode: 0o600 }); // never over a file or through a link
+    writeFileSync(path, secret.bytes(), { flag: 'wx', mode: 0o600 }); // `wx` never overwrites a file or follows a symlink.
   } catch (error) {
     rmSync(own, { recursive: true, force: true });
     throw error;
@@ -55,8 +58,8 @@ export function writeSecretFile(secret: SecretHandle, otherwise: string): Secret
 }
 
 /**
- * Removes what a crash of ours left: folders whose owner no longer lives. To be called at every start.
- * @returns how many there were
+ * Removes secret folders whose owning process has crashed. Call this at every startup.
+ * @returns the number of folders removed
  */
 export function removeLeftoverSecretFiles(otherwise: string): number {
   const left = [...new Set([...memoryFolders(), otherwise])].flatMap((folder) => orphanedFolders(folder, PREFIX));
@@ -88,7 +91,7 @@ function removeFolder(folder: string): void {
   rmSync(folder, { recursive: true, force: true });
 }
 
-/** Of use on a disk only as far as the file system writes in place; many do not. */
+/** On disk, this helps only if the file system overwrites in place, and many do not. */
 function overwrite(path: string): void {
   try {
     withFile(openSync(path, constants.O_WRONLY | constants.O_NOFOLLOW), (file) => {
@@ -96,11 +99,14 @@ function overwrite(path: string): void {
       ftruncateSync(file, 0);
     });
   } catch {
-    // A tool may have removed it; the folder goes in any case.
+    // A tool may have deleted the file. The folder is removed either way.
   }
 }
 
-/** The text for an environment variable. EngineError `refused` for a key that is too precious for it, or that no variable can hold. */
+/**
+ * Returns the secret as the value of an environment variable.
+ * @throws EngineError `refused` if the secret is an escrowed key or is not a valid variable value
+ */
 export function secretForEnvironment(secret: SecretHandle): string {
   if (!secret.mayUseEnv) {
     throw new EngineError(

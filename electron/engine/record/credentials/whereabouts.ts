@@ -1,4 +1,4 @@
-/** What people have said about where a secret is kept. The newest word about a secret counts. */
+/** User-provided notes on where each secret is stored. The latest note for a secret wins. */
 import { z } from 'zod';
 import { Keeper } from '../../../contract/paper-alone.ts';
 import type { Journal, JournalReader } from '../journal/journal.ts';

@@ -1,4 +1,4 @@
-/** Going on with a record that was changed or cut: a person's decision, and in the record for ever. */
+/** Lets a user continue with a modified or truncated audit log. The decision is recorded permanently. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { openJournal } from './open-journal.ts';
@@ -7,17 +7,19 @@ import type { KeyOpenResult } from './wrap-device-key.ts';
 export interface DamageAcceptance {
   dataDir: string;
   clock: Clock;
-  /** `person/ID` */
+  /** In the form `person/ID`. */
   actor: string;
   reason: string;
-  /** A wrapped device key, opened. */
+  /** The result of unlocking a wrapped device key. */
   openedKey?: KeyOpenResult | undefined;
 }
 
 /**
- * Journals `record.damaged` with name and reason, and signs the record as it stands. `record verify` keeps naming the damage.
- * @returns what was found, in words
- * @throws EngineError `refused` when the end of the record is the one that was signed, or the reason is missing; as `openJournal` does
+ * Appends `record.damaged` with the user's name and reason, and signs the audit log in its current state. `record
+ * verify` continues to report the problem.
+ * @returns a description of the problem
+ * @throws EngineError `refused` if the end of the audit log matches what was signed or the reason is missing, and any
+ * error from `openJournal`
  */
 export function acceptDamage({ dataDir, clock, actor, reason, openedKey }: DamageAcceptance): string {
   if (reason.trim() === '')

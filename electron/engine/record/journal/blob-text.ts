@@ -1,11 +1,11 @@
-/** Which blobs an event names, and their text. */
+/** Finds the blobs that an event references and reads their text. */
 import type { JournalReader, EventValue } from './journal.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 
-/** Outputs and attachments that an event names. */
+/** Fields of a blob reference (an output or attachment). */
 const BLOB_FIELDS: ReadonlySet<string> = new Set(['name', 'sha256', 'size']);
 
-/** Objects of exactly `sha256` and `size`, perhaps with a `name`, name blobs, wherever they stand. */
+/** A blob reference is any nested object with exactly `sha256`, `size` and an optional `name`. */
 export function blobReferencesIn(value: EventValue): { sha256: string; size: number }[] {
   if (typeof value !== 'object' || value === null) return [];
   if (!Array.isArray(value)) {
@@ -20,7 +20,10 @@ export function blobReferencesIn(value: EventValue): { sha256: string; size: num
   return Object.values(value).flatMap(blobReferencesIn);
 }
 
-/** The text of a blob, or null when it is missing: the verification reports that, and views and reports are made anyway. */
+/**
+ * Returns the text of a blob, or null if it is missing. Verification reports missing blobs, and views and reports must
+ * still render.
+ */
 export function readBlobText(blobs: Pick<JournalReader['blobs'], 'read'>, sha256: string): string | null {
   return attempt(() => Buffer.from(blobs.read(sha256)).toString('utf8'));
 }

@@ -1,4 +1,4 @@
-/** Output and attachments as files named by their digest: `blobs/AB/SHA256`. */
+/** Content-addressed storage for output and attachments: `blobs/AB/SHA256`. */
 import { EngineError } from '../../../contract/errors.ts';
 import { createHash, hash, randomUUID } from 'node:crypto';
 import {
@@ -29,14 +29,14 @@ import type { BlobStore } from './journal.ts';
 const write = promisify(writeCallback);
 const sync = promisify(fdatasync);
 
-/** Bytes gathered before one write goes to the disk. */
+/** Size of the write buffer. */
 const CHUNK_BYTES = 1024 * 1024;
-/** `ready` waits while so many chunks are on their way to the disk. */
+/** `ready` waits while this many chunks are being written. */
 const CHUNKS_IN_FLIGHT = 8;
-/** The disk is told to take what was written after so many bytes. Left alone, it would begin only at the end, while the step waits. */
+/** Fsync after this many bytes. Otherwise the OS would start flushing only at the end, while the step is waiting. */
 const SYNC_BYTES = 32 * 1024 * 1024;
 
-/** @param folder the data folder's `blobs`; made when missing */
+/** @param folder the `blobs` folder in the data folder; created if missing */
 export function openBlobStore(folder: string): BlobStore {
   const temporary = join(folder, 'tmp');
   return {
@@ -46,7 +46,7 @@ export function openBlobStore(folder: string): BlobStore {
   };
 }
 
-/** Removes what a crash left half-written; only the holder of the data folder's lock may. */
+/** Removes partial blobs left by a crash. The caller must hold the data folder lock. */
 export function removeUnfinishedBlobs(folder: string): void {
   rmSync(join(folder, 'tmp'), { recursive: true, force: true });
 }
@@ -104,7 +104,7 @@ function putBlob(folder: string, temporary: string, bytes: Uint8Array): StoredOu
   return { sha256, size: bytes.length };
 }
 
-/** Hashes and writes at the same time: the digest on this thread, the disk on libuv's. */
+/** Hashes on this thread while libuv's thread pool writes to disk. */
 class BlobSink implements OutputSink {
   readonly #folder: string;
   readonly #path: string;
@@ -128,7 +128,7 @@ class BlobSink implements OutputSink {
     this.#handle = openSync(this.#path, 'wx', 0o600);
   }
 
-  /** Copies: the caller may use its buffer again at once. Never throws; `finish` tells of a failed disk. */
+  /** Copies the bytes, so the caller can reuse its buffer immediately. Never throws: `finish` reports disk errors. */
   write(bytes: Uint8Array): void {
     if (this.#failure !== null) return;
     this.#hash.update(bytes);
@@ -187,7 +187,7 @@ class BlobSink implements OutputSink {
     this.#release();
   }
 
-  /** A failure is kept: the system tells of a lost write once, and the last sync would succeed. */
+  /** An error must be saved, because the kernel reports a failed write only once and the final fsync would succeed. */
   #syncAhead(written: number): void {
     this.#unsynced += written;
     if (this.#unsynced < SYNC_BYTES || this.#syncing !== null) return;

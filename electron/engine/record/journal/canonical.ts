@@ -1,14 +1,13 @@
-/** The one spelling of an event: the RFC 8785 (JCS) subset with ASCII keys and integers only. */
+/** Canonical serialisation of events: the subset of RFC 8785 (JCS) with only ASCII keys and integers. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { BlobStore, EventValue } from './journal.ts';
 
-/** Bytes of one entry, at most. */
 export const MAX_ENTRY_BYTES = 16 * 1024;
-/** Bytes of text that an event holds itself; the rest of 16 KiB is left for its other fields. */
+/** Maximum size of inline text. The rest of the 16 KiB is reserved for the event's other fields. */
 const MAX_INLINE_BYTES = 4 * 1024;
 const MAX_DEPTH = 32;
 
-/** Throws a plain Error for what an event may never hold: that is a fault of the writer, not of a person. */
+/** Throws a plain Error for unsupported values, because they indicate a bug in the caller, not a user error. */
 export function canonicalJson(value: EventValue, depth = 0): string {
   if (depth > MAX_DEPTH) throw new Error(`An event nests deeper than ${MAX_DEPTH} levels.`);
   if (value === null || typeof value === 'boolean') return String(value);
@@ -42,7 +41,7 @@ function canonicalObject(value: { [key: string]: EventValue }, depth: number): s
   return `{${members.join(',')}}`;
 }
 
-/** EngineError `refused` beyond 16 KiB; the caller puts long values into a blob with `inlineOrBlob`. */
+/** @throws EngineError `refused` if the entry exceeds 16 KiB. Use `inlineOrBlob` for long values. */
 export function canonicalBytes(value: EventValue): Buffer {
   const bytes = Buffer.from(canonicalJson(value));
   if (bytes.length <= MAX_ENTRY_BYTES) return bytes;
@@ -53,7 +52,7 @@ export function canonicalBytes(value: EventValue): Buffer {
   );
 }
 
-/** Short text stays in the event, long text becomes a blob that the event names. */
+/** Returns short text as is. Long text is stored as a blob, and a reference to it is returned. */
 export function inlineOrBlob(blobs: Pick<BlobStore, 'put'>, text: string): string | { sha256: string; size: number } {
   const bytes = Buffer.from(text);
   if (bytes.length <= MAX_INLINE_BYTES) return text;

@@ -1,4 +1,4 @@
-/** Where a stored journal stands, and whether its end is the end that was signed. */
+/** Determines the current position of a stored journal and checks its tail against the signed state. */
 import type { Verifier } from '../../base/signed-note/note.ts';
 import type { CheckpointFolder, TreeHead } from './checkpoints.ts';
 import type { EntryTable } from './database.ts';
@@ -10,15 +10,15 @@ export interface JournalChain {
   frontier: MerkleFrontier;
   position: ChainPosition;
   last: JournalEvent | null;
-  /** Checkpoints that were journaled but whose note never reached the disk. */
+  /** Checkpoints that were journaled but whose signed note was never written. */
   unsigned: TreeHead[];
-  /** What does not fit together, in words; null when all does. */
+  /** Description of the inconsistency, or null if there is none. */
   damage: string | null;
 }
 
 /**
- * Reads the journal's tail and holds it against the newest checkpoint and the head hint. Entries up to that checkpoint are
- * taken from its signed root where the frontier hint fits; `record verify` is what reads everything.
+ * Reads the journal's tail and checks it against the latest checkpoint and the head hint. If the frontier hint matches
+ * the checkpoint's signed root, earlier entries are not read. Only `record verify` reads all entries.
  */
 export function readChain(table: EntryTable, folder: CheckpointFolder, device: Verifier): JournalChain {
   const { head: signed, damage } = folder.newest(device);
@@ -30,9 +30,9 @@ export function readChain(table: EntryTable, folder: CheckpointFolder, device: V
 }
 
 /**
- * A damaged record that a person went on with is read from its first entry to its last: its damage counts as settled when a
- * statement that this device signed covers the person's word, every entry since follows the one before, and the end is the
- * one that was written last.
+ * Reads the entire journal after a user has accepted an inconsistency. The inconsistency counts as resolved if a
+ * checkpoint signed by this device covers the acceptance, all later entries chain correctly, and the last entry is the
+ * one last written.
  */
 function readPastAcceptedDamage(
   table: EntryTable,
@@ -57,7 +57,7 @@ function readPastAcceptedDamage(
   return { ...chain, damage: isSettled ? headDamage(chain, null, folder.readHead()) : damaged.damage };
 }
 
-/** At the signed base when its last row is there, else at the very beginning. */
+/** Starts at the signed base if its last row exists, and at the first entry otherwise. */
 function startAt(table: EntryTable, base: MerkleFrontier | null): JournalChain {
   const row = base === null ? null : table.row(base.size);
   return {
@@ -69,7 +69,7 @@ function startAt(table: EntryTable, base: MerkleFrontier | null): JournalChain {
   };
 }
 
-/** Extends `chain` by the rows after its position. */
+/** Extends `chain` with the rows after its current position. */
 function readRows(table: EntryTable, folder: CheckpointFolder, chain: JournalChain, signed: TreeHead | null): void {
   for (const { seq, bytes } of table.rows(chain.position.seq)) {
     const beyond = seq > (signed?.size ?? 0);

@@ -1,4 +1,4 @@
-/** Signed statements of what the journal held: `checkpoints/SIZE.note`, C2SP tlog-checkpoints. */
+/** Signed journal checkpoints in C2SP tlog-checkpoint format, stored as `checkpoints/SIZE.note`. */
 import { EngineError } from '../../../contract/errors.ts';
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,10 +10,10 @@ import { MerkleFrontier } from './merkle.ts';
 
 export interface TreeHead {
   size: number;
-  hash: string; // hex
+  hash: string; // Hex-encoded.
 }
 
-/** Three lines: the log's name (that of its device key), the number of entries, the root in base64. */
+/** A checkpoint has three lines: the log origin (the device key name), the entry count and the base64 root hash. */
 export function formatCheckpoint(origin: string, head: TreeHead): string {
   return `${origin}\n${head.size}\n${Buffer.from(head.hash, 'hex').toString('base64')}\n`;
 }
@@ -27,15 +27,16 @@ function parseCheckpoint(text: string, origin: string): TreeHead | null {
 }
 
 /**
- * `SIZE.note` are the record. `frontier` and `head` are hints that need no trust: the first is checked against a signed
- * root before use and saves hashing the whole journal at start; the second tells of a tail that was lost since the last
- * checkpoint by accident (a deleted `-wal`), and of nothing that an attacker could not also edit.
+ * The `SIZE.note` files are part of the audit log. `frontier` and `head` are untrusted hints. `frontier` avoids hashing
+ * the entire journal at startup and is checked against a signed root before use. `head` detects accidental loss of
+ * entries since the last checkpoint (such as a deleted `-wal`), but offers no protection against an attacker, who could
+ * edit it too.
  */
 export class CheckpointFolder {
   readonly #folder: string;
   #headFile: number | null = null;
 
-  /** Only in a turn of appending: clears what a crash left half-written. */
+  /** Removes partial files left by a crash, so the caller must hold the append lock. */
   constructor(folder: string) {
     createPrivateFolder(folder);
     this.#folder = folder;
@@ -46,7 +47,9 @@ export class CheckpointFolder {
     return existsSync(join(this.#folder, `${size}.note`));
   }
 
-  /** Never overwrites: a second history of the same size gets a name of its own, and both stay as evidence. */
+  /**
+   * Never overwrites a file. A conflicting checkpoint of the same size gets a new name, and both are kept as evidence.
+   */
   write(size: number, note: string): void {
     const names = [`${size}.note`, ...Array.from({ length: 99 }, (_, index) => `${size}.${index + 2}.note`)];
     const name = names.find(
@@ -60,7 +63,7 @@ export class CheckpointFolder {
     writeFileDurably(join(this.#folder, name), note, 0o644);
   }
 
-  /** The largest one that this device signed; `damage` names a larger one that it did not. */
+  /** Returns the largest checkpoint signed by this device. `damage` reports any larger one that it did not sign. */
   newest(device: Verifier): { head: TreeHead | null; damage: string | null } {
     const sizes = readdirSync(this.#folder).flatMap((name) => /^([1-9]\d{0,14})\.note$/u.exec(name)?.[1] ?? []);
     let damage: string | null = null;
@@ -72,7 +75,9 @@ export class CheckpointFolder {
     return { head: null, damage };
   }
 
-  /** Roots that this device signed, by the number of entries; a second history has more than one of the same size. */
+  /**
+   * Returns the roots signed by this device, keyed by entry count. A forked history has several roots for one count.
+   */
   signed(device: Verifier): Map<number, string[]> {
     const heads = readdirSync(this.#folder)
       .filter((name) => /^[1-9]\d{0,14}(?:\.\d+)?\.note$/u.test(name))
@@ -91,7 +96,7 @@ export class CheckpointFolder {
     }
   }
 
-  /** The frontier at `head`, when the hint is there and its root is the signed one. */
+  /** Returns the frontier at `head`, or null if the hint is missing or does not match the signed root. */
   frontierAt(head: TreeHead): MerkleFrontier | null {
     try {
       const subtrees = readFileSync(join(this.#folder, 'frontier'), 'utf8')
@@ -113,7 +118,9 @@ export class CheckpointFolder {
     return seq === undefined || leaf === undefined ? null : { seq: Number(seq), leaf };
   }
 
-  /** One small write in place, not synced: after a power cut it may lag behind the journal, never lead it. */
+  /**
+   * Writes in place without fsync. After a power loss, the hint may lag behind the journal but is never ahead of it.
+   */
   writeHead({ seq, leaf }: ChainPosition): void {
     this.#headFile ??= openSync(
       join(this.#folder, 'head'),

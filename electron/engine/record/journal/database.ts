@@ -1,10 +1,10 @@
-/** The journal's SQLite file: one table, known to the letter, or nothing. */
+/** The journal's SQLite database. It must contain exactly one table with exactly this schema. */
 import { EngineError } from '../../../contract/errors.ts';
 import Database from 'better-sqlite3';
 import { z } from 'zod';
 
 export const CREATE_ENTRY_TABLE = 'CREATE TABLE entry(seq INTEGER PRIMARY KEY, bytes BLOB NOT NULL) STRICT';
-/** `BSJ1`, so that `file` and a person with a hex editor know whose it is. */
+/** `BSJ1` in ASCII, which identifies the database in `file` output or a hex editor. */
 const APPLICATION_ID = 0x42534a31;
 
 const SchemaRow = z.object({ type: z.string(), name: z.string(), sql: z.string().nullable() });
@@ -13,14 +13,14 @@ const CheckpointRow = z.object({ busy: z.number(), log: z.number(), checkpointed
 
 export type EntryRow = z.infer<typeof EntryRow>;
 
-/** Rows in hand at a time, so that a scan of a large journal keeps memory flat and never holds a cursor open. */
+/** Rows per page. Paging keeps memory use constant and avoids holding a cursor open during a scan. */
 const PAGE_ROWS = 512;
 
 export class EntryTable {
   readonly #db: Database.Database;
   readonly #insert: Database.Statement<[number, Uint8Array]> | null;
   readonly #page: Database.Statement<[number, number, number]>;
-  /** By the number of needles. */
+  /** Prepared statements, cached by the number of needles. */
   readonly #pagesContaining = new Map<number, Database.Statement<(number | Uint8Array)[]>>();
 
   private constructor(db: Database.Database, writable: boolean) {
@@ -31,7 +31,10 @@ export class EntryTable {
     );
   }
 
-  /** Makes the file when it is missing. EngineError `refused` when it holds anything but our one table. */
+  /**
+   * Creates the file if it is missing.
+   * @throws EngineError `refused` if the database contains anything other than the entry table
+   */
   static open(path: string): EntryTable {
     const db = new Database(path);
     try {
@@ -40,7 +43,7 @@ export class EntryTable {
       requireOurTable(db, path);
       db.pragma('journal_mode = WAL');
       db.pragma('synchronous = FULL');
-      db.pragma('fullfsync = ON'); // on macOS a plain fsync leaves the data in the disk's cache
+      db.pragma('fullfsync = ON'); // On macOS, a plain fsync does not flush the drive's cache.
       return new EntryTable(db, true);
     } catch (thrown) {
       db.close();
@@ -48,7 +51,7 @@ export class EntryTable {
     }
   }
 
-  /** Takes no lock that a writer could feel and never checkpoints. */
+  /** Never blocks a writer and never checkpoints the WAL. */
   static openForReading(path: string): EntryTable {
     const db = new Database(path, { readonly: true, fileMustExist: true });
     try {
@@ -61,7 +64,7 @@ export class EntryTable {
     }
   }
 
-  /** All rows or none; durable when it returns. */
+  /** Inserts all rows in one transaction, which is durable on return. */
   insertAll(entries: readonly { event: { seq: number }; bytes: Uint8Array }[]): void {
     const insert = this.#insert;
     if (insert === null) throw new Error('This journal was opened for reading.');
@@ -70,12 +73,15 @@ export class EntryTable {
     })();
   }
 
-  /** Rows after `seq`, in order, in pages: other statements may run between two of them. */
+  /**
+   * Yields the rows following `after` in order. They are fetched in pages, so other statements can run during
+   * iteration.
+   */
   *rows(after = 0, until = Number.MAX_SAFE_INTEGER): IterableIterator<EntryRow> {
     yield* inPages(after, (from) => this.#page.all(from, until, PAGE_ROWS));
   }
 
-  /** Rows whose bytes contain one of the needles; the caller decides on the parsed event. */
+  /** Yields rows that contain any of the needles. This is a prefilter: the caller must check the parsed event. */
   *rowsContaining(needles: readonly string[], after = 0, until = Number.MAX_SAFE_INTEGER): IterableIterator<EntryRow> {
     const bytes = needles.map((needle) => Buffer.from(needle));
     const containing =
@@ -93,8 +99,8 @@ export class EntryTable {
   }
 
   /**
-   * Copies what the WAL holds into the database file and syncs that. After a failed fsync the kernel may call lost pages
-   * clean; only writing the bytes again makes them durable. False when a reader holds part of the WAL back.
+   * Checkpoints the WAL into the database file and fsyncs it. After a failed fsync, the kernel may mark lost pages as
+   * clean, so only rewriting the data makes it durable. Returns false if a reader prevents a full checkpoint.
    */
   rewriteDurably(): boolean {
     const [row] = z.array(CheckpointRow).parse(this.#db.pragma('wal_checkpoint(PASSIVE)'));

@@ -1,12 +1,12 @@
 import type { DeviceKeyGuard } from '../../../contract/credentials.ts';
 
-/** The laptop's own key. `unwrapped`: nothing guards it but its file's mode. */
+/** Identity of the device key. An `unwrapped` key is protected only by file permissions. */
 export interface DeviceIdentity {
   name: string;
   vkey: string;
   protection: 'wrapped' | 'unwrapped';
-  /** Each of them opens it. */
+  /** Any one of these unlocks the key. */
   guards: readonly DeviceKeyGuard[];
-  /** Why nothing can be signed now, in words; null when the key is open. */
+  /** Why the key is locked, or null if it is unlocked. */
   locked: string | null;
 }

@@ -1,4 +1,4 @@
-/** The device key as the journal holds it: open, or locked with a reason. */
+/** Holds the journal's device key, either unlocked or locked with a reason. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { Signer } from '../../base/signed-note/note.ts';
 import { loadDeviceKey, readDeviceKey, type DeviceKey } from './device-key.ts';
@@ -10,7 +10,7 @@ export class DeviceKeyHolder {
   #key: DeviceKey;
   #why: string;
 
-  /** @throws EngineError as `loadDeviceKey` does */
+  /** @throws EngineError under the same conditions as `loadDeviceKey` */
   constructor(folder: string, opened: KeyOpenResult | undefined) {
     this.#folder = folder;
     this.#key = loadDeviceKey(folder);
@@ -22,12 +22,12 @@ export class DeviceKeyHolder {
     return { ...this.#key.identity, locked: this.#key.signer === null ? this.#why : null };
   }
 
-  /** Null while it is locked. */
+  /** Null while the key is locked. */
   get signer(): Signer | null {
     return this.#key.signer;
   }
 
-  /** @throws EngineError `waiting` while it is locked */
+  /** @throws EngineError `waiting` if the key is locked */
   requireSigner(): Signer {
     if (this.#key.signer !== null) return this.#key.signer;
     throw new EngineError('waiting', `The key of this laptop is locked, so nothing can be signed: ${this.#why}.`, {
@@ -35,7 +35,10 @@ export class DeviceKeyHolder {
     });
   }
 
-  /** @returns whether it was locked and is open now. EngineError `refused` for another key */
+  /**
+   * @returns true if this call unlocked the key
+   * @throws EngineError `refused` if `opened` is a different key
+   */
   unlock(opened: KeyOpenResult): boolean {
     if (this.#key.signer !== null) return false;
     if (opened.kind === 'locked') {
@@ -50,7 +53,7 @@ export class DeviceKeyHolder {
     return true;
   }
 
-  /** After its guards were changed; an open key stays open. */
+  /** Reloads the key after its protection has changed. An unlocked key stays unlocked. */
   reload(): void {
     const read = readDeviceKey(this.#folder);
     if (read.identity.vkey !== this.#key.identity.vkey)

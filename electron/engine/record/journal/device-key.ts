@@ -1,10 +1,12 @@
 /**
- * The laptop's key: made at first start, kept in `keys/`. `device.sealed` (0600) says in its first line how it is guarded:
+ * The device key is generated at first startup and stored in `keys/`. The first line of `device.sealed` (0600) gives
+ * its protection:
  *
- *     blackstart/device-key/v1 unwrapped      then the signing key as a line
- *     blackstart/device-key/v1 wrapped        then a line of JSON: the public half, and the seed sealed once for each guard
+ *     blackstart/device-key/v1 unwrapped      followed by the signing key on one line
+ *     blackstart/device-key/v1 wrapped        followed by JSON: the public key, and the seed encrypted once per guard
  *
- * A wrapped key is locked until one of its guards opens it. The journal goes on without it; only signatures wait.
+ * A wrapped key is locked until one of its guards (keyring or passphrase) unlocks it. The journal still accepts entries
+ * while the key is locked, and only signing is deferred.
  */
 import { existsSync, fstatSync, openSync, readFileSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
@@ -26,13 +28,13 @@ import { createPrivateFolder, writeFileDurably } from '../../base/files/durable-
 import type { DeviceIdentity } from './device-identity.ts';
 
 const HEADER = 'blackstart/device-key/v1';
-const LARGEST = 64 * 1024; // bytes
+const LARGEST = 64 * 1024; // In bytes.
 
 const Sealed = z.strictObject({ nonce: z.base64url(), sealed: z.base64url() });
-/** The seed under a random key of 32 bytes that lies in the keyring as `service`/`account`. */
+/** The seed, encrypted with a random 32-byte key that is stored in the keyring as `service`/`account`. */
 export const KeyringWrap = Sealed.extend({ by: z.literal('keyring'), service: z.string(), account: z.string() });
 export type KeyringWrap = z.infer<typeof KeyringWrap>;
-/** The seed under a key that scrypt makes of a passphrase. */
+/** The seed, encrypted with a key derived from a passphrase by scrypt. */
 export const PassphraseWrap = Sealed.extend({
   by: z.literal('passphrase'),
   kdf: z.literal('scrypt-17-8-1'),
@@ -41,22 +43,22 @@ export const PassphraseWrap = Sealed.extend({
 export type PassphraseWrap = z.infer<typeof PassphraseWrap>;
 export const KeyWrap = z.discriminatedUnion('by', [KeyringWrap, PassphraseWrap]);
 export type KeyWrap = z.infer<typeof KeyWrap>;
-/** `id` names one wrapping, so that after a crash the journal's intent finds out whether it is this one. */
+/** `id` identifies one wrapping, so crash recovery can match the file against the journaled intent. */
 const WrappedDeviceKey = z.strictObject({ id: z.string(), vkey: z.string(), wraps: z.array(KeyWrap).min(1).max(2) });
 export type WrappedDeviceKey = z.infer<typeof WrappedDeviceKey>;
 
 export interface DeviceKey {
   identity: Omit<DeviceIdentity, 'locked'>;
-  /** Null while a guard keeps it. */
+  /** Null while the key is locked. */
   signer: Signer | null;
-  /** What has to be opened; null for an unwrapped key. */
+  /** The encrypted key, or null if the key is unwrapped. */
   wrapped: WrappedDeviceKey | null;
 }
 
 /**
- * Reads `keys/device.sealed`, or makes the key when `keys/` is new. The file is readable by its owner alone.
+ * Reads `keys/device.sealed`, or generates a key if `keys/` is new. Only the owner can read the file.
  *
- * @throws EngineError `refused` when the two files do not belong together or one of them is missing
+ * @throws EngineError `refused` if the private and public key files do not match or one is missing
  */
 export function loadDeviceKey(folder: string): DeviceKey {
   const [sealed, vkey] = [deviceKeyPath(folder), join(folder, 'device.vkey')];
@@ -76,7 +78,10 @@ export function loadDeviceKey(folder: string): DeviceKey {
   return key;
 }
 
-/** What `keys/device.sealed` holds; takes no lock and makes nothing. EngineError `refused` when it is none of ours. */
+/**
+ * Reads `keys/device.sealed` without locking or creating anything.
+ * @throws EngineError `refused` if the format is not recognised
+ */
 export function readDeviceKey(folder: string): DeviceKey {
   const path = deviceKeyPath(folder);
   const [header, body = ''] = readSmall(path).split('\n');
@@ -103,7 +108,7 @@ export function deviceKeyPath(folder: string): string {
   return join(folder, 'device.sealed');
 }
 
-/** The text of the file for a key that nothing but its mode guards. */
+/** Returns the file content for a key that is protected only by file permissions. */
 export function formatUnwrappedKey(name: string, seed: Uint8Array): string {
   return `${HEADER} unwrapped\n${formatSigningKey(name, seed)}\n`;
 }
@@ -112,12 +117,12 @@ export function formatWrappedKey(wrapped: WrappedDeviceKey): string {
   return `${HEADER} wrapped\n${JSON.stringify(WrappedDeviceKey.parse(wrapped))}\n`;
 }
 
-/** The 32 secret bytes of an unwrapped key; null when it is wrapped. The caller overwrites them. */
+/** Returns the 32-byte seed of an unwrapped key, or null if the key is wrapped. The caller must zero it. */
 export function readUnwrappedSeed(folder: string): Uint8Array | null {
   const [header, body = ''] = readSmall(deviceKeyPath(folder)).split('\n');
   if (header !== `${HEADER} unwrapped`) return null;
   const { name, vkey } = parseSigningKey(body);
-  // PRIVATE+KEY+NAME+ID+BASE64, and base64 itself may hold a +
+  // The format is PRIVATE+KEY+NAME+ID+BASE64, and the base64 part can itself contain a +.
   const seed = Uint8Array.from(Buffer.from(body.split('+').slice(4).join('+'), 'base64').subarray(1));
   if (signerFromSeed(name, seed).vkey !== vkey) throw new Error('the device key was read wrongly');
   return seed;
@@ -147,16 +152,16 @@ function readSmall(path: string): string {
   });
 }
 
-/** The private half first: a crash in between leaves a key from which the public half is made again. */
+/** The private key is written first, because the public key can be regenerated from it after a crash. */
 function makeDeviceKey(folder: string, sealed: string): void {
   createPrivateFolder(folder);
   writeFileDurably(sealed, formatUnwrappedKey(`device/${randomBytes(4).toString('hex')}`, generateSeed()), 0o600);
 }
 
-/** A key that lives as long as a run, with the device's word for it. */
+/** An ephemeral key for one run, certified by the device key. */
 export interface RunKey {
   signer: Signer;
-  /** Signed note: `blackstart/run-key/v1`, the run, the key. */
+  /** Signed note with `blackstart/run-key/v1`, the run ID and the public key. */
   certificate: string;
 }
 

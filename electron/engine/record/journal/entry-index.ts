@@ -1,6 +1,6 @@
 /**
- * Where the entries of each run and of each type lie, so that a question costs as much as its answer. It holds positions
- * only: every event is read from the journal.
+ * Indexes journal entries by run and type, so the cost of a query is proportional to its result. The index stores only
+ * positions, and events are always read from the journal.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
@@ -11,7 +11,7 @@ import { IndexFolder } from './index-folder.ts';
 import { INDEX_EVERY_ENTRIES, type EventFilter, type IndexFileName, type JournalIndex } from './journal.ts';
 import { leafHash } from './merkle.ts';
 
-/** First and last seq of each unbroken row of entries, one pair after the other, in order. */
+/** Flat, ordered list of [first, last] sequence number pairs, one for each contiguous range. */
 type Ranges = number[];
 
 const Ranges = z.custom<Ranges>(
@@ -20,27 +20,27 @@ const Ranges = z.custom<Ranges>(
 const StoredRanges = z.array(z.tuple([z.string(), Ranges]));
 
 interface Positions {
-  /** By `runKey` and `typeKey`. */
+  /** Keyed by `runKey` and `typeKey`. */
   ranges: Map<string, Ranges>;
   last: ChainPosition;
-  /** False from the first entry that does not follow the one before. No hash stands for such a journal, so it gets no index. */
+  /** False once the hash chain is broken. No single hash then covers the journal, so it is not indexed. */
   isChained: boolean;
 }
 
 const runKey = (run: string): string => `run ${run}`;
 const typeKey = (type: string): string => `type ${type}`;
 
-/** Nearly all entries are of steps, and they are asked for by run. */
+/** Step events make up nearly all entries and are always queried by run. */
 const isIndexedType = (type: string): boolean => !type.startsWith('step.');
 
 export class EntryIndex implements JournalIndex {
   readonly #table: () => EntryTable;
   readonly #folder: IndexFolder;
-  /** Null until somebody asks. */
+  /** Loaded lazily. */
   #positions: Positions | null = null;
-  /** Entries that the file covers. */
+  /** Number of entries that the index file covers. */
   #savedSize = 0;
-  /** Whether some of the positions came from the file, and were not compared with the journal since. */
+  /** True if some positions were loaded from the file and have not been verified against the journal. */
   #isFromFile = false;
   #isForged = false;
 
@@ -52,7 +52,7 @@ export class EntryIndex implements JournalIndex {
     });
   }
 
-  /** The rows of the filter's run, else of its types, in order; null when the journal has to be searched for them. */
+  /** Returns the rows for the filter's run, or else its types, in order. Returns null if a full scan is required. */
   rows({ run, types = [], after = 0, until = Infinity }: EventFilter): IterableIterator<EntryRow> | null {
     if (run === undefined && (types.length === 0 || !types.every(isIndexedType))) return null;
     const { ranges, last, isChained } = this.#catchUp();
@@ -101,14 +101,14 @@ export class EntryIndex implements JournalIndex {
       if (this.#isForged || !made.isChained) this.#folder.remove();
       [this.#positions, this.#isFromFile] = [made, false];
     }
-    // For the life of this process: what it has read through the index is still in its memory.
+    // The flag is never cleared, because this process may have cached data that it read through the forged index.
     if (this.#isForged)
       throw new EngineError('bad', 'The index of the record did not match the record, and was removed.', {
         hint: 'Somebody changed the data folder. Run "blackstart record verify", then start Blackstart again.',
       });
   }
 
-  /** For a journal that is known to be changed. */
+  /** Deletes the index of a journal that is known to have been modified. */
   discard(): void {
     this.#folder.remove();
     [this.#positions, this.#savedSize, this.#isFromFile] = [null, 0, false];
@@ -153,7 +153,7 @@ function addPosition(all: Map<string, Ranges>, key: string, seq: number): void {
   else ranges.push(seq, seq);
 }
 
-/** Merges the lists as it goes, so that a caller who wants the first row does not pay for all. */
+/** Merges the lists lazily, so reading only the first row is cheap. */
 function* readRanges(
   table: EntryTable,
   lists: readonly Ranges[],
@@ -173,7 +173,7 @@ function* readRanges(
   }
 }
 
-/** Where the first range that ends after `seq` stands in the list; the list's length when there is none. */
+/** Returns the index of the first range that ends after `seq`, or the list's length if there is none. */
 function findRangeAfter(ranges: Ranges, seq: number): number {
   let [low, high] = [0, ranges.length / 2];
   while (low < high) {

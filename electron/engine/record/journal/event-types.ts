@@ -1,4 +1,4 @@
-/** Every type of event that this version writes. Another version asks for the list before it lets this one have the record. */
+/** All event types that this version writes. Another version requests this list before it hands over the audit log. */
 import { RunEventBody, type RunEventType } from '../../../contract/run/events.ts';
 
 const BY_TOPIC = {

@@ -1,4 +1,4 @@
-/** An event as it is stored: built from what a writer says, read back from bytes. */
+/** Builds stored entries from new events, and parses them back. */
 import { randomUUID } from 'node:crypto';
 import { z } from 'zod';
 import { CLOCK_TOLERANCE_MS } from '../../../contract/run/clock-reading.ts';
@@ -8,10 +8,10 @@ import { canonicalBytes } from './canonical.ts';
 import type { EventData, EventValue, JournalEvent, NewEvent } from './journal.ts';
 import { leafHash } from './merkle.ts';
 
-/** `prev` of the first entry. */
+/** The `prev` value of the first entry. */
 export const FIRST_ENTRY_PREV = '0'.repeat(64);
 
-/** Every entry is read through this, so it is a plain walk: a recursive schema takes ten times as long. */
+/** This runs for every entry, so it is hand-written. A recursive schema is ten times slower. */
 function isEventValue(value: unknown): value is EventValue {
   if (typeof value === 'string' || typeof value === 'boolean' || value === null) return true;
   if (typeof value === 'number') return Number.isSafeInteger(value);
@@ -38,14 +38,14 @@ const JournalEventSchema = z.strictObject({
   data: z.custom<EventData>(isEventData),
 }) satisfies z.ZodType<JournalEvent>;
 
-/** An event with its exact bytes and their leaf hash. */
+/** An event with its serialised bytes and their leaf hash. */
 export interface JournalEntry {
   event: JournalEvent;
   bytes: Buffer;
   leaf: string;
 }
 
-/** Where the chain stands. */
+/** Sequence number and leaf hash of the last entry in a chain. */
 export interface ChainPosition {
   seq: number;
   leaf: string;
@@ -73,24 +73,29 @@ export function buildEntry(
   return { event, bytes, leaf: leafHash(bytes) };
 }
 
-/** Null when the bytes are no event; a reader reports that, it does not crash on it. */
+/** Returns null instead of throwing if the bytes are not a valid event, so the reader can report it. */
 export function parseEntry(bytes: Buffer): JournalEvent | null {
   return attempt(() => JournalEventSchema.parse(JSON.parse(bytes.toString('utf8'))));
 }
 
-/** Canonical bytes end with these members, in this order, whatever `data` holds. */
+/** A canonical entry always ends with these members in this order, regardless of `data`. */
 const ENTRY_END =
   /^,"prev":"([0-9a-f]{64})","run":(?:null|"([^"\\]*)"),"seq":\d+,"type":"([^"\\]+)","up":\d+,"v":1,"wall":"[^"\\]+"\}$/u;
 const PREV_MEMBER = Buffer.from(',"prev":"');
 
-/** For those who pass over all entries: several times as fast as `parseEntry`. Null when the bytes are no event. */
+/**
+ * Fast path for full scans, several times faster than `parseEntry`. Returns null if the bytes are not a valid event.
+ */
 export function readEntryLabel(bytes: Buffer): Pick<JournalEvent, 'prev' | 'run' | 'type'> | null {
   const end = bytes.toString('utf8', Math.max(0, bytes.lastIndexOf(PREV_MEMBER)));
   const [, prev, run = null, type] = ENTRY_END.exec(end) ?? [];
   return prev === undefined || type === undefined ? parseEntry(bytes) : { prev, run, type };
 }
 
-/** What the journal must say about its clocks before the next event, or null. Within a boot a jump, across boots a step back. */
+/**
+ * Returns the clock event to journal before the next event, or null. Detects a jump within a boot, or a rollback across
+ * boots.
+ */
 export function clockChangeEvent(last: JournalEvent | null, clock: Clock): NewEvent | null {
   if (last === null) return null;
   const lastWall = Date.parse(last.wall);
@@ -103,7 +108,7 @@ export function clockChangeEvent(last: JournalEvent | null, clock: Clock): NewEv
   return deviceEvent('clock.jump', { last_wall: last.wall, wall_ms: wallDelta, up_ms: upDelta });
 }
 
-/** What this laptop says of itself, outside of any run. */
+/** Creates an event about this device that is not part of any run. */
 export function deviceEvent(type: NewEvent['type'], data: EventData): NewEvent {
   return { type, run: null, actor: 'device', data };
 }

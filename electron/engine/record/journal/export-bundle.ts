@@ -1,10 +1,10 @@
 /**
- * The evidence bundle of a run: a zip that anyone can check without Blackstart.
+ * Exports a run's evidence bundle, a ZIP file that can be verified without Blackstart.
  *
- * `journal.ndjson` has one line for each entry up to the checkpoint. Entries of this run, and those of no run (keys, people,
- * clocks, checkpoints), stand there byte for byte; an entry of another run is its leaf hash in hex. So the signed root is
- * recomputed from the file alone, the place of every entry is proven, and other runs stay private. What the form cannot
- * prove is that no hidden entry belongs to this run: for that the data folder itself is verified.
+ * `journal.ndjson` has one line per entry up to the checkpoint. Entries of this run and global entries (keys, people,
+ * clocks, checkpoints) are included verbatim. Entries of other runs are replaced by their hex leaf hash. A verifier can
+ * therefore recompute the signed root and confirm the position of every entry, while other runs stay private. The
+ * bundle cannot show that no redacted entry belongs to this run. That requires verifying the data folder itself.
  */
 import { EngineError } from '../../../contract/errors.ts';
 import { createHash } from 'node:crypto';
@@ -33,15 +33,15 @@ import { VERIFY_SCRIPT } from './verify-script.ts';
 
 export interface BundleRequest {
   run: string;
-  /** Where the zip goes; an existing file is replaced, whole. */
+  /** Output path. An existing file is replaced atomically. */
   file: string;
-  /** `report.html`, `report.json`, …: at least one. */
+  /** At least one report, such as `report.html` or `report.json`. */
   reports: readonly { name: string; bytes: Uint8Array }[];
 }
 
-/** All zip dates are this one, so that a bundle tells no more about the exporting machine than it must. */
+/** Fixed timestamp for all ZIP entries, so a bundle reveals as little as possible about the exporting machine. */
 const ZIP_DATE = new Date('2000-01-01T00:00:00Z');
-/** Hashing and packing cost by the call, and most lines are short. */
+/** Lines are batched, because most are short and hashing and compression have a per-call overhead. */
 const LINES_IN_CHUNK = 4096;
 const REPORT_NAME = /^report\.(?:html|pdf|json|csv|md)$/u;
 
@@ -50,10 +50,11 @@ type Member = { path: string; sha256: string; size: number } & (
 );
 
 /**
- * Signs a fresh checkpoint and writes the bundle.
+ * Signs a new checkpoint and writes the bundle.
  *
- * @returns the digest of the zip
- * @throws EngineError `not-found` for an unknown run or a missing output, `disk` when the disk fails; then no file is left
+ * @returns the digest of the ZIP file
+ * @throws EngineError `not-found` for an unknown run or a missing output, or `disk` on a disk error. No file is left
+ * behind.
  */
 export async function exportBundle(
   journal: Journal,
@@ -72,7 +73,10 @@ export async function exportBundle(
   return { path, sha256: await writeZip(path, [{ ...fromBytes('MANIFEST', Buffer.from(manifest)) }, ...members]) };
 }
 
-/** The entries that certify the keys of other runs are hidden in a bundle, so nobody could check their signatures. */
+/**
+ * Removes signatures by other runs' keys. They cannot be verified, because the entries that certify those keys are
+ * redacted.
+ */
 function withoutOtherRuns(note: string, run: string): string {
   return note.replace(/^— run\/(\S+) \S+\n/gmu, (line, signer) => (signer === run ? line : ''));
 }
@@ -97,7 +101,7 @@ function fromChunks(path: string, chunks: readonly Buffer[]): Member {
   return { path, chunks, size: chunks.reduce((sum, { length }) => sum + length, 0), sha256: digest.digest('hex') };
 }
 
-/** The signed list: two lines of heading, then `sha256 size path`, sorted by path. */
+/** The manifest has two header lines, followed by `sha256 size path` lines sorted by path. */
 function manifestText(run: string, members: readonly Member[]): string {
   const lines = members.map(({ sha256, size, path }) => ({ path, line: `${sha256} ${size} ${path}\n` }));
   lines.sort((left, right) => (left.path < right.path ? -1 : 1));
@@ -163,11 +167,11 @@ async function writeZip(path: string, members: readonly Member[]): Promise<strin
   }
 }
 
-/** @param handle closed when it returns */
+/** @param handle closed before this function returns */
 async function packZip(handle: number, members: readonly Member[]): Promise<void> {
   const zip = new ZipFile();
   const failed = new AbortController();
-  // yazl tells of a file that it cannot read on itself, not on the stream that it fills.
+  // yazl emits read errors on the ZipFile, not on its output stream.
   zip.on('error', (error: unknown) => failed.abort(error));
   for (const member of members) addMember(zip, member);
   zip.end();
@@ -191,14 +195,14 @@ function addMember(zip: ZipFile, member: Member): void {
 const SEAL_BYTES = 64;
 
 /**
- * Gives the zip a comment: the SHA-256, in hex, of all bytes before it. The container's own bytes (dates, attributes,
- * padding of a deflate stream) are in no signed digest, and a flipped bit there must be seen too. Synced when it returns.
+ * Sets the ZIP comment to the hex SHA-256 of all preceding bytes, and fsyncs the file. This detects a flipped bit in
+ * container data (dates, attributes, deflate padding), which no signed digest covers.
  */
 async function sealZip(path: string): Promise<string> {
   const end = statSync(path).size;
   const handle = openSync(path, 'r+');
   try {
-    // The last field of a zip without comment is the comment's length.
+    // In a ZIP file without a comment, the last field is the comment length.
     writeSync(handle, Uint8Array.of(SEAL_BYTES, 0), 0, 2, end - 2);
     const digest = createHash('sha256');
     for await (const chunk of createReadStream(path, { highWaterMark: 1024 * 1024 }))

@@ -1,11 +1,11 @@
-/** The host keys that people have accepted on this laptop. The journal is the only place that holds them. */
+/** SSH host keys that users have accepted on this laptop. They are stored only in the journal. */
 import { EngineError } from '../../../contract/errors.ts';
 import { HostKey } from '../../../contract/host-key.ts';
 import type { Journal, JournalReader } from './journal.ts';
 
 const ACCEPTED = 'host.accepted';
 
-/** Gives the newest key of each host, whether it was accepted in a run or outside of one. */
+/** The reader returns the latest key of each host, whether it was accepted during a run or not. */
 export function createHostKeyReader(journal: Pick<JournalReader, 'events' | 'head'>): () => HostKey[] {
   const keys = new Map<string, HostKey>();
   let after = 0;
@@ -20,7 +20,10 @@ export function createHostKeyReader(journal: Pick<JournalReader, 'events' | 'hea
   };
 }
 
-/** Outside of a run. @throws EngineError `usage` without a name */
+/**
+ * Accepts a host key outside a run.
+ * @throws EngineError `usage` if the name is missing
+ */
 export function acceptHostKey(journal: Journal, key: HostKey, said: { by: string; unattended: boolean }): void {
   const by = said.by.trim();
   if (by === '')

@@ -1,7 +1,7 @@
 /**
- * `index/` in the data folder: what was worked out from the journal and would take long to work out again. A file counts only
- * if it is whole, of this version, and made from the entries that the journal holds now. So nothing is synced, nothing is
- * locked, and no failure here reaches a caller.
+ * `index/` in the data folder caches data that is expensive to derive from the journal. A file is used only if it is
+ * intact, has the current format and matches the current journal. It therefore needs no fsync or locking, and errors
+ * are never passed to the caller.
  */
 import { hash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -12,11 +12,11 @@ import { VERSION } from '../../base/platform/version.ts';
 import type { ChainPosition } from './event.ts';
 import type { IndexFileName } from './journal.ts';
 
-/** Raise the number when a file's content changes its form or meaning between two releases. */
+/** Increment the number whenever the format or meaning of a file changes between releases. */
 const FORMAT = `blackstart/index/3 ${VERSION}`;
-/** The first line: the SHA-256, in hex, of all that follows it. */
+/** The first line is the hex SHA-256 of the rest of the file. */
 const CHECKSUM_LINE_BYTES = 65;
-/** No longer text fits into a string. */
+/** A larger file would exceed the maximum string length. */
 const LARGEST_FILE = 500 * 1024 * 1024;
 
 const IndexFile = z.object({
@@ -30,7 +30,7 @@ export class IndexFolder {
   readonly #folder: string;
   readonly #leafAt: (seq: number) => string | null;
 
-  /** @param leafAt the leaf hash of an entry of the journal; null when there is none */
+  /** @param leafAt returns the leaf hash of a journal entry, or null if it does not exist */
   constructor(dataDir: string, leafAt: (seq: number) => string | null) {
     this.#folder = join(dataDir, 'index');
     this.#leafAt = leafAt;
@@ -45,15 +45,15 @@ export class IndexFolder {
       const body = bytes.subarray(CHECKSUM_LINE_BYTES);
       if (bytes.toString('latin1', 0, CHECKSUM_LINE_BYTES) !== checksumLine(body)) return null;
       const file = IndexFile.parse(JSON.parse(body.toString('utf8')));
-      // Each entry names the hash of the one before, so the last one stands for all.
+      // Entries are hash-chained, so the last leaf hash covers all of them.
       if (file.name !== name || this.#leafAt(file.covers.seq) !== file.covers.leaf) return null;
       return { covers: file.covers, content: schema.parse(file.content) };
     });
   }
 
-  /** @param seq the last entry that `content` was made from */
+  /** @param seq the last entry that `content` covers */
   write(name: IndexFileName, seq: number, content: unknown): void {
-    // One name for all processes, so that crashes leave one file at most. If two collide, the checksum shows it.
+    // All processes use the same name, so crashes leave at most one file. The checksum detects concurrent writes.
     const temporary = join(this.#folder, `${name}.tmp`);
     try {
       if (!this.#isOwnDataFolder()) return;
@@ -65,7 +65,7 @@ export class IndexFolder {
       writeFileSync(temporary, Buffer.concat([Buffer.from(checksumLine(body)), body]), { flag: 'wx', mode: 0o600 });
       renameSync(temporary, join(this.#folder, name));
     } catch {
-      attempt(() => rmSync(temporary, { force: true })); // on a full disk the journal needs the room
+      attempt(() => rmSync(temporary, { force: true })); // On a full disk, the journal needs the space.
     }
   }
 
@@ -73,7 +73,7 @@ export class IndexFolder {
     attempt(() => rmSync(this.#folder, { recursive: true, force: true }));
   }
 
-  /** What root left in another account's folder, that account could neither read nor replace. */
+  /** If root wrote files into another account's data folder, that account could not read or replace them. */
   #isOwnDataFolder(): boolean {
     return process.getuid === undefined || statSync(dirname(this.#folder)).uid === process.getuid();
   }

@@ -1,4 +1,6 @@
-/** How the device key of a data folder is guarded, and whether it opens here and now; takes no lock and changes nothing. */
+/**
+ * Reports how the device key is protected and whether it can be unlocked now. It takes no lock and modifies nothing.
+ */
 import { join } from 'node:path';
 import { existsSync } from 'node:fs';
 import type { DeviceKeyView, DeviceKeyGuard } from '../../../contract/credentials.ts';
@@ -13,9 +15,9 @@ import type { DeviceIdentity } from './device-identity.ts';
 type AskPassphrase = () => Promise<Uint8Array | null>;
 
 /**
- * Needs no journal, so it also serves a damaged record.
- * @param passphrase asked when the keyring does not open it; null leaves it locked
- * @returns undefined where there is no key yet, or nothing guards it
+ * Does not open the journal, so it also works with a corrupt audit log.
+ * @param passphrase called if the keyring does not unlock the key; a null result leaves it locked
+ * @returns undefined if the key does not exist yet or is unprotected
  */
 export async function openDeviceKey(
   folder: string,
@@ -30,7 +32,7 @@ export async function openDeviceKey(
   return given === null ? opened : openWrappedKey(wrapped, { keyring, passphrase: given }).finally(() => given.fill(0));
 }
 
-/** @returns null before the first start */
+/** Returns null if no device key has been generated yet. */
 export async function inspectDeviceKey(
   folder: string,
   keyring: Keychain,
@@ -41,7 +43,7 @@ export async function inspectDeviceKey(
   return toDeviceKeyView({ ...readDeviceKey(folder).identity, locked: opened?.kind === 'locked' ? opened.why : null });
 }
 
-/** What guards the device key, in words for people. */
+/** Describes the device key's protection for display. */
 export function toDeviceKeyView({ name, vkey, guards, locked }: Omit<DeviceIdentity, 'protection'>): DeviceKeyView {
   const state = locked === null ? '' : ` It is locked now, so nothing is signed until it is unlocked: ${locked}.`;
   return { name, vkey, guards: [...guards], locked, words: `${guardedBy(guards)}${state}` };
@@ -57,8 +59,8 @@ function guardedBy(guards: readonly DeviceKeyGuard[]): string {
 }
 
 /**
- * For a report: what guards the key, and whether it was locked while these entries came about; what was recorded then is
- * chained, but was signed only after.
+ * Describes the key's protection for a report, and whether it was locked while these entries were written. Such entries
+ * were hash-chained immediately but signed later.
  */
 export function describeDeviceKeyForReport(
   dataDir: string,

@@ -1,4 +1,4 @@
-/** The journal: the one door through which anything becomes durable. */
+/** Interfaces of the journal, through which all durable state is written. */
 import type { z } from 'zod';
 import type { OutputSink, StoredOutput } from '../../base/tool/tool.ts';
 import type { Signer } from '../../base/signed-note/note.ts';
@@ -7,11 +7,11 @@ import type { EventType } from './event-types.ts';
 import type { FolderLock } from './lock.ts';
 import type { DeviceIdentity } from './device-identity.ts';
 
-/** JSON with integers only, as the canonical form allows. */
+/** A JSON value. The canonical form allows only integer numbers. */
 export type EventValue = string | number | boolean | null | EventValue[] | { [key: string]: EventValue };
 export type EventData = { [key: string]: EventValue };
 
-/** What a writer says; the journal adds v, seq, prev, id, wall, boot and up. */
+/** An event to append. The journal adds v, seq, prev, id, wall, boot and up. */
 export interface NewEvent {
   type: EventType | `test.${string}`;
   run: string | null;
@@ -20,33 +20,36 @@ export interface NewEvent {
   data: EventData;
 }
 
-/** One acknowledged event. */
+/** A committed event. */
 export interface JournalEvent extends Omit<NewEvent, 'type'> {
-  /** Perhaps of another version. */
+  /** May be a type that another version wrote. */
   type: string;
   v: 1;
-  seq: number; // from 1
-  prev: string; // hex leaf hash of the event before; 64 zeros for the first
+  seq: number; // Starts at 1.
+  prev: string; // Hex leaf hash of the previous event, or 64 zeros for the first.
   id: string;
-  wall: string; // RFC 3339 UTC, milliseconds
+  wall: string; // RFC 3339 in UTC, with milliseconds.
   boot: string;
-  up: number; // milliseconds since boot
+  up: number; // Milliseconds since boot.
 }
 
 export interface BlobStore {
   put(bytes: Uint8Array): StoredOutput;
-  /** Streams to a temporary file, hashes on the way, and renames to the digest at the end. */
+  /** Streams to a temporary file while hashing, then renames the file to its digest. */
   sink(): OutputSink;
-  /** Bytes `offset … offset+length` of a blob, fewer at its end. EngineError `not-found` when it is missing. */
+  /**
+   * Reads up to `length` bytes of a blob, starting at `offset`.
+   * @throws EngineError `not-found` if the blob is missing
+   */
   read(sha256: string, offset?: number, length?: number): Uint8Array;
   size(sha256: string): number;
   path(sha256: string): string;
 }
 
 export interface EventFilter {
-  /** Exclusive. */
+  /** Exclusive lower bound on `seq`. */
   after?: number;
-  /** Inclusive. */
+  /** Inclusive upper bound on `seq`. */
   until?: number;
   run?: string;
   types?: readonly string[];
@@ -54,83 +57,97 @@ export interface EventFilter {
 
 export type IndexFileName = 'entries' | 'summaries' | 'documents';
 
-/** A file of the index is written when it spares reading so many entries; fewer are read faster than it is written. */
+/**
+ * An index file is written once it saves reading this many entries. For fewer, reading them is faster than writing the
+ * file.
+ */
 export const INDEX_EVERY_ENTRIES = 1000;
 
-/** What lies beside the journal to spare reading all of it. Files that cannot be read or written are no error. */
+/** On-disk cache that avoids reading the entire journal. Read and write errors are ignored. */
 export interface JournalIndex {
-  /** Of the newest entry of a type; null when there is none, or the index does not know. */
+  /** Returns the `seq` of the latest entry of a type, or null if there is none or it is not indexed. */
   lastSeq(type: string): number | null;
-  /** What `write` was given, if it was made from the first `size` entries of this journal; else null. */
+  /**
+   * Returns the content passed to `write`, or null unless it was derived from the first `size` entries of this journal.
+   */
   read<T>(name: IndexFileName, schema: z.ZodType<T>): { size: number; content: T } | null;
   write(name: IndexFileName, size: number, content: unknown): void;
-  /** Writes the positions of entries, if enough are new. A reader writes nothing unless it is asked to. */
+  /** Saves the entry positions if enough of them are new. A reader never writes unless this is called. */
   save(): void;
-  /** Whether the saved positions differ from the journal's. Reads all entries, and changes nothing. */
+  /** Returns true if the saved positions do not match the journal. Reads all entries and modifies nothing. */
   hasFalseFile(): boolean;
 }
 
-/** A journal as a reader sees it: no lock taken, no entry written, nothing checkpointed. */
+/** Read-only view of the journal. It takes no locks and writes no entries or checkpoints. */
 export interface JournalReader {
-  /** In order, from `after` (exclusive). */
+  /** Yields events in order, starting after `filter.after`. */
   events(filter?: EventFilter): IterableIterator<JournalEvent>;
   readonly blobs: Pick<BlobStore, 'read' | 'size' | 'path'>;
-  /** `hash` is the Merkle root over all entries, hex. */
+  /** `hash` is the hex Merkle root of all entries. */
   readonly head: { size: number; hash: string };
-  /** A journal in a bundle has none. */
+  /** Undefined for a journal inside a bundle. */
   readonly index?: JournalIndex;
   close(): void;
 }
 
-/** The journal with the right to append. It shows what other processes append from its next append or `catchUp` on. */
+/** A writable journal. Entries from other processes become visible at the next append or `catchUp`. */
 export interface Journal extends JournalReader {
   readonly blobs: BlobStore;
   readonly device: DeviceIdentity;
   readonly lock: FolderLock;
-  /** Reads what other processes have appended. EngineError `bad` when that does not follow what is known here. */
+  /**
+   * Reads entries that other processes have appended.
+   * @throws EngineError `bad` if they do not continue the known chain
+   */
   catchUp(): void;
-  /** Durable when it returns. EngineError `disk` when the disk refused; then nothing was acknowledged. */
+  /**
+   * The event is durable on return.
+   * @throws EngineError `disk` if the write fails, in which case nothing is acknowledged
+   */
   append(event: NewEvent): JournalEvent;
-  /** Several events in one transaction: all of them or none. */
+  /** Appends several events in one transaction. */
   appendAll(events: readonly NewEvent[]): JournalEvent[];
-  /** The exact bytes of the entries up to `until`, in order; never by way of the index. */
+  /** Yields the raw entries up to `until` in order, bypassing the index. */
   rows(until: number): IterableIterator<{ seq: number; bytes: Buffer }>;
   /**
-   * Compares the positions in the index with the whole journal: before evidence is signed, which a forged index must not
-   * shorten. EngineError `bad` when they differ.
+   * Verifies the index against the entire journal. Call this before signing evidence, so a forged index cannot hide
+   * entries.
+   * @throws EngineError `bad` on a mismatch
    */
   checkIndex(): void;
-  /** Called after each acknowledged append, in order of seq. Returns the unsubscriber. */
+  /** Calls `listener` after each committed append, in `seq` order. Returns a function that unsubscribes. */
   subscribe(listener: (events: readonly JournalEvent[]) => void): () => void;
-  /** The same for the entries of other processes, when they are read. */
+  /** Like `subscribe`, but for entries from other processes as they are read. */
   subscribeToOthers(listener: (events: readonly JournalEvent[]) => void): () => void;
   /**
-   * Journals `record.checkpoint`, signs the Merkle root that includes it (with every living run key as well), writes and
-   * fsyncs `checkpoints/SIZE.note`. `hash` in hex. EngineError `waiting` while the device key is locked: then `device.locked`
-   * says once what was due, and the checkpoint is made when the key is unlocked.
+   * Appends `record.checkpoint`, signs the resulting Merkle root with the device key and all active run keys, then
+   * writes and fsyncs `checkpoints/SIZE.note`. `hash` is hex-encoded.
+   * @throws EngineError `waiting` if the device key is locked. `device.locked` is then recorded once with the pending
+   * work, and the checkpoint is created on unlock.
    */
   checkpoint(reason: string): { note: string; size: number; hash: string; words: string };
   /**
-   * Makes a key for this run in memory and journals `run.key`; call it at run start and again on resume. While the device key
-   * is locked there is no run key, since nobody could vouch for it; it is made when the device key is unlocked.
+   * Generates an in-memory key for the run and appends `run.key`. Call it when a run starts or resumes. If the device
+   * key is locked, the run key cannot be certified and is generated on unlock instead.
    */
   startRunKey(run: string): void;
-  /** Journals `run.key-ended` and forgets the key. Nothing happens when the run has none. */
+  /** Appends `run.key-ended` and discards the key. Does nothing if the run has no key. */
   endRunKey(run: string): void;
   /**
-   * Signs text (which ends with a newline) as a note with the device key, and with the key of `run` when it lives.
-   * EngineError `waiting` while the device key is locked.
+   * Signs newline-terminated text as a note with the device key, and also with the key of `run` if it is active.
+   * @throws EngineError `waiting` if the device key is locked
    */
   sign(text: string, run?: string): string;
-  /** Adds this device's timestamped signature (C2SP cosignature/v1) to another record's checkpoint. */
+  /** Adds this device's timestamped signature (C2SP cosignature/v1) to a checkpoint of another audit log. */
   cosign(note: string): string;
   /**
-   * What came of opening the device key. An open one signs all that has waited, and vouches for the runs under way; a locked
-   * one changes the reason that is told. EngineError `refused` for another key than this journal's.
+   * Applies the result of an unlock attempt. On success, it signs everything pending and certifies keys for active
+   * runs. On failure, it updates the reported reason.
+   * @throws EngineError `refused` if the key is not this journal's device key
    */
   unlockDeviceKey(opened: KeyOpenResult): void;
-  /** EngineError `waiting` while the device key is locked. */
+  /** @throws EngineError `waiting` if the device key is locked */
   deviceSigner(): Signer;
-  /** Reads again how the device key is guarded, after that was changed. */
+  /** Reloads the device key after its protection has changed. */
   reloadDeviceKey(): void;
 }

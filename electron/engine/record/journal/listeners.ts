@@ -1,4 +1,4 @@
-/** Those who watch the journal: notified of each append, in order, after it is durable. */
+/** Journal subscribers. They are notified of each append in order, after it is durable. */
 import type { JournalEvent } from './journal.ts';
 
 type Listener = (events: readonly JournalEvent[]) => void;
@@ -8,7 +8,7 @@ export class EventListeners {
   readonly #undelivered: (readonly JournalEvent[])[] = [];
   #delivering = false;
 
-  /** @returns the unsubscriber */
+  /** Returns a function that unsubscribes. */
   add(listener: Listener): () => void {
     this.#listeners.add(listener);
     return () => void this.#listeners.delete(listener);
@@ -16,7 +16,7 @@ export class EventListeners {
 
   deliver(events: readonly JournalEvent[]): void {
     if (events.length > 0) this.#undelivered.push(events);
-    // A listener may append: its events wait until everyone has seen these.
+    // A listener may append. Its events are queued until all listeners have received the current batch.
     if (this.#delivering) return;
     this.#delivering = true;
     try {
@@ -27,7 +27,10 @@ export class EventListeners {
     }
   }
 
-  /** A listener's fault surfaces as an uncaught exception: the append itself is durable and must not look failed. */
+  /**
+   * A listener's error is raised as an uncaught exception, because the append is already durable and must not appear to
+   * fail.
+   */
   #notify(events: readonly JournalEvent[]): void {
     for (const listener of this.#listeners) {
       try {

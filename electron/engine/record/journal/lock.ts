@@ -1,7 +1,8 @@
 /**
- * How processes share a data folder. All may append to the journal, in turn. Only the holder of the lock may change anything
- * else, or work on a run. The locks are the operating system's, so that a killed process cannot keep one: each is an empty
- * SQLite file under a transaction, the one portable file lock that Node can take without native code of our own.
+ * Coordinates processes that share a data folder. Any process can append to the journal, one at a time. Only the holder
+ * of the folder lock can change anything else or work on a run. The locks are OS file locks, so they are released when
+ * a process is killed. Each is a transaction on an empty SQLite file, which is the only portable file lock available in
+ * Node without custom native code.
  */
 import Database from 'better-sqlite3';
 import { accessSync, constants, openSync, writeSync } from 'node:fs';
@@ -12,7 +13,10 @@ import { createPrivateFolder, withDiskErrors } from '../../base/files/durable-fi
 import { tryReadText, withFile } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 
-/** Others wait for a `moment`, such as one change in the window. They do not wait for a `command` or a `run`. */
+/**
+ * Other processes wait for a `moment` lock, such as a single change in the window. They fail immediately on a `command`
+ * or `run` lock.
+ */
 export type LockPurpose = 'command' | 'run' | 'moment';
 
 const MOMENT_MS = 60_000;
@@ -26,12 +30,13 @@ export class FolderLock {
   readonly #recoveries: (() => void)[] = [];
   readonly #holds = new Set<{ purpose: LockPurpose }>();
 
-  /** @throws EngineError `locked` while an older version writes, `disk` when the folder cannot be written */
+  /** @throws EngineError `locked` if an older version is writing, or `disk` if the folder is not writable */
   constructor(dir: string) {
     this.#dir = dir;
     try {
       withDiskErrors('opening the data folder', () => createPrivateFolder(dir));
-      // Older versions take this file for themselves and expect no other writer. Reading it keeps them out, and us while they write.
+      // Older versions lock this file exclusively and assume that they are the only writer. A read lock excludes them,
+      // and fails while one is writing.
       if (!this.#begin(this.#open('lock', 0), 'BEGIN; SELECT * FROM sqlite_schema')) throw this.#readHolder().refusal;
       this.#turn = this.#open('lock.append', MOMENT_MS);
       this.#change = this.#open('lock.change', 0);
@@ -45,7 +50,7 @@ export class FolderLock {
     return this.#holds.size > 0;
   }
 
-  /** No other process appends while `work` runs. */
+  /** Runs `work` under the append lock, so no other process can append. */
   inTurn<T>(work: () => T): T {
     if (!this.#turn.open) throw new Error('The journal is closed.');
     if (this.#turn.inTransaction) return work();
@@ -60,7 +65,10 @@ export class FolderLock {
     }
   }
 
-  /** @returns what lets go of it; null while another process holds it for a moment. EngineError `locked` while one holds it for longer */
+  /**
+   * @returns a release function, or null if another process holds a short-lived lock
+   * @throws EngineError `locked` if another process holds a long-lived lock
+   */
   tryHold(purpose: LockPurpose): (() => void) | null {
     const hold = { purpose };
     const release = (): void => {
@@ -68,7 +76,7 @@ export class FolderLock {
       if (!this.isHeld) this.#change.exec('ROLLBACK');
       else if (purpose !== 'moment') this.#nameHolder();
     };
-    // In a turn, so that nobody reads the name of the former holder.
+    // Take the append lock, so no other process reads the previous holder's details.
     return this.inTurn(() => {
       const wasHeld = this.isHeld;
       if (!wasHeld && !this.#begin(this.#change)) {
@@ -88,7 +96,7 @@ export class FolderLock {
     });
   }
 
-  /** The same, and waits for a moment to end. The process does nothing else meanwhile. */
+  /** Like `tryHold`, but blocks the process until a short-lived lock is released. */
   hold(purpose: LockPurpose): () => void {
     for (let waited = 0; waited < MOMENT_MS; waited += LOOK_MS) {
       const release = this.tryHold(purpose);
@@ -98,7 +106,7 @@ export class FolderLock {
     throw this.#readHolder().refusal;
   }
 
-  /** The same for a process that has to go on answering. */
+  /** Like `hold`, but waits asynchronously, so the process stays responsive. */
   async holdWhenFree(purpose: LockPurpose): Promise<() => void> {
     for (let waited = 0; waited < MOMENT_MS; waited += LOOK_MS) {
       const release = this.tryHold(purpose);
@@ -108,7 +116,7 @@ export class FolderLock {
     throw this.#readHolder().refusal;
   }
 
-  /** @param recover runs whenever this process has just got the lock: the former holder may have crashed */
+  /** @param recover called whenever this process acquires the lock, because the previous holder may have crashed */
   onTaken(recover: () => void): void {
     this.#recoveries.push(recover);
     if (this.isHeld) recover();
@@ -123,12 +131,12 @@ export class FolderLock {
     return withDiskErrors('taking the lock on the data folder', () => {
       const file = new Database(join(this.#dir, name), { timeout });
       this.#files.push(file);
-      accessSync(file.name, constants.W_OK); // SQLite would open it only to read, and then keep nobody out.
+      accessSync(file.name, constants.W_OK); // SQLite would fall back to read-only mode and not lock anything.
       return file;
     });
   }
 
-  /** @returns false when another process is in the way */
+  /** Returns false if another process holds the lock. */
   #begin(file: Database.Database, statement = 'PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE'): boolean {
     return withDiskErrors('taking the lock on the data folder', () => {
       try {
@@ -146,10 +154,13 @@ export class FolderLock {
     });
   }
 
-  /** Written over the old text, so that it also works on a full disk. Without it, others only do not wait. */
+  /**
+   * Overwrites the file in place, so this also works on a full disk. If it fails, other processes just do not wait for
+   * the lock.
+   */
   #nameHolder(): void {
     const purpose = [...this.#holds].find((hold) => hold.purpose !== 'moment')?.purpose ?? 'moment';
-    // Only the verb of a command line: what follows it is nobody else's business. The window's engine has none.
+    // Record only the command name, because the arguments may be sensitive. The window's engine has no command name.
     const verb = process.argv.slice(2).find((word) => /^[a-z][a-z-]*$/u.test(word)) ?? '';
     const text = `${process.pid}\n${verb}\n${purpose}\n`.padEnd(80);
     const open = (): number => openSync(join(this.#dir, 'lock.pid'), constants.O_WRONLY | constants.O_CREAT, 0o600);

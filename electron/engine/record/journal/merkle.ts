@@ -1,9 +1,9 @@
-/** RFC 6962 tree hashing, grown entry by entry. */
+/** Incremental Merkle tree hashing, as defined in RFC 6962. */
 import { hash } from 'node:crypto';
 
 const EMPTY_ROOT = hash('sha256', '', 'hex');
 
-/** Hex. The zero byte keeps a leaf from passing for a node. */
+/** Returns the hex leaf hash. The zero prefix distinguishes leaves from interior nodes. */
 export function leafHash(bytes: Uint8Array): string {
   return hash('sha256', Buffer.concat([Uint8Array.of(0), bytes]), 'hex');
 }
@@ -13,8 +13,8 @@ function nodeHash(left: string, right: string): string {
 }
 
 /**
- * The roots of the perfect subtrees that make up a tree of `size` leaves, largest first: one hash for each set bit of
- * `size`. All that is needed to add leaves and to know the root.
+ * Holds the roots of the perfect subtrees of a tree with `size` leaves, largest first: one hash per set bit of `size`.
+ * This is enough to append leaves and compute the root.
  */
 export class MerkleFrontier {
   #size: number;
@@ -37,7 +37,7 @@ export class MerkleFrontier {
 
   append(leaf: string): void {
     let hashed = leaf;
-    // Every trailing one bit of the old size is a full subtree of the same height: it merges.
+    // Each trailing 1 bit of the old size is a complete subtree of the same height, so merge with it.
     for (let rest = this.#size; rest % 2 === 1; rest = Math.floor(rest / 2)) {
       hashed = nodeHash(this.#subtrees.pop() ?? '', hashed);
     }
@@ -45,7 +45,7 @@ export class MerkleFrontier {
     this.#size += 1;
   }
 
-  /** Hex. */
+  /** Returns the hex root hash. */
   root(): string {
     const [first, ...rest] = [...this.#subtrees].reverse();
     return first === undefined ? EMPTY_ROOT : rest.reduce((right, left) => nodeHash(left, right), first);

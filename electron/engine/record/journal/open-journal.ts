@@ -1,4 +1,4 @@
-/** The writer's side of the record. */
+/** Implements the writable journal. */
 import { EngineError } from '../../../contract/errors.ts';
 import { closeSync, existsSync, openSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -23,25 +23,28 @@ import type { KeyOpenResult } from './wrap-device-key.ts';
 import { selectEvents } from './select-events.ts';
 import { hashToWords } from './hash-to-words.ts';
 
-/** A signed statement is due after so much time with new entries, in milliseconds. */
+/** A checkpoint is signed at this interval while entries are being appended. */
 const CHECKPOINT_EVERY_MS = 15 * 60 * 1000;
 
 export interface OpenJournalOptions {
   dataDir: string;
   clock: Clock;
-  /** Without the lock of the data folder, which is else held until the journal is closed. */
+  /** If true, the data folder lock is not taken. Otherwise it is held until the journal is closed. */
   isShared?: boolean | undefined;
-  /** Go on with a record that does not match its checkpoint. Journaled as `record.damaged`; verification keeps saying so. */
+  /**
+   * Opens an audit log that does not match its checkpoint. This is journaled as `record.damaged`, and verification
+   * continues to report it.
+   */
   acceptDamage?: { actor: string; reason: string };
-  /** A wrapped device key that was opened before; else it stays locked until `unlockDevice`. */
+  /** An already unlocked device key. Without it, a wrapped key stays locked until `unlockDeviceKey` is called. */
   openedKey?: KeyOpenResult | undefined;
 }
 
 /**
- * Opens the data folder's journal for writing, and makes folder, device key and journal at first start.
+ * Opens the journal for writing. On first use, it creates the data folder, device key and journal.
  *
- * @throws EngineError `locked` when another process holds the lock, `refused` for a database that is not ours, `bad` when its end is
- *   not the one that was signed, `disk` when the disk fails
+ * @throws EngineError `locked` if another process holds the lock, `refused` if the database is not a Blackstart
+ * journal, `bad` if its tail does not match what was signed, or `disk` on a disk error
  */
 export function openJournal(options: OpenJournalOptions): Journal {
   const lock = new FolderLock(options.dataDir);
@@ -61,9 +64,9 @@ class RecordJournal implements Journal {
   readonly #path: string;
   readonly #clock: Clock;
   readonly #key: DeviceKeyHolder;
-  /** Runs under way that the device key has not vouched for. */
+  /** Active runs whose key the device key has not yet certified. */
   readonly #waitingRuns = new Set<string>();
-  /** Whether the record says that the device key is locked; null: not looked yet. */
+  /** Whether the audit log records the device key as locked, or null if not yet checked. */
   #lockRecorded: boolean | null = null;
   readonly #folder: CheckpointFolder;
   readonly #runKeys = new Map<string, Signer>();
@@ -79,7 +82,7 @@ class RecordJournal implements Journal {
     this.lock = lock;
     this.#key = new DeviceKeyHolder(join(dataDir, 'keys'), openedKey);
     const blobs = openBlobStore(join(dataDir, 'blobs'));
-    // In a turn, because a process that gets the lock removes unfinished blobs.
+    // Take the append lock, because a process that acquires the folder lock removes unfinished blobs.
     this.blobs = { ...blobs, put: (bytes) => lock.inTurn(() => blobs.put(bytes)) };
     this.#folder = new CheckpointFolder(join(dataDir, 'checkpoints'));
     this.#path = join(dataDir, 'journal.sqlite');
@@ -125,7 +128,7 @@ class RecordJournal implements Journal {
 
   catchUp(): void {
     this.#readOthers();
-    // A process whose key is locked has left entries unsigned.
+    // Another process left entries unsigned because its key was locked.
     if (this.#lockRecorded === true && this.#key.signer !== null) this.#recordUnlock('another process');
   }
 
@@ -181,7 +184,7 @@ class RecordJournal implements Journal {
     this.#waitingRuns.delete(run);
     const signer = this.#runKeys.get(run);
     if (signer === undefined) return;
-    // Before the event, so that no checkpoint which holds the event carries this key's signature.
+    // Delete the key first, so it never signs a checkpoint that includes this event.
     this.#runKeys.delete(run);
     try {
       this.append(runKeyEnded(run, signer));
@@ -240,13 +243,13 @@ class RecordJournal implements Journal {
     }
   }
 
-  /** Once until it is unlocked: what stands here was due, and is made up for then. */
+  /** Records the lock once, until the next unlock. `due` describes the work that is deferred until then. */
   #recordLock(due: string): void {
     if (!this.#isLockRecorded()) this.#commit([deviceEvent('device.locked', { due, why: this.device.locked ?? '' })]);
     this.#lockRecorded = true;
   }
 
-  /** No checkpoint can be newer than a lock that was recorded and not lifted, so older entries need not be read. */
+  /** No checkpoint can follow an unresolved lock event, so entries before the last checkpoint can be skipped. */
   #isLockRecorded(): boolean {
     this.#lockRecorded ??=
       [
@@ -267,7 +270,7 @@ class RecordJournal implements Journal {
         hint: 'Run "blackstart record verify" and keep a copy of the folder as evidence. You can use a new data folder now.',
       });
     }
-    this.#key.requireSigner(); // what is gone on with has to be signed as it stands
+    this.#key.requireSigner(); // The accepted state must be signed immediately.
     this.index.discard();
     this.#commit([
       { type: 'record.damaged', run: null, actor: accepted.actor, data: { found: damage, reason: accepted.reason } },
@@ -275,7 +278,7 @@ class RecordJournal implements Journal {
     this.checkpoint('a person goes on with a damaged record');
   }
 
-  /** First entry of a new journal, and the notes that a crash kept from being written. */
+  /** Writes the first entry of a new journal, and any checkpoint notes that a crash prevented. */
   #begin(): void {
     if (this.#chain.position.seq === 0) {
       this.#commit([deviceEvent('device.key', { vkey: this.device.vkey, protection: this.device.protection })]);
@@ -337,18 +340,18 @@ class RecordJournal implements Journal {
     }
   }
 
-  /** A hint; that it could not be written takes nothing from what is durable already. */
+  /** The head file is only a hint, so a failed write does not affect committed entries. */
   #noteHead(): void {
     try {
       this.#folder.writeHead(this.#chain.position);
     } catch {
-      // The hint lags behind, as after a power cut; the next append writes it again.
+      // The hint now lags behind, as it would after a power loss. The next append rewrites it.
     }
   }
 
   /**
-   * A failed commit has an unknown outcome. Opens the file again and looks: when the entries are there, they are written to
-   * the database file and synced once more and the commit counts; when not, it never happened.
+   * The outcome of a failed commit is unknown, so this reopens the database to check. If the entries are present, they
+   * are rewritten to the database file and fsynced, and the commit succeeds. Otherwise the commit did not happen.
    */
   #recoverFailedCommit(failed: EntryTable, entries: readonly JournalEntry[], thrown: unknown): void {
     this.#abandon(failed);
@@ -363,7 +366,7 @@ class RecordJournal implements Journal {
       this.#table = table;
       return;
     }
-    // Unless the entries are surely absent, the next use looks again, after whatever ails the disk.
+    // Unless the entries are definitely absent, check again on next use, when the disk may have recovered.
     if (this.#holds(table, entries.at(-1))) this.#abandon(table);
     else this.#table = table;
     throw reason;
@@ -382,11 +385,13 @@ class RecordJournal implements Journal {
     try {
       table.close();
     } catch {
-      // Closing tries to tidy the WAL; on a failed disk it may not, and the WAL is read again at the next opening.
+      // Closing checkpoints the WAL, which can fail on a bad disk. The WAL is then replayed on the next open.
     }
   }
 
-  /** The open table; after a failure a new one, with whatever turned out to have been written. */
+  /**
+   * Returns the open table. After a failure, it reopens the table and picks up any entries that were written after all.
+   */
   #usableTable(): EntryTable {
     if (this.#isClosed) throw new Error('The journal is closed.');
     if (this.#table !== null) return this.#table;
@@ -427,12 +432,12 @@ class RecordJournal implements Journal {
       if (this.#clock.uptime() - this.#checkpointedUp >= CHECKPOINT_EVERY_MS) this.checkpoint('15 minutes have passed');
       else this.#signPending();
     } catch (thrown) {
-      // What the caller appended is durable; the statement about it is tried again at the next append.
+      // The caller's entries are already durable. The checkpoint is retried on the next append.
       if (!(thrown instanceof EngineError)) throw thrown;
     }
   }
 
-  /** Writes the notes of all journaled checkpoints that lack one. Returns the newest. */
+  /** Writes a signed note for each journaled checkpoint that lacks one, and returns the latest note. */
   #signPending(): string {
     if (this.#key.signer === null) return '';
     return withDiskErrors('writing a checkpoint', () => {
@@ -445,7 +450,7 @@ class RecordJournal implements Journal {
     });
   }
 
-  /** A key of a run that began later has nothing to say about an older head. */
+  /** Run keys sign only the current head, because an older head may predate the run. */
   #signHead(head: TreeHead): string {
     const isCurrent = head.size === this.#chain.frontier.size;
     const device = this.#key.requireSigner();
@@ -464,7 +469,7 @@ function runKeyEnded(run: string, signer: Signer): NewEvent {
 
 function openTable(path: string): EntryTable {
   if (existsSync(path)) return EntryTable.open(path);
-  // SQLite would make it readable by all; its -wal takes over the mode.
+  // SQLite would create the file world-readable. The -wal file inherits this mode.
   closeSync(openSync(path, 'a', 0o600));
   const table = EntryTable.open(path);
   syncFolder(dirname(path));

@@ -1,6 +1,6 @@
 /**
- * Gives the device key other guards, at a person's wish. At every instant the file holds the key under its old guards or under
- * its new ones: what the new ones need is there and was tried before the file is replaced, what the old ones needed goes after.
+ * Changes the protection of the device key on request. The file is always usable with either the old or the new guards:
+ * the new ones are set up and tested before it is replaced, and the old ones are removed afterwards.
  */
 import { EngineError, describeError } from '../../../contract/errors.ts';
 import type { DeviceKeyGuard } from '../../../contract/credentials.ts';
@@ -30,7 +30,7 @@ const PROTECTING = 'device.protecting';
 const PROTECTED = 'device.protected';
 const PROTECT_FAILED = 'device.protect-failed';
 
-/** `account`: of the keyring's entry that the wrapping `id` makes. */
+/** `account` is the keyring entry that is created for the wrapping `id`. */
 const Intent = z.object({
   id: z.string(),
   guards: z.array(z.enum(['keyring', 'passphrase'])),
@@ -39,24 +39,24 @@ const Intent = z.object({
 type Intent = z.infer<typeof Intent>;
 
 export interface ProtectKeyRequest {
-  /** The data folder; its lock is held by the journal's owner. */
+  /** The journal's owner must hold the lock on this folder. */
   dataDir: string;
   journal: Journal;
   keyring: WritableKeychain;
   /** `person/ID` or `engine`. */
   actor: string;
-  /** What opens the key from now on; nothing: a file that its owner can read. */
+  /** The new guards. If neither is set, the key is stored unencrypted in an owner-only file. */
   byKeyring: boolean;
   byPassphrase?: Uint8Array | undefined;
-  /** The passphrase that opens it now, if it has one. Both passphrases stay the caller's. */
+  /** The current passphrase, if any. The caller keeps ownership of both passphrases. */
   current?: Uint8Array | undefined;
 }
 
-const SHORTEST_PASSPHRASE = 8; // bytes
+const SHORTEST_PASSPHRASE = 8; // In bytes.
 
 /**
- * @throws EngineError `refused` for a short passphrase, `waiting` while the key or the keyring is locked, `not-found` without a
- *   keyring, `disk`; the key is then as it was, unless the message says otherwise
+ * @throws EngineError `refused` if the passphrase is too short, `waiting` if the key or keyring is locked, `not-found`
+ * if there is no keyring, or `disk`. The key is unchanged unless the message says otherwise.
  */
 export async function protectDeviceKey(given: ProtectKeyRequest): Promise<void> {
   const byPassphrase =
@@ -101,8 +101,8 @@ async function protect(request: ProtectKeyRequest): Promise<void> {
 }
 
 /**
- * After a crash: says in the record whether a change of the guards that was cut off took place, and removes half-written files.
- * Only for the holder of the data folder's lock. A keyring's entry that is left over opens nothing.
+ * Crash recovery: records whether an interrupted protection change took effect, and removes partial files. The caller
+ * must hold the data folder lock. A leftover keyring entry is harmless, because it unlocks nothing.
  */
 export function recoverKeyChange(journal: Journal, dataDir: string): void {
   const folder = keysOf(dataDir);
@@ -122,7 +122,7 @@ function keysOf(dataDir: string): string {
   return join(dataDir, 'keys');
 }
 
-/** The seed, which the caller overwrites. A key that this opens is open for the journal as well. */
+/** Returns the seed, which the caller must zero. This also unlocks the key for the journal. */
 async function openForChange({ dataDir, journal, keyring, current }: ProtectKeyRequest): Promise<Uint8Array> {
   const unwrapped = readUnwrappedSeed(keysOf(dataDir));
   if (unwrapped !== null) return unwrapped;
@@ -140,7 +140,7 @@ async function openForChange({ dataDir, journal, keyring, current }: ProtectKeyR
   return seed.bytes;
 }
 
-/** The new file's text, whose guards each have opened it. */
+/** Returns the new file content, after testing that each guard unlocks it. */
 async function makeText(
   request: ProtectKeyRequest,
   seed: Uint8Array,
@@ -170,7 +170,7 @@ async function makeText(
   return formatWrappedKey(wrapped);
 }
 
-/** 32 random bytes, in the keyring when this returns. They live as long as the sealing takes. */
+/** Generates 32 random bytes and stores them in the keyring. They stay in memory only until the seed is encrypted. */
 async function newKeyringKey(keyring: WritableKeychain, account: string): Promise<Uint8Array> {
   const key = randomBytes(32);
   const text = keyToText(key);
@@ -188,14 +188,16 @@ async function newKeyringKey(keyring: WritableKeychain, account: string): Promis
   });
 }
 
-/** The old content is overwritten as far as the file system writes in place; an SSD, a snapshot or a copy may keep it. */
+/**
+ * Also overwrites the old content, if the file system writes in place. An SSD, snapshot or copy may still retain it.
+ */
 function replaceSealed(folder: string, text: string): void {
   const path = deviceKeyPath(folder);
-  if (process.platform === 'win32') return writeFileDurably(path, text, 0o600); // an open file cannot be replaced there
+  if (process.platform === 'win32') return writeFileDurably(path, text, 0o600); // Windows cannot replace an open file.
   withFile(openSync(path, 'r+'), (old) => {
     writeFileDurably(path, text, 0o600);
     const { nlink, size } = fstatSync(old);
-    if (nlink > 0) return; // a second name of the file is somebody's copy, and theirs
+    if (nlink > 0) return; // A remaining hard link is the user's own copy, so leave it intact.
     writeSync(old, randomBytes(size), 0, size, 0);
     fsyncSync(old);
   });
@@ -212,7 +214,10 @@ function wipeFile(path: string): void {
   rmSync(path);
 }
 
-/** The file decides: when it was replaced although something failed after, the change took place and is recorded as such. */
+/**
+ * The file is authoritative. If it was replaced before the failure, the change took effect and is recorded as
+ * successful.
+ */
 async function giveUp(
   { dataDir, journal, keyring }: ProtectKeyRequest,
   intent: Intent,
@@ -220,7 +225,7 @@ async function giveUp(
 ): Promise<void> {
   if (holdsIntent(keysOf(dataDir), intent)) {
     journal.reloadDeviceKey();
-    return; // the next start says so in the record
+    return; // The next startup records it in the audit log.
   }
   if (intent.account !== null) await keyring.remove(KEYRING_SERVICE, intent.account);
   try {
@@ -232,7 +237,7 @@ async function giveUp(
         data: { id: intent.id, why: describeError(thrown).slice(0, 2_000) },
       });
   } catch {
-    // A disk that takes no event now: the next start says it.
+    // If the event cannot be written now, the next startup records it.
   }
 }
 
@@ -246,13 +251,16 @@ function intents(journal: Pick<JournalReader, 'events'>): Intent[] {
   return [...journal.events({ types: [PROTECTING] })].map(({ data }) => Intent.parse(data));
 }
 
-/** The last intent without an end. */
+/** Returns the last intent if it has no recorded result. */
 function openIntent(journal: Pick<JournalReader, 'events'>): Intent | null {
   const last = [...journal.events({ types: [PROTECTING, PROTECTED, PROTECT_FAILED] })].at(-1);
   return last?.type === PROTECTING ? Intent.parse(last.data) : null;
 }
 
-/** Entries of every earlier wrapping, those of failed ones included; an unreachable keyring keeps them, and they open nothing that is in use. */
+/**
+ * Removes the keyring entries of all earlier wrappings, including failed ones. If the keyring is unavailable they
+ * remain, but they unlock nothing that is in use.
+ */
 async function removeOldEntries({ dataDir, journal, keyring }: ProtectKeyRequest): Promise<void> {
   const { wrapped } = readDeviceKey(keysOf(dataDir));
   const inUse = new Set(wrapped?.wraps.flatMap((wrap) => (wrap.by === 'keyring' ? wrap.account : [])));

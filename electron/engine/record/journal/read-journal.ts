@@ -1,4 +1,4 @@
-/** The journal for those who only look: no lock, no checkpoint, no new entry. */
+/** Read-only journal access. It takes no lock and writes no checkpoints or entries. */
 import { EngineError } from '../../../contract/errors.ts';
 import { copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,10 +12,10 @@ import { withDiskErrors } from '../../base/files/durable-file.ts';
 import { selectEvents } from './select-events.ts';
 
 /**
- * Reads beside a living writer. Where the folder may not be written (a mounted image, another user's), SQLite cannot share
- * its index of the WAL there, and a copy is read instead.
+ * Safe to use while another process is writing. In a read-only folder (a mounted image, or another user's), SQLite
+ * cannot create its shared WAL index, so a copy is read instead.
  *
- * @throws EngineError `not-found` when there is no journal, `refused` when it is not ours
+ * @throws EngineError `not-found` if there is no journal, or `refused` if the database is not a Blackstart journal
  */
 export function openJournalReader(dataDir: string): JournalReader {
   const path = join(dataDir, 'journal.sqlite');
@@ -76,7 +76,7 @@ function openCopy(path: string): ReadableTable {
   }
 }
 
-/** Reads every entry: for those few who ask a reader for the root. */
+/** Reads every entry, which is acceptable because readers rarely need the root. */
 function readHead(table: EntryTable): { size: number; hash: string } {
   const frontier = new MerkleFrontier();
   for (const { bytes } of table.rows()) frontier.append(leafHash(bytes));

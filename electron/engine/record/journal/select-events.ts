@@ -1,11 +1,14 @@
-/** Reading events back, from the writer's connection or from a reader's. */
+/** Queries events through either a writable or a read-only connection. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { EntryRow, EntryTable } from './database.ts';
 import type { EntryIndex } from './entry-index.ts';
 import { parseEntry } from './event.ts';
 import type { EventFilter, JournalEvent } from './journal.ts';
 
-/** In order. EngineError `bad` at an entry that is no event. */
+/**
+ * Yields matching events in order.
+ * @throws EngineError `bad` if an entry is not a valid event
+ */
 export function* selectEvents(
   table: EntryTable,
   index: EntryIndex,
@@ -19,7 +22,7 @@ export function* selectEvents(
   }
 }
 
-/** EngineError `bad` for an entry that is no event. */
+/** @throws EngineError `bad` if the entry is not a valid event */
 export function requireEvent({ seq, bytes }: EntryRow): JournalEvent {
   const event = parseEntry(bytes);
   if (event === null)
@@ -29,7 +32,7 @@ export function requireEvent({ seq, bytes }: EntryRow): JournalEvent {
   return event;
 }
 
-/** Canonical bytes spell a member in one way, so SQLite can leave out most rows before anything is parsed. */
+/** Canonical JSON serialises each member in exactly one way, so SQLite can filter out most rows before parsing. */
 function searchRows(table: EntryTable, filter: EventFilter): IterableIterator<EntryRow> {
   if (filter.run !== undefined)
     return table.rowsContaining([`"run":${JSON.stringify(filter.run)}`], filter.after, filter.until);

@@ -1,4 +1,4 @@
-/** `verify.py`, as it goes into every bundle. Kept as text so that no build step can lose it. */
+/** The `verify.py` script that is included in every bundle. It is a string constant, so no build step can omit it. */
 export const VERIFY_SCRIPT = String.raw`#!/usr/bin/env python3
 """Checks a Blackstart evidence bundle without Blackstart: python3 verify.py [BUNDLE.zip | FOLDER] [DEVICE.vkey]
 

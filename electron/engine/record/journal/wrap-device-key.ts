@@ -1,4 +1,4 @@
-/** The device key's seed under its guards: a random key in the keyring, a passphrase, or both, of which either opens it. */
+/** Encrypts the device key's seed with a random keyring key, a passphrase, or both. Either one can unlock it. */
 import type { DeviceKeyGuard } from '../../../contract/credentials.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import { signerFromSeed, parseVerifier, type Signer } from '../../base/signed-note/note.ts';
@@ -8,7 +8,7 @@ import type { KeyringWrap, PassphraseWrap, WrappedDeviceKey } from './device-key
 
 export const KEYRING_SERVICE = 'blackstart';
 
-/** What may open it. A passphrase stays the caller's. */
+/** The available means of unlocking the key. The caller keeps ownership of the passphrase. */
 export interface KeyOpeners {
   keyring?: Keychain | undefined;
   passphrase?: Uint8Array | undefined;
@@ -16,7 +16,10 @@ export interface KeyOpeners {
 
 export type KeyOpenResult = { kind: 'open'; signer: Signer; by: DeviceKeyGuard } | { kind: 'locked'; why: string };
 
-/** Never rejects for what a guard says: a locked key is a state. The passphrase first, since a keyring may put up a window. */
+/**
+ * A failed unlock is returned as `locked` and never rejects. The passphrase is tried first, because the keyring may
+ * show a dialog.
+ */
 export async function openWrappedKey(wrapped: WrappedDeviceKey, openers: KeyOpeners): Promise<KeyOpenResult> {
   const seed = await openWrappedSeed(wrapped, openers);
   if ('why' in seed) return { kind: 'locked', why: seed.why };
@@ -30,7 +33,7 @@ export async function openWrappedKey(wrapped: WrappedDeviceKey, openers: KeyOpen
   }
 }
 
-/** The seed itself, which the caller overwrites; or why it stays closed. */
+/** Returns the seed, which the caller must zero, or the reason why it could not be unlocked. */
 export async function openWrappedSeed(
   wrapped: WrappedDeviceKey,
   { keyring, passphrase }: KeyOpeners,
@@ -47,7 +50,10 @@ export async function openWrappedSeed(
   return { why: reasons.join('; ') };
 }
 
-/** @param account is new for each wrapping, so that the key in use is never overwritten @param key 32 bytes, as they lie in the keyring */
+/**
+ * @param account unique for each wrapping, so the key in use is never overwritten
+ * @param key the 32-byte key that is stored in the keyring
+ */
 export function wrapWithKeyring(seed: Uint8Array, vkey: string, account: string, key: Uint8Array): KeyringWrap {
   return { by: 'keyring', service: KEYRING_SERVICE, account, ...sealWithKey(seed, key, vkey) };
 }
@@ -83,7 +89,7 @@ async function byKeyring(wrap: KeyringWrap, vkey: string, keyring: Keychain | un
   }
 }
 
-/** As text, which every keyring and both libraries keep as it is. */
+/** Encodes the key as text, which every keyring and both libraries store unchanged. */
 export function keyToText(key: Uint8Array): Uint8Array {
   return Uint8Array.from(Buffer.from(Buffer.from(key).toString('base64url')));
 }

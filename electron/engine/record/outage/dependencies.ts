@@ -1,10 +1,10 @@
-/** What of a runbook depends on a service that can go down, and how it goes without it. Pure. */
+/** Pure functions that find which parts of a runbook depend on a service, and what their fallbacks are. */
 import type { SecretSource } from '../../../contract/front-matter.ts';
 import type { UnavailableDependency, Dependent } from '../../../contract/outage.ts';
 import type { Audience, Runbook, Step } from '../../../contract/runbook.ts';
 import { describeFallback, stageOrderOf } from '../../../contract/step.ts';
 
-/** Every thing that a runbook names as able to go down. */
+/** Returns every service that a runbook declares as a dependency. */
 export function listDependencies({ front, steps, checks, audiences }: Runbook): string[] {
   const sources = Object.values(front.secrets ?? {}).flatMap((secret) => secret.sources);
   return [
@@ -19,12 +19,12 @@ export function listDependencies({ front, steps, checks, audiences }: Runbook): 
   ];
 }
 
-/** In the order of the runbook: secrets, checks, steps, and whom to notify. */
+/** Returns the dependents in runbook order: secrets, checks, steps and audiences. */
 export function dependentsOf(runbook: Runbook, on: string): Dependent[] {
   return [...secretsOn(runbook, on), ...checksOn(runbook, on), ...stepsOn(runbook, on), ...audiencesOn(runbook, on)];
 }
 
-/** What the runbook depends on and is down: marked so, or lost by its own scenario. */
+/** Returns the runbook's dependencies that are marked as down, or that its scenario lists as lost. */
 export function findDownDependencies(runbook: Runbook, marked: readonly string[]): UnavailableDependency[] {
   const lost = runbook.front.lost ?? [];
   return [...new Set([...marked, ...lost])].flatMap((on): UnavailableDependency[] => {
@@ -33,12 +33,15 @@ export function findDownDependencies(runbook: Runbook, marked: readonly string[]
   });
 }
 
-/** Whether the recovery comes to a halt: something vital needs what is down and has no alternative. */
+/** Returns true if a vital dependent has no fallback, which blocks the recovery. */
 export function blocksRecovery({ dependents }: UnavailableDependency): boolean {
   return dependents.some(({ vital, otherwise }) => vital && otherwise === null);
 }
 
-/** Whom one tells by it; the next channel of the audience is the alternative. A recovery goes on without a message. */
+/**
+ * Returns the audiences that use this channel, with their next channel as the fallback. A missed message does not block
+ * a recovery.
+ */
 function audiencesOn({ audiences }: Runbook, on: string): Dependent[] {
   return audiences.flatMap(({ id, title = id, channels }): Dependent[] => {
     const kinds = channels.map(kindOf);
@@ -61,7 +64,7 @@ function kindOf(channel: Audience['channels'][number]): string {
   return typeof channel === 'string' ? channel : channel.kind;
 }
 
-/** What a live run leaves out depends on nothing, and the teardown comes when the service is back. */
+/** Ignores steps that a live run skips, and teardown steps, which run after the service is restored. */
 function stepsOn(runbook: Runbook, on: string): Dependent[] {
   const { steps } = runbook;
   return steps.flatMap((step): Dependent[] => {
@@ -76,7 +79,7 @@ function stepsOn(runbook: Runbook, on: string): Dependent[] {
   });
 }
 
-/** A step that makes a check needs what the check needs. */
+/** A check step inherits the dependencies of its check. */
 function needsOf({ checks }: Runbook, { block }: Step): readonly string[] {
   const check = block.kind === 'check' ? checks.find(({ id }) => id === block.check) : undefined;
   return [...(block.needs_alive ?? []), ...(check?.block.needs_alive ?? [])];
@@ -87,7 +90,7 @@ function otherWay({ block: { alternate } }: Step, steps: readonly Step[], on: st
   return describeFallback(alternate, (wanted) => steps.find(({ id }) => id === wanted)?.title);
 }
 
-/** A check has no alternative: what it examines cannot be reached. */
+/** Checks have no fallback, because the thing that they examine is unreachable. */
 function checksOn({ checks }: Runbook, on: string): Dependent[] {
   return checks.flatMap(({ block }): Dependent[] =>
     block.needs_alive?.includes(on) === true

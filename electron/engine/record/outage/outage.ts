@@ -1,4 +1,6 @@
-/** The outage status of this laptop: marks in the journal, and what they mean for the available runbooks. */
+/**
+ * Service status on this laptop: which services are marked as down in the journal, and how that affects the runbooks.
+ */
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import type { ServiceDependency, OutageView } from '../../../contract/outage.ts';
@@ -9,7 +11,7 @@ import type { Journal, JournalReader, JournalEvent } from '../journal/journal.ts
 import { closestWord } from '../../base/files/lint-finding.ts';
 import { dependentsOf, listDependencies } from './dependencies.ts';
 
-/** The newest event holds the whole set; one that belongs to a run is that run's alone. */
+/** The latest event contains the complete set. An event that belongs to a run applies only to that run. */
 export const OUTAGE_EVENT_TYPE = 'outage.marked';
 
 const Marked = z.object({ dead: z.array(z.string()), by: z.string() });
@@ -21,7 +23,7 @@ export interface OutageStatus {
 
 export const ALL_SERVICES_UP: OutageStatus = { dead: [], marked: null };
 
-/** Events of other types and of runs are passed over. */
+/** Ignores events of other types and events that belong to a run. */
 export function reduceOutage(events: Iterable<JournalEvent>, from: OutageStatus = ALL_SERVICES_UP): OutageStatus {
   let marks = from;
   for (const event of events) {
@@ -37,9 +39,9 @@ export function readOutageStatus(journal: Pick<JournalReader, 'events'>): Outage
 }
 
 /**
- * Marks the whole set of what is down; an empty one says that everything is up.
- * @param by the person who says so
- * @throws EngineError `usage` without a name, `not-found` for a thing that no runbook here depends on
+ * Replaces the set of services that are down. An empty set means that all services are up.
+ * @param by name of the user who reports the status
+ * @throws EngineError `usage` if the name is missing, or `not-found` if no runbook depends on one of the services
  */
 export function saveOutageStatus(
   journal: Journal,
@@ -59,7 +61,10 @@ export function saveOutageStatus(
   });
 }
 
-/** @throws EngineError `not-found` for a thing that none of the runbooks depends on: a mark that changes nothing is a mistake */
+/**
+ * @throws EngineError `not-found` if no runbook depends on a service. Marking it would have no effect, so it must be a
+ * mistake.
+ */
 function requireKnownDependencies(
   runbooks: readonly Runbook[],
   down: readonly string[],
@@ -75,10 +80,11 @@ function requireKnownDependencies(
 }
 
 /**
- * What a run begins with as down, beside what its scenario has lost: a live one what is marked on this laptop, a drill what
- * its facilitator says, as a drill has a world of its own.
- * @param runbooks that of the run and those that it calls
- * @throws EngineError `usage` for marks given to a live run, `not-found` for a thing that nothing of the drill depends on
+ * Returns the services that are down when a run starts, in addition to those that its scenario lists as lost. A live
+ * run uses this laptop's service status. An exercise is independent of it and uses the facilitator's list.
+ * @param runbooks the run's runbook and any runbooks that it calls
+ * @throws EngineError `usage` if a list is given for a live run, or `not-found` if the exercise does not depend on a
+ * listed service
  */
 export function findDownAtStart(
   mode: Mode,

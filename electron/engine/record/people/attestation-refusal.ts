@@ -1,11 +1,11 @@
-/** Whose word an `attest` check takes: of people with one of the roles that it names, or of whom it names themselves. */
+/** Decides who can attest an `attest` check: people whom it lists by role or by name. */
 import type { EnrolledPerson } from './people.ts';
 
 /**
- * Why a word is not taken; null when it is.
- * @param wanted the check's `by`; without it everybody's word is taken
- * @param who id or name
- * @param also roles that they hold besides the enrolled ones, such as that of a run's operator
+ * Returns why the attestation is rejected, or null if it is accepted.
+ * @param wanted the check's `by` field; if undefined, anyone can attest
+ * @param who an ID or name
+ * @param also roles in addition to the enrolled ones, such as operator of the current run
  */
 export function attestationRefusal(
   wanted: readonly string[] | undefined,

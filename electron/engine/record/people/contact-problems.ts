@@ -1,16 +1,16 @@
-/** Whether a number can be dialled and an address written to, as they stand. A slip of the pen is found here, not at night. */
+/** Validates phone numbers and email addresses, so typos are found before an incident. */
 import { normalizeCharacters } from '../../base/files/plain-characters.ts';
 
-/** A number with its middle blotted out helps nobody at 03:00. */
+/** Matches redacted values, which are useless during an incident. */
 const MASKED = /[*•?]|…|\.{3}|(?<![\p{L}\d])[xX_]{2,}(?![\p{L}\d])/u;
-/** What follows a number: the extension behind a switchboard. */
+/** Matches an extension after the number. */
 const EXTENSION = /\s*(?:,|;|\/)?\s*(?:ext(?:ension)?\.?|extn\.?|x|#|,+|;ext=|dw|durchwahl|\/)\s*\d{1,8}#?$/iu;
-/** Several numbers in one field. */
+/** Separates multiple numbers in one field. */
 const BETWEEN = /\s+(?:or|and|oder|\/|\|)\s+|\s*[;\n|]\s*/u;
-/** E.164 has no number longer than this; some countries dial a few digits before it. */
+/** Upper bound for an E.164 number plus the dialling prefix that some countries use. */
 const MOST_DIGITS = 18;
 
-/** Why nobody can dial it, as the end of "… cannot be dialled: "; null for a sound number. */
+/** Returns why the number is invalid as a lower-case clause, or null if it is valid. */
 export function findPhoneProblem(written: string): string | null {
   const numbers = normalizeCharacters(written)
     .trim()
@@ -44,7 +44,7 @@ function faultOfOne(written: string): string | null {
   return digits.length < 7 ? 'it is too short for a number with a country code' : null;
 }
 
-/** Why no mail can be sent to it; null for a sound address, also with its name: `Ann <ann@example.org>`. */
+/** Returns why the address is invalid, or null if it is valid. A display name is allowed: `Ann <ann@example.org>`. */
 export function findEmailProblem(written: string): string | null {
   const addresses = normalizeCharacters(written)
     .trim()

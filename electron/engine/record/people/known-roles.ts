@@ -2,7 +2,10 @@ import type { Runbook } from '../../../contract/runbook.ts';
 
 const OF_REPORTS = ['operator', 'witness', 'compliance-officer'];
 
-/** Every role that something asks for. A person with another one, by a typo, can approve nothing. */
+/**
+ * Returns every role that is required anywhere. A person enrolled with any other role, such as a typo, cannot approve
+ * anything.
+ */
 export function listKnownRoles(runbooks: readonly Runbook[]): string[] {
   const named = runbooks.flatMap(({ front, steps, checks }) => [
     ...Object.keys(front.roles ?? {}),
@@ -13,7 +16,10 @@ export function listKnownRoles(runbooks: readonly Runbook[]): string[] {
   return [...new Set([...OF_REPORTS, ...named.sort()])];
 }
 
-/** Which systems name each role, so that "ops" and "operator" can be told apart. The roles that sign every report have none. */
+/**
+ * Lists the systems that use each role, to help distinguish roles such as "ops" and "operator". The roles that sign
+ * every report have no systems.
+ */
 export function systemsByRole(runbooks: readonly Runbook[]): { role: string; systems: string[] }[] {
   const named = runbooks.flatMap((runbook) =>
     listKnownRoles([runbook]).map((role) => ({ role, system: runbook.front.system })),

@@ -1,4 +1,7 @@
-/** `people.json` of a kit: who is enrolled on the laptop that packed it. Each key is still sealed with its owner's passphrase. */
+/**
+ * A kit's `people.json` lists the people enrolled on the laptop that built it. Each key remains encrypted with its
+ * owner's passphrase.
+ */
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import type { Journal, NewEvent } from '../journal/journal.ts';
@@ -8,11 +11,11 @@ import { Enrolled, readPeople, type EnrolledPerson } from './people.ts';
 export const PEOPLE_FILE = 'people.json';
 const PeopleFile = z.object({ people: z.array(Enrolled.extend({ revoked: z.boolean() })) });
 
-/** Names, by what the import did. */
+/** Names of people, grouped by import result. */
 export interface PeopleImport {
   enrolled: string[];
   revoked: string[];
-  /** Known here with another key, or revoked here: this laptop's record wins. */
+  /** People who have a different key or are revoked on this laptop. The local audit log takes precedence. */
   different: string[];
 }
 
@@ -22,8 +25,9 @@ export function formatPeopleFile(people: readonly EnrolledPerson[]): string {
 }
 
 /**
- * They count as enrolled now, not when they first were: else a kit made after an outage could bring earlier approvers.
- * @param kit the root of the signed kit that the text comes from
+ * Imported people count as enrolled now, not at their original date. Otherwise a kit built after the incident start
+ * could introduce backdated approvers.
+ * @param kit root hash of the signed kit that contains the file
  */
 export function importPeople(journal: Journal, text: string, kit: string): PeopleImport {
   const file = PeopleFile.safeParse(parseJson(text));

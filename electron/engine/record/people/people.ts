@@ -1,6 +1,6 @@
 /**
- * The people enrolled on this laptop. Each has a signing key that only their passphrase opens, so that an approval can be
- * given at this laptop with every identity provider gone, and checked by anybody afterwards. All of it is in the journal.
+ * Manages the people enrolled on this laptop. Each has a signing key protected by their passphrase, so approvals work
+ * without any identity provider and can be verified by anyone later. All state is in the journal.
  */
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
@@ -18,7 +18,7 @@ import {
 import { SealedKey, sealWithPassphrase, openWithPassphrase } from '../../base/secrets/seal.ts';
 import { parsePersonName, personId, personIdAmong } from './person-name.ts';
 
-/** `seal` is the scrypt-sealed Ed25519 seed. */
+/** `seal` is the Ed25519 seed, encrypted with a scrypt-derived key. */
 export const Enrolled = z.object({
   id: z.string(),
   name: z.string(),
@@ -33,10 +33,10 @@ const TYPES = ['person.enrolled', 'person.revoked', 'person.endorsed'] as const;
 const SHORTEST_PASSPHRASE = 8;
 const ROLE = /^[a-z][a-z0-9-]{0,63}$/u;
 
-/** A person with what only the engine needs. */
+/** A person, with fields that only the engine uses. */
 export interface EnrolledPerson extends Person {
   seal: SealedKey;
-  /** Ids of earlier people who vouched for the enrolment. */
+  /** IDs of previously enrolled people who endorsed this enrollment. */
   endorsedBy: string[];
 }
 
@@ -46,7 +46,7 @@ export interface Enrolment {
   passphrase: string;
 }
 
-/** @param people is continued, so that a second look costs only the new events */
+/** @param people existing state to update, so repeated calls process only new events */
 export function reducePeople(
   events: Iterable<JournalEvent>,
   people = new Map<string, EnrolledPerson>(),
@@ -78,14 +78,14 @@ export function readPeople(journal: Pick<JournalReader, 'events'>): Map<string, 
   return reducePeople(journal.events({ types: TYPES }));
 }
 
-/** Without keys: what the page and the command line show. */
+/** Returns the people without key material, for display in the window and the CLI. */
 export function withoutKeys(people: ReadonlyMap<string, EnrolledPerson>): Person[] {
   return [...people.values()].map((person) => Person.parse(person)).sort((a, b) => a.name.localeCompare(b.name));
 }
 
 /**
- * Whether somebody may approve in a run whose outage began at `outageAt`: who was enrolled before it may; who was enrolled
- * after it may only when an earlier person vouched for them.
+ * Returns true if the person can approve in a run whose incident started at `outageAt`. A person enrolled after that
+ * time needs an endorsement from someone who was enrolled before it.
  */
 export function mayApprove(people: ReadonlyMap<string, EnrolledPerson>, id: string, outageAt: string | null): boolean {
   const person = people.get(id);
@@ -97,7 +97,10 @@ export function mayApprove(people: ReadonlyMap<string, EnrolledPerson>, id: stri
   });
 }
 
-/** Without anybody who was enrolled before the outage, revoked or not, nobody could ever approve or vouch. */
+/**
+ * Returns true if anyone, revoked or not, was enrolled before the incident. Otherwise no one could ever approve or
+ * endorse.
+ */
 export function someoneEnrolledBefore(people: ReadonlyMap<string, EnrolledPerson>, outageAt: string | null): boolean {
   return outageAt === null || [...people.values()].some((person) => !isEnrolledAfter(person, outageAt));
 }
@@ -123,7 +126,7 @@ export class People {
     return withoutKeys(this.all());
   }
 
-  /** By id, the revoked ones included. */
+  /** Returns all people by ID, including revoked ones. */
   all(): ReadonlyMap<string, EnrolledPerson> {
     const { size } = this.#journal.head;
     if (size > this.#seen) reducePeople(this.#journal.events({ after: this.#seen, types: TYPES }), this.#people);
@@ -135,17 +138,20 @@ export class People {
     return this.all().get(id) ?? null;
   }
 
-  /** By id or by name, as a person types it. */
+  /** Finds a person by ID or by name as typed. */
   findNamed(named: string): EnrolledPerson | null {
     return this.find(this.idOf(named));
   }
 
-  /** The id for a name or an id, also of somebody who is not enrolled. */
+  /** Resolves a name or ID to an ID, even if the person is not enrolled. */
   idOf(named: string): string {
     return personIdAmong(named, this.all());
   }
 
-  /** EngineError `refused` for a weak passphrase, a name or role that cannot be, or somebody who is enrolled already. */
+  /**
+   * @throws EngineError `refused` if the passphrase is weak, the name or a role is invalid, or the person is already
+   * enrolled
+   */
   async enroll({ name: typedName, roles, passphrase }: Enrolment): Promise<Person> {
     const name = parsePersonName(typedName);
     const id = this.idOf(name);
@@ -174,7 +180,10 @@ export class People {
     return Person.parse(this.find(id));
   }
 
-  /** EngineError `not-found` for nobody of that id. Revoked people stay in the record and lose every right. */
+  /**
+   * A revoked person remains in the audit log but loses all permissions.
+   * @throws EngineError `not-found` if the ID is unknown
+   */
   async revoke(id: string): Promise<void> {
     this.require(id);
     this.#journal.append({ type: 'person.revoked', run: null, actor: 'device', data: { id } });
@@ -182,8 +191,9 @@ export class People {
   }
 
   /**
-   * The person's signer. EngineError `not-found` for nobody of that id, `refused` when revoked or when the passphrase does
-   * not open the key.
+   * Returns the person's signer.
+   * @throws EngineError `not-found` if the ID is unknown, or `refused` if the person is revoked or the passphrase is
+   * wrong
    */
   async unlock(id: string, passphrase: string): Promise<Signer> {
     const person = this.require(id);
@@ -195,7 +205,7 @@ export class People {
     return signerFromSeed(`person/${id}`, seed);
   }
 
-  /** An earlier approver vouches for somebody who was enrolled after the outage. */
+  /** Records that an existing approver endorses a person who was enrolled after the incident start. */
   async endorse(id: string, by: string, passphrase: string): Promise<void> {
     const person = this.require(id);
     if (id === by)
@@ -207,7 +217,7 @@ export class People {
     this.#journal.append({ type: 'person.endorsed', run: null, actor: `person/${by}`, data: { id, by, note } });
   }
 
-  /** EngineError `not-found` for nobody of that id, `refused` when revoked. */
+  /** @throws EngineError `not-found` if the ID is unknown, or `refused` if the person is revoked */
   require(id: string): EnrolledPerson {
     const person = this.find(id);
     if (person === null)
@@ -220,7 +230,7 @@ export class People {
   }
 }
 
-/** Null for who may act, and for somebody who is named without being enrolled. */
+/** Returns an error for a revoked person, or null if the person is active or not enrolled. */
 export function revokedRefusal(person: EnrolledPerson | null): EngineError | null {
   return person === null || person.revoked_at === null
     ? null
@@ -229,7 +239,7 @@ export function revokedRefusal(person: EnrolledPerson | null): EngineError | nul
       });
 }
 
-/** Who an event is journaled for: the person of that name, or the engine where nobody was named. */
+/** Returns the actor for an event: the named person, or the engine if no name is given. */
 export function toActorId(name: string | undefined): string {
   return name === undefined || name.trim() === '' ? 'engine' : `person/${personId(name)}`;
 }
@@ -246,34 +256,37 @@ function checkRoles(roles: readonly string[]): void {
     });
 }
 
-/** What an approver signs: which step of which run, in which role, having seen what. Each value is one line. */
+/**
+ * The statement that an approver signs: the run, the step, their role and what they were shown. Each value is a single
+ * line.
+ */
 export interface ApprovalStatement {
   run: string;
   step: string;
   person: string;
   role: string;
-  /** SHA-256 of the resolved, masked command that was shown; `-` where nothing runs. */
+  /** SHA-256 of the resolved, masked command that was shown, or `-` if the step runs nothing. */
   shown: string;
-  at: string; // RFC 3339 UTC
+  at: string; // RFC 3339 in UTC.
 }
 
-/** A signed note: `blackstart/approval/v1`, then one `name value` line a field. */
+/** Returns a signed note: `blackstart/approval/v1`, followed by one `name value` line per field. */
 export function signApproval({ run, step, person, role, shown, at }: ApprovalStatement, signer: Signer): string {
   const text = `blackstart/approval/v1\nrun ${run}\nstep ${step}\nperson ${person}\nrole ${role}\nshown ${shown}\nat ${at}\n`;
   return signNote(text, [signer]);
 }
 
-/** What both operators of a handover sign: who hands which run to whom, with which words. */
+/** The statement that both operators sign at a handover: the run, the two operators and the handover notes. */
 export interface HandoverStatement {
   run: string;
   outgoing: string;
   incoming: string;
-  /** SHA-256 of what one told the other. */
+  /** SHA-256 of the handover notes. */
   statement: string;
-  at: string; // RFC 3339 UTC
+  at: string; // RFC 3339 in UTC.
 }
 
-/** A signed note of `blackstart/handover/v1` with two signatures. */
+/** Returns a `blackstart/handover/v1` note signed by both operators. */
 export function signHandover(statement: HandoverStatement, signers: readonly [Signer, Signer]): string {
   return signNote(handoverText(statement), signers);
 }
@@ -282,17 +295,17 @@ function handoverText({ run, outgoing, incoming, statement, at }: HandoverStatem
   return `blackstart/handover/v1\nrun ${run}\noutgoing ${outgoing}\nincoming ${incoming}\nstatement ${statement}\nat ${at}\n`;
 }
 
-/** True when the note says exactly this and carries the signatures of both. */
+/** Returns true if the note matches the statement exactly and is signed by both keys. */
 export function verifyHandover(note: string, statement: HandoverStatement, vkeys: readonly [string, string]): boolean {
   return vkeys.every((vkey) => noteSays(note, handoverText(statement), vkey));
 }
 
-/** Who vouches signs the key of the one they vouch for: a later enrolment under the same name is not vouched for. */
+/** An endorsement covers the person's key, so it does not apply to a later enrollment under the same name. */
 function endorsementText({ id, vkey }: Person): string {
   return `blackstart/endorsement/v1\nperson ${id}\nvkey ${vkey}\n`;
 }
 
-/** True when the note has exactly this text and the signature of this key. */
+/** Returns true if the note has exactly this text and is signed by this key. */
 export function noteSays(note: string, text: string, vkey: string): boolean {
   try {
     return openNote(note, [parseVerifier(vkey)]).text === text;

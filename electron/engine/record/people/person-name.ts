@@ -1,10 +1,10 @@
-/** Names of people, in any script, and the ids that the journal and key names use for them. */
+/** Validates person names in any script, and derives the IDs used in the journal and in key names. */
 import { EngineError } from '../../../contract/errors.ts';
 import { describeCharacter, findBadCharacter } from '../../base/files/characters.ts';
 
 const LONGEST_ID = 64;
 
-/** Equal for spellings of a name that differ in case, spaces, punctuation or Latin accents. */
+/** Returns a comparison key that ignores case, spaces, punctuation and Latin accents. */
 export function nameKey(name: string): string {
   return name
     .normalize('NFKD')
@@ -18,9 +18,9 @@ export function nameKey(name: string): string {
 const fullId = (name: string): string => Array.from(nameKey(name)).slice(0, LONGEST_ID).join('');
 
 /**
- * `Priya Raman` gives `priya-raman`, and `Маге Ловазу` gives `маге-ловазу`. If a name has ASCII letters, only those count: existing
- * enrolments depend on that.
- * @throws EngineError `refused` for a name without a letter
+ * Converts `Priya Raman` to `priya-raman`, and `Маге Ловазу` to `маге-ловазу`. If a name contains ASCII letters, only
+ * those are used. Existing enrollments depend on this behaviour.
+ * @throws EngineError `refused` if the name contains no letter
  */
 export function personId(name: string): string {
   const ascii = name
@@ -37,7 +37,7 @@ export function personId(name: string): string {
 
 const nonLatinLetters = (name: string): string => nameKey(name).replace(/[\P{L}\p{Script=Latin}]/gu, '');
 
-/** The id that tells this person from those who are known: `李 Wei` and `张 Wei` would otherwise both be `wei`. */
+/** Returns an ID that does not collide with a known person. `李 Wei` and `张 Wei` would otherwise both be `wei`. */
 export function personIdAmong(name: string, known: ReadonlyMap<string, { name: string }>): string {
   if (known.has(name)) return name;
   const [id, full] = [personId(name), fullId(name)];
@@ -47,8 +47,8 @@ export function personIdAmong(name: string, known: ReadonlyMap<string, { name: s
 }
 
 /**
- * The name as it is stored, with single plain spaces.
- * @throws EngineError `refused` for a line break, a control character or a direction override
+ * Normalises a name for storage, collapsing whitespace to single spaces.
+ * @throws EngineError `refused` if it contains a line break, a control character or a bidirectional override
  */
 export function parsePersonName(typed: string): string {
   const name = typed.trim();

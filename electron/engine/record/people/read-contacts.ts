@@ -1,4 +1,6 @@
-/** `contacts.yaml` beside a runbook: read strictly, since a misspelled field would be a number that nobody finds. */
+/**
+ * Reads a runbook's `contacts.yaml`. Parsing is strict, because a misspelt field would silently hide a phone number.
+ */
 import { hash } from 'node:crypto';
 import { basename } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -10,10 +12,10 @@ import { findEmailProblem, findPhoneProblem } from './contact-problems.ts';
 
 export type Contact = Contacts[string][number];
 
-/** Days after which a verification is old where the runbook does not say. */
+/** Days until a contact's verification expires, unless the runbook overrides it. */
 export const DEFAULT_VERIFICATION_DAYS = 90;
 
-/** A large directory takes seconds to parse, and a run asks for it again with each audience. */
+/** Parse cache. A large directory takes seconds to parse, and a run requests it for every audience. */
 const parsed = new Map<string, { sha256: string; read: YamlResult<Contacts> }>();
 
 function parseContacts(path: string, name: string): YamlResult<Contacts> {
@@ -21,13 +23,13 @@ function parseContacts(path: string, name: string): YamlResult<Contacts> {
   const sha256 = hash('sha256', bytes);
   const known = parsed.get(path);
   if (known?.sha256 === sha256) return known.read;
-  // The limit counts for the file; as UTF-8, the text of a file in UTF-16 may be longer.
+  // The size limit was already applied to the file. A UTF-16 file can grow when converted to UTF-8.
   const read = checkYaml(Contacts, text, Infinity);
   parsed.set(path, { sha256, read });
   return read;
 }
 
-/** The contacts of a file, or why they cannot be used: `contacts.yaml:3: phone must be text … Quote it: "+49 711 2345".` */
+/** Returns the contacts, or an error message in the form `contacts.yaml:LINE: MESSAGE FIX`. */
 export function readContacts(path: string): Contacts | string {
   const name = basename(path);
   try {
@@ -41,7 +43,7 @@ export function readContacts(path: string): Contacts | string {
   }
 }
 
-/** Why somebody cannot be reached as it stands there; null when they can. */
+/** Returns why the contact details are unusable, or null if they are valid. */
 export function findContactProblem({ name, phone, email, sms }: Contact): string | null {
   const isGiven = (way: string | undefined): way is string => way !== undefined && way.trim() !== '';
   if (![phone, email, sms].some(isGiven)) return `${name} cannot be reached: no phone, mail or SMS is given`;

@@ -1,31 +1,31 @@
-/** The approvals in a record, each held against its signed note and against the key that its person had at that moment. */
+/** Verifies each approval in an audit log against its signed note and the key that the approver had at the time. */
 import { hash } from 'node:crypto';
 import type { Problems } from './problems.ts';
 import { checkSignature, readPublicKey, readSignedText } from './signed-text.ts';
 import { isRecord } from './strict-json.ts';
 
-/** A note has a few hundred bytes. A larger file is not read. */
+/** Larger files are not read. A real note is a few hundred bytes. */
 export const APPROVAL_NOTE_BYTES = 16 * 1024;
-/** The digest of an empty list of commands. The note has `-` in its place. */
+/** Digest of an empty command list, which the note represents as `-`. */
 const NOTHING_SHOWN = hash('sha256', '[]');
 
-/** What the note of an approval must say. */
+/** The expected content of an approval note. */
 export interface ApprovalClaim {
   run: string;
   step: string;
   person: string;
   role: string;
-  /** Null where it is not known what was shown: a report does not say it. */
+  /** Null if unknown. Reports do not include what was shown. */
   shown: string | null;
 }
 
 export interface RecordedApproval extends ApprovalClaim {
   seq: number;
-  /** The digest of the note. Null when the entry names none, or one that an earlier approval has used. */
+  /** Digest of the note, or null if the entry has none or reuses the note of an earlier approval. */
   note: string | null;
-  /** Null unless the person was enrolled then, with this name and this role. */
+  /** Null unless the person was enrolled at the time with this name and role. */
   vkey: string | null;
-  /** In a tabletop exercise nothing runs, and nobody is asked for a passphrase. */
+  /** True in a tabletop exercise, where nothing runs and no passphrase is requested. */
   isSimulated: boolean;
 }
 
@@ -36,7 +36,7 @@ interface Entry {
   data: Record<string, unknown>;
 }
 
-/** Takes the entries of one record, in order. */
+/** Collects approvals from the entries of one audit log, which must be passed in order. */
 export class ApprovalReader {
   readonly approvals: RecordedApproval[] = [];
   readonly #people = new Map<unknown, Entry['data']>();
@@ -51,7 +51,7 @@ export class ApprovalReader {
     if (type === 'step.approved') this.#takeApproval(entry);
   }
 
-  /** @param readNote null for a file that is missing or too large */
+  /** @param readNote resolves to null if the file is missing or too large */
   async check(readNote: (sha256: string) => Promise<Uint8Array | null>, problems: Problems): Promise<void> {
     for (const approval of this.approvals) {
       const { seq, person, step, note, vkey, isSimulated } = approval;
@@ -84,7 +84,10 @@ export class ApprovalReader {
   }
 }
 
-/** Whether the note says exactly this. It names its own time, which nothing else holds. */
+/**
+ * Returns true if the note matches the claim exactly. The timestamp is taken from the note, because it is stored
+ * nowhere else.
+ */
 export function matchesApproval({ run, step, person, role, shown }: ApprovalClaim, note: Uint8Array | null): boolean {
   const text = note === null ? undefined : readSignedText(note)?.text;
   const [, seen = '', at = ''] = /\nshown (\S+)\nat (\S+)\n$/u.exec(text ?? '') ?? [];

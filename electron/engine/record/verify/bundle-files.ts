@@ -1,4 +1,4 @@
-/** The zip of an evidence bundle as untrusted input: limits first, then names, then bytes. */
+/** Reads an evidence bundle as untrusted input. It checks limits first, then file names, then content. */
 import { createHash } from 'node:crypto';
 import { closeSync, constants, createReadStream, fstatSync, openSync, readSync } from 'node:fs';
 import { openPromise, type Entry, type ZipFile } from 'yauzl';
@@ -6,7 +6,7 @@ import type { Problems } from './problems.ts';
 
 export interface BundleLimits {
   files: number;
-  /** Of all files together, unpacked. */
+  /** Maximum total uncompressed size. */
   bytes: number;
 }
 
@@ -17,7 +17,7 @@ const FILE_NAME =
 const FILE_KIND = 0o170000;
 const REGULAR_FILE = 0o100000;
 
-/** Only a regular file is read at all: a named pipe would keep its reader waiting for ever. */
+/** Only regular files are read, because reading a named pipe could block forever. */
 function beginsAsZip(path: string): boolean {
   const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
   try {
@@ -38,7 +38,7 @@ export class BundleFiles {
     this.#entries = entries;
   }
 
-  /** Null when the zip is not even worth reading; `problems` then says why. */
+  /** Returns null if the file is rejected outright, and adds the reason to `problems`. */
   static async open(path: string, limits: BundleLimits, problems: Problems): Promise<BundleFiles | null> {
     if (!beginsAsZip(path)) {
       problems.add('bundle.other', null, 'The file is not an evidence bundle: it is not a zip file.');
@@ -70,12 +70,12 @@ export class BundleFiles {
     return [...this.#entries.keys()];
   }
 
-  /** Bytes as the zip declares them; yauzl holds the stream to it. */
+  /** Returns the uncompressed size that the ZIP file declares. yauzl enforces it while streaming. */
   size(name: string): number | null {
     return this.#entries.get(name)?.uncompressedSize ?? null;
   }
 
-  /** Null when the file is missing, longer than `limit`, or cannot be unpacked. */
+  /** Returns null if the file is missing, exceeds `limit` or cannot be extracted. */
   async read(name: string, limit: number): Promise<Buffer | null> {
     const chunks: Buffer[] = [];
     const length = this.size(name);
@@ -84,7 +84,7 @@ export class BundleFiles {
     return isWhole ? Buffer.concat(chunks) : null;
   }
 
-  /** False when the file is missing or its bytes do not unpack to the size that it declares. */
+  /** Returns false if the file is missing or does not extract to its declared size. */
   async stream(name: string, take: (chunk: Buffer) => void): Promise<boolean> {
     const entry = this.#entries.get(name);
     if (entry === undefined) return false;
@@ -103,7 +103,7 @@ export class BundleFiles {
 
 async function judgeSeal(path: string, zip: ZipFile, problems: Problems): Promise<void> {
   const { comment } = zip;
-  // A bundle that was packed again has no seal; what counts for its content is the manifest.
+  // A repacked bundle has no checksum comment. Its content is still verified against the manifest.
   if (comment === '') return;
   const digest = createHash('sha256');
   for await (const chunk of createReadStream(path, {
@@ -136,7 +136,10 @@ async function listEntries(zip: ZipFile, limits: BundleLimits, problems: Problem
   return overlaps ? null : entries;
 }
 
-/** Where the file's bytes lie. The local header must say what the directory says, or two programs unpack two things. */
+/**
+ * Returns the entry's byte range. The local header must match the central directory, or different tools would extract
+ * different content.
+ */
 async function judgeEntry(zip: ZipFile, entry: Entry, problems: Problems): Promise<{ from: number; to: number }> {
   const { fileName } = entry;
   const kind = (entry.externalFileAttributes >>> 16) & FILE_KIND;

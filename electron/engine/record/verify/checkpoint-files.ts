@@ -1,4 +1,6 @@
-/** Checkpoints and anchors: what was said earlier, or elsewhere, about the record. */
+/**
+ * Reads and verifies checkpoints and anchors, which are earlier or externally stored statements about the audit log.
+ */
 import { wordlist } from '@scure/bip39/wordlists/english.js';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -7,17 +9,17 @@ import type { RunKeySpan } from './entry-reader.ts';
 import { checkSignature, readSignedText, type PublicKey, type SignedText } from './signed-text.ts';
 
 export interface CheckpointStatement {
-  /** `checkpoint` from the data folder, `anchor` from outside. */
+  /** A `checkpoint` is from the data folder, and an `anchor` is from an external source. */
   source: 'checkpoint' | 'anchor';
   label: string;
   signed: SignedText | null;
   origin: string | null;
   size: number;
-  /** Hex root, or the words of one. */
+  /** The root hash, as hex or as words. */
   root: { hash: string } | { words: string };
 }
 
-/** Larger files are not notes; reading them whole would be a way to fill the memory. */
+/** Real notes are much smaller. The limit prevents memory exhaustion. */
 const MAX_BYTES = 256 * 1024;
 
 export function readCheckpoints(folder: string, problems: Problems): CheckpointStatement[] {
@@ -62,7 +64,7 @@ function readStatement(path: string, label: string, source: CheckpointStatement[
   return signed === null ? readWords(bytes.toString('utf8'), label, source) : readCheckpoint(signed, label, source);
 }
 
-/** Returns null unless the text has the three lines of a tlog-checkpoint (and perhaps extension lines). */
+/** Returns null unless the text has the three lines of a tlog-checkpoint, optionally followed by extension lines. */
 export function readCheckpoint(
   signed: SignedText,
   label: string,
@@ -82,7 +84,10 @@ export function readCheckpoint(
   return { source, label, signed, origin, size: Number(size), root: { hash: hash.toString('hex') } };
 }
 
-/** `SIZE` and the twelve words, as copied from paper: any white space, any case. Only an anchor may lack a signature. */
+/**
+ * Parses `SIZE` and twelve words copied from a printout, ignoring case and extra whitespace. Only an anchor may be
+ * unsigned.
+ */
 function readWords(text: string, label: string, source: CheckpointStatement['source']): CheckpointStatement | null {
   const [size, ...words] = text.trim().toLowerCase().split(/\s+/u);
   if (
@@ -96,7 +101,7 @@ function readWords(text: string, label: string, source: CheckpointStatement['sou
   return { source, label, signed: null, origin: null, size: Number(size), root: { words: words.join(' ') } };
 }
 
-/** The twelve words of a root, as the verifier spells them. */
+/** The verifier's own encoding of a root hash as twelve words. */
 export function hashToWords(hash: string): string {
   const bits = Buffer.from(hash, 'hex')
     .reduce((all, byte) => all + byte.toString(2).padStart(8, '0'), '')
@@ -104,7 +109,7 @@ export function hashToWords(hash: string): string {
   return (bits.match(/.{11}/gu) ?? []).map((group) => wordlist[Number.parseInt(group, 2)] ?? '').join(' ');
 }
 
-/** What the record turned out to be, for holding statements against it. */
+/** The computed state of the audit log, against which checkpoints are verified. */
 export interface RecordContents {
   size: number;
   roots: ReadonlyMap<number, string>;
@@ -113,7 +118,7 @@ export interface RecordContents {
   witnesses: readonly PublicKey[];
 }
 
-/** True when the statement is this device's and agrees with the record. */
+/** Returns true if the statement is from this device and matches the audit log. */
 export function checkStatement(statement: CheckpointStatement, found: RecordContents, problems: Problems): boolean {
   const count = problems.list.length;
   if (statement.signed !== null) judgeSigners(statement, statement.signed, found, problems);
@@ -157,7 +162,7 @@ function judgeSigners(
     if (checkSignature(signed, witness) === 'wrong')
       problems.add(`${source}.signature`, null, `The signature of ${witness.name} on ${label} is not valid.`);
   }
-  // Of a statement about entries that are gone, the certifying entry may be gone too; that it is ahead is said already.
+  // If entries are missing, the one that certifies the key may be among them. The truncation is already reported.
   if (size > found.size) return;
   for (const { name, id } of signed.signatures.filter((signature) => signature.name.startsWith('run/'))) {
     const span = found.runKeys.find(({ key }) => key.name === name && key.id === id);

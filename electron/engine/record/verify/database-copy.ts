@@ -1,4 +1,4 @@
-/** The journal's database as it lies on the disk, read from a copy: the original is evidence and stays as it is. */
+/** Reads the journal database from a copy, because the original is evidence and must not be modified. */
 import { EngineError } from '../../../contract/errors.ts';
 import Database from 'better-sqlite3';
 import { copyFileSync, existsSync, mkdtempSync, openSync, closeSync, readSync, rmSync, statSync } from 'node:fs';
@@ -19,8 +19,8 @@ export interface DatabaseCopy {
 }
 
 /**
- * Copies database and `-wal`. A living writer appends to the WAL, which is harmless (the copy ends earlier), and now and then
- * moves it into the database, which is not: then the copy is made again.
+ * Copies the database and its `-wal` file. A concurrent append to the WAL is harmless, because the copy just ends
+ * earlier. A concurrent WAL checkpoint is not, so the copy is retried in that case.
  */
 export async function copyDatabase(path: string): Promise<DatabaseCopy> {
   const folder = mkdtempSync(join(tmpdir(), 'blackstart-verify-'));
@@ -44,7 +44,7 @@ export async function copyDatabase(path: string): Promise<DatabaseCopy> {
   }
 }
 
-/** Changes when the database file was written or the WAL begun again. */
+/** Returns a value that changes when the database file is written or the WAL is reset. */
 function fingerprint(path: string): string {
   const { size, mtimeNs, ino } = statSync(path, { bigint: true });
   return [size, mtimeNs, ino, walHeader(`${path}-wal`)].join(' ');
@@ -61,10 +61,13 @@ function walHeader(path: string): string {
   }
 }
 
-/** SQLite hands text over four times as fast as bytes; text that is not plain ASCII is fetched as bytes after all. */
+/** SQLite returns text four times faster than blobs. Rows that are not plain ASCII are refetched as blobs. */
 const ROWS = "SELECT seq, CASE typeof(bytes) WHEN 'blob' THEN CAST(bytes AS TEXT) END FROM entry ORDER BY seq";
 
-/** Calls `visit` for every row in order, with printable ASCII as text and anything else as bytes. What cannot be read becomes a problem. */
+/**
+ * Calls `visit` for each row in order, passing printable ASCII as a string and anything else as a buffer. Read errors
+ * are added to `problems`.
+ */
 export function readRows(
   copy: DatabaseCopy,
   problems: Problems,

@@ -1,4 +1,4 @@
-/** Walks the entries of a record one by one and holds each against the one before it. */
+/** Reads audit log entries in order and verifies each against the previous one. */
 import { ApprovalReader } from './approvals.ts';
 import type { Problems } from './problems.ts';
 import { checkSignature, readPublicKey, readSignedText, type PublicKey } from './signed-text.ts';
@@ -6,17 +6,17 @@ import { isRecord, readStrictJson } from './strict-json.ts';
 import { MerkleTree } from './tree.ts';
 import { UnplannedReader } from './unplanned.ts';
 
-/** v, seq, prev, id, wall, boot, up, run, type, actor, data. */
+/** The fields are v, seq, prev, id, wall, boot, up, run, type, actor and data. */
 const FIELDS = 11;
 const BLOB_FIELDS: ReadonlySet<string> = new Set(['sha256,size', 'name,sha256,size']);
 const MAX_BYTES = 16 * 1024;
 const CLOCK_TOLERANCE_MS = 2000;
 
-/** An event whose shape was checked. */
+/** An event whose structure has been validated. */
 interface ReadEvent {
   seq: number;
   prev: string;
-  wall: number; // milliseconds since 1970
+  wall: number; // Unix time in milliseconds.
   boot: string;
   up: number;
   run: string | null;
@@ -25,7 +25,7 @@ interface ReadEvent {
   data: Record<string, unknown>;
 }
 
-/** A run's key: what it signs must lie at or after `from` and before `to`. */
+/** A run key and its validity range, from `from` (inclusive) to `to` (exclusive). */
 export interface RunKeySpan {
   key: PublicKey;
   run: string;
@@ -47,7 +47,7 @@ export class EntryReader {
   readonly blobs = new Map<string, NamedBlob>();
   /** Sequence numbers of `record.checkpoint` entries. */
   readonly journaledCheckpoints: number[] = [];
-  /** Roots at the sizes that were asked for, and leaf hashes of the entries with those numbers. */
+  /** Root hashes and leaf hashes at the requested sizes. */
   readonly roots = new Map<number, string>();
   readonly leaves = new Map<number, string>();
   deviceKey: string | null = null;
@@ -63,20 +63,23 @@ export class EntryReader {
     this.#wanted = new Set(wantedSizes);
   }
 
-  /** Returns the run that the entry belongs to; undefined when it cannot be told. @param entry bytes, or the ASCII text that they spell */
+  /**
+   * Returns the run that the entry belongs to, or undefined if that cannot be determined.
+   * @param entry the raw bytes, or the equivalent ASCII string
+   */
   read(entry: string | Buffer): string | null | undefined {
     const seq = this.tree.size + 1;
     const read = this.#parse(seq, entry);
     const event = read?.event ?? null;
     if (event !== null) this.#judge(seq, event);
-    // Most entries name no blob, and one look at the text says so.
+    // Most entries reference no blob, so a substring check avoids the traversal.
     if (event !== null && read?.text.includes('"sha256"') === true) collectBlobs(event.data, seq, this.blobs);
     this.#take(this.tree.addEntry(entry));
     this.#before = event;
     return event?.run;
   }
 
-  /** An entry of which only the leaf hash is known. */
+  /** Adds a redacted entry, for which only the leaf hash is known. */
   readLeafHash(leaf: string): void {
     this.tree.addLeaf(leaf);
     this.#take(leaf);
@@ -171,7 +174,7 @@ export class EntryReader {
     this.runKeys.push({ key, run, from: seq, to: Infinity, certificate });
   }
 
-  /** Every run key must carry the device's certificate for this run and this key. */
+  /** Checks that each run key has a certificate from the device key for that run and key. */
   checkRunKeys(device: PublicKey): void {
     for (const { key, run, from, certificate } of this.runKeys) {
       const signed = typeof certificate === 'string' ? readSignedText(Buffer.from(certificate)) : null;
@@ -215,7 +218,7 @@ function asEvent(value: unknown): ReadEvent | null {
   return { seq, prev, wall: at, boot, up, run, type, actor, data };
 }
 
-/** An object of exactly `sha256` and `size`, perhaps with a `name`, names a blob, wherever it stands in an event. */
+/** A blob reference is any nested object with exactly `sha256`, `size` and an optional `name`. */
 function collectBlobs(value: unknown, seq: number, found: Map<string, NamedBlob>): void {
   if (typeof value !== 'object' || value === null) return;
   if (isRecord(value)) {

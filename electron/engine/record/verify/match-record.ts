@@ -1,4 +1,4 @@
-/** Does this paper match this laptop? A checkpoint as words or as a note, held against the entries as they lie on the disk. */
+/** Compares a checkpoint, given as words or as a signed note, with the audit log entries on disk. */
 import { wordlist } from '@scure/bip39/wordlists/english.js';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import { checkSignature, readPublicKey, readSignedText, type PublicKey, type Sig
 import { MerkleTree } from './tree.ts';
 
 const WORDS = 12;
-/** No two words of the list begin with the same four letters, so four are enough. */
+/** The first four letters identify each word in the list uniquely. */
 const TELLING = 4;
 
 interface Paper {
@@ -24,9 +24,9 @@ interface Paper {
 }
 
 /**
- * @param text a signed note, or the number of entries (which may be missing) and the twelve words
- * @param witnesses verifier keys of further witnesses, besides those in `trust/`
- * @throws EngineError `refused` when it is neither; `not-found` when there is no record here
+ * @param text a signed note, or an optional entry count followed by the twelve words
+ * @param witnesses verifier keys of witnesses in addition to those in `trust/`
+ * @throws EngineError `refused` if the text is in neither format, or `not-found` if there is no audit log
  */
 export async function matchRecord(
   dataDir: string,
@@ -104,7 +104,7 @@ function readWords(text: string): Paper {
   return { kind: 'words', size, hash: null, words: words.join(' '), origin: null, signed: null };
 }
 
-/** What may have been meant: words with the same beginning. */
+/** Returns a hint that suggests words with the same prefix. */
 function nearest(word: string): string {
   const close =
     [3, 2, 1]
@@ -117,9 +117,9 @@ function nearest(word: string): string {
 
 interface Found {
   entries: number;
-  /** Root at the size that the paper speaks of; null when there are fewer entries. */
+  /** Root hash at the checkpoint's size, or null if the audit log has fewer entries. */
   root: string | null;
-  /** Where words without a number fit. */
+  /** The entry count at which the words match, if no count was given. */
   at: number | null;
 }
 
@@ -209,7 +209,7 @@ function judgeSigners(
   });
 }
 
-/** Keys of witnesses and other laptops: `trust/*.vkey`. */
+/** Reads the keys of witnesses and other laptops from `trust/*.vkey`. */
 function witnessesOf(dataDir: string): PublicKey[] {
   const folder = join(dataDir, 'trust');
   const names = existsSync(folder) ? readdirSync(folder).filter((name) => name.endsWith('.vkey')) : [];

@@ -1,7 +1,6 @@
-/** What is wrong with a record, collected up to a limit: a hostile record cannot fill the memory with complaints. */
+/** Collects verification problems up to a limit, so a malicious audit log cannot exhaust memory. */
 import type { RecordVerification } from '../../../contract/record.ts';
 
-/** Every kind of problem that a verification can name. */
 export type ProblemKind =
   | 'database.missing'
   | 'database.unreadable'

@@ -1,13 +1,13 @@
 /**
- * Signed notes as the verifier reads them: its own reading of https://c2sp.org/signed-note, so that a fault in the writer's
- * code cannot hide itself.
+ * The verifier's independent implementation of https://c2sp.org/signed-note. It does not share the writer's code, so a
+ * bug there cannot go unnoticed.
  */
 import { createHash, createPublicKey, verify, type KeyObject } from 'node:crypto';
 
 export interface PublicKey {
   name: string;
-  id: string; // eight hex digits
-  kind: 1 | 4; // 1 plain Ed25519, 4 cosignature/v1
+  id: string; // Eight hex digits.
+  kind: 1 | 4; // 1 is plain Ed25519, and 4 is cosignature/v1.
   raw: Buffer;
   key: KeyObject;
 }
@@ -19,13 +19,13 @@ export interface SignedText {
 
 const ED25519_SPKI = '302a300506032b6570032100';
 
-/** Bytes of base64 in its one canonical spelling, or null. */
+/** Decodes canonical base64. Returns null for any other input. */
 function fromBase64(text: string): Buffer | null {
   const bytes = Buffer.from(text, 'base64');
   return bytes.toString('base64') === text ? bytes : null;
 }
 
-/** Null when the text is not one `name+id+base64` line whose id fits. */
+/** Returns null unless the text is a single `name+id+base64` line with a matching ID. */
 export function readPublicKey(text: string): PublicKey | null {
   const parts = text.endsWith('\n') ? text.slice(0, -1).split('+') : text.split('+');
   const [name, id, ...rest] = parts;
@@ -52,7 +52,7 @@ export function readPublicKey(text: string): PublicKey | null {
   };
 }
 
-/** Null when the bytes are no signed note. */
+/** Returns null if the bytes are not a signed note. */
 export function readSignedText(bytes: Uint8Array): SignedText | null {
   const whole = Buffer.from(bytes).toString('utf8');
   if (!Buffer.from(whole).equals(bytes)) return null;
@@ -77,7 +77,7 @@ function readSignature(line: string): { name: string; id: string; bytes: Buffer 
     : { name, id: bytes.toString('hex', 0, 4), bytes: bytes.subarray(4) };
 }
 
-/** `absent`: this key did not sign. `wrong`: a signature in its name does not hold. */
+/** Returns `absent` if the key did not sign, and `wrong` if a signature attributed to it is invalid. */
 export function checkSignature({ text, signatures }: SignedText, by: PublicKey): 'good' | 'wrong' | 'absent' {
   const own = signatures.filter((signature) => signature.name === by.name && signature.id === by.id);
   if (own.length === 0) return 'absent';

@@ -1,4 +1,4 @@
-/** Whether bytes are JSON in the one spelling that the record allows: RFC 8785 with ASCII names and integers. */
+/** Checks that JSON is in the audit log's canonical form: RFC 8785 with only ASCII keys and integers. */
 import { isAscii, isUtf8 } from 'node:buffer';
 
 export type StrictJson = { value: unknown; text: string } | { fault: 'unreadable' | 'not-canonical' };
@@ -7,7 +7,10 @@ export function isRecord(value: unknown): value is Record<string, unknown> {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** `value` only when spelling it again gives the same bytes. @param entry bytes, or the ASCII text that they spell */
+/**
+ * Returns `value` only if serialising it again gives the same bytes.
+ * @param entry the raw bytes, or the equivalent ASCII string
+ */
 export function readStrictJson(entry: string | Buffer): StrictJson {
   if (typeof entry === 'string') return readText(entry, true);
   if (isAscii(entry)) return readText(entry.toString('latin1'), true);
@@ -21,7 +24,8 @@ function readText(text: string, isPlain: boolean): StrictJson {
   } catch {
     return { fault: 'unreadable' };
   }
-  // V8 spells as RFC 8785 asks and keeps the order of names, so in plain ASCII only their order is left to check.
+  // V8's serialisation follows RFC 8785 and preserves key order, so for plain ASCII only the key order needs a separate
+  // check.
   if (isPlain && !text.includes('\\ud') && isOrdered(value, 0) && JSON.stringify(value) === text)
     return { value, text };
   return spell(value, 0) === text ? { value, text } : { fault: 'not-canonical' };
@@ -43,7 +47,7 @@ function isOrdered(value: unknown, depth: number): boolean {
   return true;
 }
 
-/** Null for what has no canonical spelling. */
+/** Returns null if the value has no canonical form. */
 function spell(value: unknown, depth: number): string | null {
   if (depth > 64) return null;
   if (typeof value === 'number') return Number.isSafeInteger(value) && !Object.is(value, -0) ? String(value) : null;

@@ -1,9 +1,9 @@
-/** The RFC 6962 tree as the verifier computes it. */
+/** The verifier's independent implementation of the RFC 6962 Merkle tree. */
 import { hash } from 'node:crypto';
 
 const LEAF_PREFIX = Buffer.of(0);
 
-/** Hashes travel as hex: V8 makes strings faster than buffers, and `prev` is hex already. */
+/** Hashes are passed as hex, because V8 allocates strings faster than buffers and `prev` is already hex. */
 export class MerkleTree {
   /** Roots of perfect subtrees and their leaf counts, largest first. */
   readonly #stack: { count: number; root: string }[] = [];
@@ -14,7 +14,7 @@ export class MerkleTree {
     return this.#size;
   }
 
-  /** Adds an entry, as bytes or as the ASCII text that they spell, and returns its leaf hash. */
+  /** Adds an entry, given as bytes or the equivalent ASCII string, and returns its leaf hash. */
   addEntry(entry: string | Buffer): string {
     const leaf = hash('sha256', typeof entry === 'string' ? `\0${entry}` : Buffer.concat([LEAF_PREFIX, entry]), 'hex');
     this.addLeaf(leaf);

@@ -1,4 +1,7 @@
-/** What people did beyond a runbook, held against the rules for it: who may run a command, and what needs an approval again. */
+/**
+ * Verifies the rules for deviations from a runbook: who can run ad-hoc commands, and which changes require a new
+ * approval.
+ */
 import type { Problems } from './problems.ts';
 import { isRecord } from './strict-json.ts';
 
@@ -14,16 +17,16 @@ interface RunSoFar {
   isLive: boolean;
   isTakenOver: boolean;
   operator: unknown;
-  /** The digest of each command's output, by its number. Null until it has ended. */
+  /** Output digest by command number. The value is null while the command is running. */
   outputs: Map<unknown, unknown>;
-  /** By step: the step whose approval it needs once more. */
+  /** Maps each step to the step whose approval must be renewed. */
   awaiting: Map<unknown, unknown>;
   approved: Set<unknown>;
 }
 
 const idOf = (person: unknown): unknown => (isRecord(person) ? person['id'] : undefined);
 
-/** Takes the entries of one record, in order. */
+/** Checks the entries of one audit log, which must be passed in order. */
 export class UnplannedReader {
   readonly #runs = new Map<string | null, RunSoFar>();
   readonly #problems: Problems;

@@ -1,4 +1,4 @@
-/** The independent verifier of an evidence bundle (see `exportBundle` for its form). */
+/** Independent verifier for evidence bundles. See `exportBundle` for the format. */
 import { EngineError } from '../../../contract/errors.ts';
 import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
@@ -20,12 +20,12 @@ interface Manifest {
 }
 
 export interface VerifyBundleOptions {
-  /** Verifier keys that this machine trusts: its own device key and `trust/*.vkey`. */
+  /** Verifier keys that this machine trusts: its device key and `trust/*.vkey`. */
   trusted?: readonly string[];
   limits?: BundleLimits;
 }
 
-/** @throws EngineError `not-found` when there is no such file; everything else is a problem in the answer */
+/** @throws EngineError `not-found` if the file does not exist. All other failures are returned as problems. */
 export async function verifyBundle(
   file: string,
   { trusted = [], limits = DEFAULT_LIMITS }: VerifyBundleOptions = {},
@@ -147,7 +147,7 @@ function readBundleCheckpoint(bytes: Buffer | null, problems: Problems): Checkpo
   return checkpoint;
 }
 
-/** Hashes every listed file and reads the journal on the way. Returns how many entries are given in full. */
+/** Hashes every listed file and parses the journal in the same pass. Returns the number of unredacted entries. */
 async function readFiles(
   files: BundleFiles,
   manifest: Manifest,

@@ -1,6 +1,6 @@
 /**
- * The program of the verifying process, one JSON document on stdout: `verify-child verify DATA_DIR [ANCHOR]…` or
- * `verify-child match DATA_DIR TEXT [WITNESS]…`.
+ * Entry point of the verifier process, which prints one JSON document to stdout. Usage:
+ * `verify-child verify DATA_DIR [ANCHOR]…` or `verify-child match DATA_DIR TEXT [WITNESS]…`
  */
 import { toEnvelope } from '../../../contract/errors.ts';
 import { matchRecord } from './match-record.ts';

@@ -1,4 +1,4 @@
-/** Verification in a process of its own: it neither stops the engine nor touches the locks of an open journal. */
+/** Runs verification in a child process, so it does not block the engine or affect the locks of an open journal. */
 import { EngineError, ErrorEnvelope, fromEnvelope } from '../../../contract/errors.ts';
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -14,18 +14,19 @@ const VerifierReply = z.union([
 export type VerifierReply = z.infer<typeof VerifierReply>;
 
 const MAX_ANSWER_BYTES = 16 * 1024 * 1024;
-/** A note with a hundred signatures has less; one argument of a program may have no more on Linux. */
+/** Large enough for a note with a hundred signatures, and within the Linux limit for a single argument. */
 const MAX_PAPER_BYTES = 64 * 1024;
-/** Only where to put the copy: nothing else of our environment concerns the verifier. */
+/** The verifier inherits only the variables that it needs to locate a temporary folder for its copy. */
 const PASSED_ON = ['TMPDIR', 'TEMP', 'TMP', 'SystemRoot'];
 
-/** `verify-child.ts`, or what it was bundled into. */
+/** Resolves to `verify-child.ts` or its bundle. */
 const PROGRAM = fileURLToPath(new URL('./verify-child.ts', import.meta.url));
 
 /**
- * As `verifyRecord`, with the same errors. EngineError `internal` when the program cannot run.
+ * Runs `verifyRecord` in a child process. Throws the same errors, or EngineError `internal` if the child cannot run.
  *
- * @param node runs the program: in the packaged app its own `runtime/node`, since Electron's executable may not
+ * @param node the Node binary. The packaged app must use its own `runtime/node`, because Electron's executable cannot
+ * run the script.
  */
 export async function verifyRecordInChild(
   dataDir: string,
@@ -37,7 +38,7 @@ export async function verifyRecordInChild(
   throw unexpected(answer);
 }
 
-/** As `matchRecord`, in the same way. */
+/** Runs `matchRecord` in a child process, like `verifyRecordInChild`. */
 export async function matchRecordInChild(
   dataDir: string,
   text: string,

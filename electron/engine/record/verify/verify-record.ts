@@ -1,6 +1,7 @@
 /**
- * The independent verifier of a data folder. It shares no code with the journal's writer: own reading of JSON, hashes and
- * notes. In a process that has the journal open use `verifyRecordInChild`: closing a copied file frees SQLite's locks on it.
+ * Independent verifier for a data folder. It shares no code with the journal writer and has its own JSON, hash and note
+ * handling. A process that has the journal open must use `verifyRecordInChild`, because closing the file after copying
+ * it releases SQLite's locks.
  */
 import { EngineError } from '../../../contract/errors.ts';
 import { createHash } from 'node:crypto';
@@ -16,18 +17,22 @@ import { Problems } from './problems.ts';
 import { readPublicKey, type PublicKey } from './signed-text.ts';
 
 export interface VerifyRecordOptions {
-  /** Files that were kept elsewhere: checkpoints, or a line of size and words. */
+  /** Paths of externally stored checkpoints, each a signed note or a line with the size and words. */
   anchors?: readonly string[];
 }
 
-/** @throws EngineError `not-found` when there is no record (or anchor) to verify; whatever is wrong with one is a problem in the answer */
+/**
+ * @throws EngineError `not-found` if the audit log or an anchor does not exist. All other failures are returned as
+ * problems.
+ */
 export async function verifyRecord(
   dataDir: string,
   { anchors = [] }: VerifyRecordOptions = {},
 ): Promise<RecordVerification> {
   requireRecord(dataDir, anchors);
   const problems = new Problems();
-  // Before the copy: a living writer may add a checkpoint meanwhile, and the copy must not be older than what is held against it.
+  // Read the checkpoints before copying the database. A concurrent writer may add one, and the copy must not be older
+  // than any checkpoint that is checked.
   const statements = [...readAnchors(anchors, problems), ...readCheckpoints(join(dataDir, 'checkpoints'), problems)];
   const head = readHead(dataDir, problems);
   const reader = new EntryReader(problems, [
@@ -94,7 +99,7 @@ async function readEntries(dataDir: string, reader: EntryReader, problems: Probl
   }
 }
 
-/** A power cut may leave the file empty or zeroed; anything else that does not read was changed. */
+/** A power loss can leave the file empty or zeroed. Any other unparsable content means that it was modified. */
 function readHead(dataDir: string, problems: Problems): { size: number; leaf: string } | null {
   const path = join(dataDir, 'checkpoints/head');
   const text = existsSync(path) ? readFileSync(path, 'latin1') : '';
@@ -159,7 +164,10 @@ function readWitnesses(dataDir: string): PublicKey[] {
   return names.flatMap((name) => readPublicKey(readFileSync(join(folder, name), 'utf8')) ?? []);
 }
 
-/** A journaled checkpoint newer than every note was removed, unless it is the very last entry: then a crash came between. */
+/**
+ * If a journaled checkpoint is newer than every note, its note was removed. The exception is the last entry, whose note
+ * a crash may have prevented.
+ */
 function judgeMissing(dataDir: string, newest: number, reader: EntryReader, problems: Problems): void {
   for (const seq of reader.journaledCheckpoints) {
     if (seq <= newest || seq === reader.tree.size || existsSync(join(dataDir, `checkpoints/${seq}.note`))) continue;
@@ -191,7 +199,7 @@ async function judgeBlob(dataDir: string, { sha256, size, seq }: NamedBlob, prob
     return;
   }
   const digest = createHash('sha256');
-  // Most outputs are a few bytes: a megabyte for each would keep the garbage collector busy.
+  // Most outputs are tiny, and a 1 MiB buffer for each would cause heavy garbage collection.
   for await (const chunk of createReadStream(path, { highWaterMark: Math.min(size + 1, 1024 * 1024) }))
     if (Buffer.isBuffer(chunk)) digest.update(chunk);
   if (digest.digest('hex') !== sha256)

@@ -1,9 +1,9 @@
 /**
- * Witnesses of a record (C2SP cosignature/v1). A second laptop, or a person, signs a checkpoint of another record with the
- * time at which it was seen; the record that was witnessed keeps the signature.
+ * Audit log witnessing (C2SP cosignature/v1). A second laptop or a person cosigns a checkpoint with the time at which
+ * they saw it, and the witnessed audit log stores the signature.
  *
- * What a witness promises: it never signs two histories of one size, nor an older state after a newer one. It sees no
- * entries, so that a longer history continues the shorter one is for `record match` to say.
+ * A witness never signs two different histories of the same size, or an older state after a newer one. It does not see
+ * the entries, so only `record match` can confirm that a longer history extends a shorter one.
  */
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
@@ -30,11 +30,11 @@ const Witnessed = z.object({
 });
 
 export interface CosignRequest {
-  /** The checkpoint as it came from the other record. */
+  /** The checkpoint note from the other audit log. */
   note: string;
-  /** Keys that vouch for the other record: `trust/*.vkey`, and what somebody gave by hand. */
+  /** Trusted keys for the other audit log: `trust/*.vkey` and any that the user specified. */
   trusted: readonly Verifier[];
-  /** A person of this laptop; without one the laptop itself signs. */
+  /** The enrolled person who signs. If omitted, the device key signs. */
   person?: { id: string; passphrase: string } | undefined;
 }
 
@@ -44,7 +44,10 @@ export interface WitnessDeps {
   clock: Clock;
 }
 
-/** @throws EngineError `refused` for no checkpoint, an unknown record, or this laptop's own; `bad` when the record was seen otherwise before */
+/**
+ * @throws EngineError `refused` if the note is not a checkpoint or is from an unknown audit log or this laptop's own,
+ * or `bad` if it conflicts with a previously witnessed checkpoint
+ */
 export async function cosignCheckpoint(
   { journal, people, clock }: WitnessDeps,
   { note, trusted, person }: CosignRequest,
@@ -91,7 +94,7 @@ export async function cosignCheckpoint(
   };
 }
 
-/** Before any name signs anything else of the same record. */
+/** Must run before any signer on this laptop cosigns another checkpoint of the same audit log. */
 function refuseOtherHistory(
   journal: Pick<JournalReader, 'events'>,
   { origin, size, root }: { origin: string; size: number; root: string },
@@ -114,14 +117,14 @@ function refuseOtherHistory(
     );
 }
 
-/** The device's key as that of a witness: what the other laptop puts into its trust folder. */
+/** Returns the device's witness key, which the other laptop adds to its trust folder. */
 function cosignerKey({ device }: Journal): string {
   const { name, publicKey } = parseVerifier(device.vkey);
   return cosignerVkey(name, Buffer.from(publicKey, 'hex'));
 }
 
 /**
- * Keeps a checkpoint of this record that others have signed, once it matches and a signature of a known witness holds.
+ * Stores a cosigned checkpoint of this audit log. It must match the log and have a valid signature by a known witness.
  * @throws EngineError `refused` otherwise
  */
 export function recordWitnessedCheckpoint(journal: Journal, note: string, match: RecordMatch): RecordMatch {
@@ -150,7 +153,7 @@ export function recordWitnessedCheckpoint(journal: Journal, note: string, match:
   return match;
 }
 
-/** Who has witnessed this record, and how far. */
+/** Lists the witnesses of this audit log and the entry count that each has signed. */
 export function listWitnesses(
   journal: Pick<JournalReader, 'events'>,
 ): { size: number; name: string; at: string | null }[] {

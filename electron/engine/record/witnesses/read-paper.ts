@@ -1,10 +1,10 @@
-/** A file that was kept elsewhere as the text of a checkpoint: a note, a line of words, or a picture of its QR code. */
+/** Extracts the checkpoint text from an externally stored file: a signed note, a line of words or a QR code image. */
 import decodeQR from 'qr/decode.js';
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { isPng, readPng } from './read-png.ts';
 
-/** @throws EngineError `refused` when it is neither, or when no code is found in the picture */
+/** @throws EngineError `refused` if the file is not text or PNG, or if the image contains no QR code */
 export function readPrintedCheckpoint(bytes: Uint8Array): string {
   if (isPng(bytes)) return readQrCode(bytes);
   if (bytes[0] === 0xff && bytes[1] === 0xd8)

@@ -1,19 +1,22 @@
-/** The pixels of a scan or a screenshot. The library unpacks whatever it is given, so the sizes are checked before. */
+/** Decodes a PNG scan or screenshot. The library has no size limits, so the sizes are checked first. */
 import { inflateSync } from 'node:zlib';
 import { PNG } from 'pngjs';
 import { EngineError } from '../../../contract/errors.ts';
 
 const SIGNATURE = Buffer.from('89504e470d0a1a0a', 'hex');
-/** More is a way to fill the memory, not a code on a paper. */
+/** No real scan is larger. The limit prevents memory exhaustion. */
 const MAX_PIXELS = 64_000_000;
-/** Four samples of 16 bits, and at most one byte for the filter of a row. */
+/** Four 16-bit samples, plus at most one filter byte per row. */
 const MAX_BYTES_PER_PIXEL = 9;
 
 export function isPng(bytes: Uint8Array): boolean {
   return SIGNATURE.equals(bytes.subarray(0, SIGNATURE.length));
 }
 
-/** @returns RGBA. EngineError `refused` for a picture that is damaged or too large */
+/**
+ * @returns RGBA pixels
+ * @throws EngineError `refused` if the image is corrupt or too large
+ */
 export function readPng(bytes: Uint8Array): { width: number; height: number; data: Uint8Array } {
   try {
     const picture = PNG.sync.read(checkSizes(Buffer.from(bytes)));
@@ -25,7 +28,7 @@ export function readPng(bytes: Uint8Array): { width: number; height: number; dat
   }
 }
 
-/** @returns the file without what follows its last chunk, which the library would refuse */
+/** Returns the file without any data after the last chunk, which the library would reject. */
 function checkSizes(file: Buffer): Buffer {
   const packed: Buffer[] = [];
   let [pixels, at, type] = [0, SIGNATURE.length, ''];
@@ -42,7 +45,7 @@ function checkSizes(file: Buffer): Buffer {
   return file.subarray(0, at);
 }
 
-/** What is see-through lies on white paper. */
+/** Composites transparent pixels onto a white background. */
 function putOnWhite(rgba: Buffer): void {
   for (let at = 0; at < rgba.length; at += 4) {
     const alpha = rgba.readUInt8(at + 3);

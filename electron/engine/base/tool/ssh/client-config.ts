@@ -1,11 +1,14 @@
-/** The settings of OpenSSH for one connection. They stand in a file, since that is all that a jump host's `ssh` inherits. */
+/**
+ * OpenSSH configuration for one connection. It is written to a file, because that is all that the `ssh` for a jump host
+ * inherits.
+ */
 import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { HostKey } from '../../../../contract/host-key.ts';
 import { makeOwnedFolder } from '../owned-folder.ts';
 
-/** The first value counts, so these win over a person's own settings. */
+/** OpenSSH uses the first value of each option, so these override the user's configuration. */
 const FIXED = [
   'BatchMode yes',
   'StrictHostKeyChecking yes',
@@ -22,12 +25,15 @@ const FIXED = [
   'RequestTTY no',
   'LogLevel ERROR',
 ];
-/** A person's own settings win over these. */
+/** Defaults that the user's configuration can override. */
 const LIMITS = ['ConnectTimeout 15', 'ServerAliveInterval 10', 'ServerAliveCountMax 3'];
 
-/** @returns a private folder with the file `config`. Each key that a host shows is reported on stderr, behind `FOLDER HOSTNAME`. */
+/**
+ * Returns a private folder that contains `config`. Each key that a host presents is logged to stderr, prefixed with
+ * `FOLDER HOSTNAME`.
+ */
 export function writeClientConfig(home: string, accepted: readonly HostKey[]): string {
-  // The path of a socket is short, and OpenSSH does not quote that of its settings.
+  // Socket paths have a short length limit, and OpenSSH does not quote the config path.
   const folder = makeOwnedFolder(/^[\w./-]{1,50}$/u.test(tmpdir()) ? tmpdir() : '/tmp', 'bs-ssh');
   const known = accepted.map(({ host, type, key }) => `echo '${host} ${type} ${key}'\n`);
   writeFileSync(join(folder, 'known'), `printf '%s\\n' "${folder} $*" >&2\n${known.join('')}`);

@@ -1,4 +1,4 @@
-/** Why OpenSSH did not connect, from what it printed. */
+/** Diagnoses a connection failure from OpenSSH's stderr. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describeHostKey, HostKey } from '../../../../contract/host-key.ts';
@@ -13,7 +13,7 @@ export interface ConnectFailure {
 
 interface FailedConnection {
   destination: string;
-  /** Of its settings. */
+  /** Folder that contains the connection's SSH configuration. */
   folder: string;
   stderr: string;
   accepted: readonly HostKey[];
@@ -37,7 +37,10 @@ export function explainFailure(failed: FailedConnection): ConnectFailure {
   };
 }
 
-/** Hosts are asked one after the other, and the first key that is refused ends it. A revoked key is offered to nobody. */
+/**
+ * Hosts are contacted in order and the first rejected key ends the attempt. A revoked key is never offered for
+ * acceptance.
+ */
 function refusedKey({ folder, stderr, accepted }: FailedConnection): HostKey | null {
   if (!/Host key verification failed/u.test(stderr) || /REVOKED HOST KEY|revoked by file/u.test(stderr)) return null;
   const shown = nonEmptyLines(stderr).findLast((line) => line.startsWith(`${folder} HOSTNAME `));
@@ -48,7 +51,7 @@ function refusedKey({ folder, stderr, accepted }: FailedConnection): HostKey | n
   return HostKey.safeParse({ host, type, key, fingerprint: fingerprintOf(key), former }).data ?? null;
 }
 
-/** OpenSSH names the line of the person's `known_hosts` that has another key for the host. */
+/** OpenSSH reports the line of the user's `known_hosts` that has the conflicting key. */
 function fingerprintInOwnFile(stderr: string): string | null {
   const [, file, line] = /^Offending \S+ key in (.+):(\d+)\r?$/mu.exec(stderr) ?? [];
   if (file === undefined) return null;

@@ -1,6 +1,6 @@
 /**
- * One connection to a host, which its commands share. It holds a shell there that answers short questions. That shell reads
- * from this process, so the connection ends with this process, as soon as no command uses it any more.
+ * A multiplexed SSH connection, shared by all commands on a host. It keeps a control shell open for short queries. That
+ * shell reads from this process, so once this process has exited, the connection closes after its last command.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -15,7 +15,7 @@ import { openingScript } from './host-scripts.ts';
 import type { SshStage } from './ssh-stage.ts';
 
 export interface ConnectionSetting {
-  /** The path of `ssh`. */
+  /** Path of the `ssh` executable. */
   program: string;
   target: Pick<SshStage, 'destination' | 'options'>;
   home: string;
@@ -26,7 +26,7 @@ export interface ConnectionSetting {
 
 const IDLE_MS = 30_000;
 const KEPT_CHARACTERS = 64 * 1024;
-/** A jump host's `ssh` may still be saying why. */
+/** Time to wait for a late error message from the `ssh` for a jump host. */
 const LAST_WORDS_MS = 500;
 
 export const randomId = (): string => randomBytes(12).toString('hex');
@@ -48,7 +48,8 @@ export class Connection {
     this.#setting = setting;
     this.#folder = writeClientConfig(setting.home, setting.accepted);
     const script = 'trap : TERM; "$@"; command -p rm -rf "$0"';
-    // In a session of its own it has no terminal to ask on, and it outlives the Ctrl-C after which it has to stop a program.
+    // In its own session, `ssh` has no terminal to prompt on. It also survives Ctrl-C, after which it is needed to stop
+    // the remote program.
     this.#child = spawn('/bin/sh', ['-c', script, this.#folder, ...this.command('-M', 'exec sh')], {
       cwd: setting.cwd,
       env: { ...setting.env, SSH_ASKPASS_REQUIRE: 'never' },
@@ -66,7 +67,7 @@ export class Connection {
     };
     this.#child.on('error', end).on('close', end);
     this.#child.on('exit', () => setTimeout(end, LAST_WORDS_MS).unref());
-    stdin.on('error', () => {}); // the end of the process tells
+    stdin.on('error', () => {}); // The failure is reported when the process exits.
     stderr.on('data', (chunk) => {
       this.#stderr = `${this.#stderr}${String(chunk)}`.slice(-KEPT_CHARACTERS);
     });
@@ -83,19 +84,22 @@ export class Connection {
     return !this.#hasEnded && !this.#isRetired;
   }
 
-  /** Whether it was ever up. */
+  /** True if the connection was ever established. */
   get hasAnswered(): boolean {
     return this.#hasAnswered;
   }
 
-  /** `ssh` over this connection. @param remote must mean the same to every login shell */
+  /**
+   * Returns the `ssh` argv that uses this connection.
+   * @param remote the remote command, which must work in any login shell
+   */
   command(flag: '-M' | '-T' | '-tt', remote: string): string[] {
     const { program, target } = this.#setting;
     const shared = ['-F', join(this.#folder, 'config'), '-S', join(this.#folder, 's')];
     return [program, ...shared, flag, ...target.options, '--', target.destination, remote];
   }
 
-  /** @returns what the script printed, as one line; null when the connection or the time has ended first */
+  /** Returns the script's output as one line, or null if the connection closes or the query times out. */
   ask(script: string, withinMs: number, signal?: AbortSignal): Promise<string | null> {
     if (this.#hasEnded || signal?.aborted === true) return Promise.resolve(null);
     const id = randomId();
@@ -119,7 +123,7 @@ export class Connection {
     return explainFailure({ destination: target.destination, folder: this.#folder, stderr: this.#stderr, accepted });
   }
 
-  /** Keeps it open until `release`. */
+  /** Keeps the connection open until `release` is called. */
   hold(): void {
     this.#users += 1;
     clearTimeout(this.#idle);
@@ -132,7 +136,7 @@ export class Connection {
     else this.#idle = setTimeout(() => this.retire(), IDLE_MS).unref();
   }
 
-  /** No further command gets it, and it ends after those that it has. */
+  /** Stops accepting new commands and closes the connection after the current ones finish. */
   retire(): void {
     this.#isRetired = true;
     if (this.#users > 0) return;

@@ -1,16 +1,16 @@
-/** The connections of this process: one for each host, for as long as it answers. */
+/** Connection pool with one connection per host, reused as long as it responds. */
 import type { ConnectFailure } from './connect-failure.ts';
 import { Connection, type ConnectionSetting } from './connection.ts';
 
-/** Above OpenSSH's own limits, which cover neither a login shell that hangs nor an agent that waits. */
+/** Longer than OpenSSH's own timeouts, which do not cover a hung login shell or a blocked agent. */
 const CONNECT_MS = 90_000;
-/** A host that was rebooted or rebuilt leaves a connection behind that only looks alive. */
+/** Timeout for the liveness check. A rebooted or rebuilt host leaves a stale connection that still looks open. */
 const STILL_THERE_MS = 3_000;
 
 export class Connections {
   readonly #open = new Map<string, Connection>();
 
-  /** @returns a connection that has just answered, and that the caller has to release */
+  /** Returns a connection that has just responded. The caller must release it. */
   async reach(setting: ConnectionSetting, signal: AbortSignal): Promise<Connection | ConnectFailure> {
     const name = JSON.stringify([setting.program, setting.target.destination, setting.target.options]);
     const known = this.#open.get(name);

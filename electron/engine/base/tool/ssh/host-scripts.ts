@@ -1,21 +1,24 @@
 /**
- * What a POSIX shell on the host is told. A command is first left there as a file, through the input of a shell that is
- * running already: so no login shell reads its arguments, and no list of processes shows its secrets. While it runs, it has a
- * folder `blackstart.KEY.ID.PID`, by which it is found again, also over another connection.
+ * POSIX shell scripts that run on the remote host. Each command is first uploaded as a file through the stdin of the
+ * control shell, so no login shell parses its arguments and its secrets never appear in a process list. A running
+ * command has a state folder, `blackstart.KEY.ID.PID`, which identifies it even from another connection.
  */
 import { quoteValue } from '../../../../contract/quoting.ts';
 
 export interface HostCommand {
   id: string;
-  /** The file that waits to be run. Who removes it decides: the command begins, or it never will. */
+  /**
+   * The uploaded script. Removing it acts as a lock: either the command removes it and starts, or the command never
+   * starts.
+   */
   file: string;
-  /** The same for all attempts of a step. */
+  /** Identifies the step. It is the same for every attempt. */
   key: string;
   line: string;
-  /** Commands that write its secrets, and that remove them. */
+  /** Shell commands that write and remove the command's secrets. */
   secrets: { write: string; remove: string };
   input: 'none' | 'stream' | 'terminal';
-  /** The folder for what is known of it. */
+  /** Parent of the command's state folder. */
   stateIn: string;
 }
 
@@ -25,10 +28,11 @@ const STATE_FOLDERS = ['/tmp', '/dev/shm', '/var/tmp'];
 const statesOf = (id: string): string => STATE_FOLDERS.map((folder) => `${folder}/blackstart.*.${id}.*`).join(' ');
 
 /**
- * `look STATE` sets `found` to the living processes of a command: its session, what carries its mark, and all below these.
- * `stop STATE` ends them, and fails when some are left. It spares the command's own shell, which cleans up, and the process
- * that holds its input open: an end of the input could be taken for the end of the data.
- * `hangup LEADER` tells the others of a session that their terminal has closed.
+ * `look STATE` sets `found` to a command's live processes: its session, processes with its marker, and their
+ * descendants.
+ * `stop STATE` kills them and fails if any survive. It spares the command's own shell, which cleans up, and the process
+ * that holds its stdin open, because EOF could be mistaken for the end of the data.
+ * `hangup LEADER` sends SIGHUP to the other processes in a session.
  */
 const PROCESSES = String.raw`
 look() {
@@ -68,7 +72,7 @@ hangup() {
 clean() { [ ! -f "$1/clean" ] || sh "$1/clean"; rm -rf "$1"; } >/dev/null 2>&1
 `;
 
-/** For the shell that a connection holds. When it ends, the commands that were left and never began go with it. */
+/** Initialises the control shell. On exit, it removes uploaded commands that never started. */
 export function openingScript(connection: string): string {
   return `${PROCESSES}
 answer() { printf '\\n%s %s\\n' "$1" "$(question 2>&1 | tr '\\n' ' ')"; }
@@ -78,9 +82,9 @@ trap exit HUP TERM PIPE
 }
 
 /**
- * Cleans up after commands that were killed. Answers `busy PID` while a command with this key runs, else `ready` with a
- * folder for secrets, in memory if possible, and one for states. That one is on disk if possible: systemd empties a person's
- * shared memory when their last connection ends.
+ * Cleans up after killed commands. Prints `busy PID` if a command with this key is running. Otherwise prints `ready`, a
+ * folder for secrets (preferably in memory) and a folder for state. The state folder is preferably on disk, because
+ * systemd clears a user's shared memory when their last session ends.
  */
 export function readyScript(key: string): string {
   return `for state in ${statesOf('*')}; do
@@ -92,7 +96,7 @@ usable() { for one; do [ -w "$one" ] && echo "$one" && return; done; echo none; 
 echo ready $(usable /dev/shm /tmp /var/tmp) $(usable ${STATE_FOLDERS.join(' ')})`;
 }
 
-/** Answers `left`. */
+/** Uploads the command and prints `left` on success. */
 export function leaveScript(command: HostCommand): string {
   const needs =
     command.input === 'stream'
@@ -101,7 +105,7 @@ export function leaveScript(command: HostCommand): string {
   return `${needs}umask 077; set -C; printf %s ${quote(commandScript(command))} >${command.file} && echo left`;
 }
 
-/** Its id on both outputs says that it has begun: what stands before that comes from the login shell. */
+/** Prints the command ID to stdout and stderr to mark the start. Any earlier output is from the login shell. */
 function commandScript({ id, file, key, line, secrets, input, stateIn }: HostCommand): string {
   const run = `(export BLACKSTART_STEP=${id}; exec ${line})`;
   return `${PROCESSES}
@@ -121,8 +125,8 @@ ${input === 'terminal' ? 'ended=$?; [ -z "$closed" ] || hangup $$; exit $ended' 
 }
 
 /**
- * The input ends with the id, which the program does not get. If that is missing, the connection broke: the program is
- * stopped, and never sees an end of its input. It might commit half a dump.
+ * The input is terminated by the command ID, which is not passed to the program. If the ID is missing, the connection
+ * was lost. The program is then killed without seeing EOF, because it might otherwise commit a partial dump.
  */
 function feedScript(id: string): string {
   return `exec 3<&0
@@ -136,7 +140,7 @@ function feedScript(id: string): string {
 ) &`;
 }
 
-/** After `ssh` has ended with 255. Answers `not-begun`, `255` when that was the program's own status, or `unknown`. */
+/** Used after `ssh` exits with 255. Prints `not-begun`, `255` if that was the program's own exit code, or `unknown`. */
 export function endScript({ id, file }: HostCommand): string {
   return `result=unknown; rm ${file} 2>/dev/null && result=not-begun
 for state in ${statesOf(id)}; do
@@ -147,9 +151,9 @@ done
 echo $result`;
 }
 
-/** Answers `stopped`, or `left` with the processes that could not be ended. */
+/** Prints `stopped`, or `left` followed by the PIDs that could not be killed. */
 export function stopScript({ id, file, input }: HostCommand): string {
-  // A terminal is closed first, which a daemon outlives. Its state is gone as soon as its program has ended.
+  // Hang up a terminal first, which lets daemons survive. Its state folder disappears as soon as its program exits.
   const close = 'hangup "${state##*.}"; for round in 1 2 3 4 5; do [ -d "$state" ] || continue 2; sleep 1; done';
   return `rm -f ${file}
 for state in ${statesOf(id)}; do

@@ -1,15 +1,15 @@
-/** A secret's file of this laptop that a command names becomes a private file on the host. */
+/** Copies the local secret files that a command refers to into private files on the remote host. */
 import { readFileSync } from 'node:fs';
 import { secretPaths } from '../../secrets/secret-paths.ts';
 import { type HostCommand, quote } from './host-scripts.ts';
 
 const WORD = /(?:'[^']*'|\\.|[^\s'\\])+/gsu;
-/** No argument has a NUL, so it can mark where a secret stands. */
+/** Arguments cannot contain NUL, so it is a safe placeholder delimiter. */
 const PLACEHOLDER = /\0(\d+)\0/gu;
 
-/** @param prefix begins the names of the folders on the host, one for each account that reads a secret */
+/** @param prefix name prefix for the remote folders, one for each account that reads a secret */
 export function withHostSecrets(line: string, prefix: string): Pick<HostCommand, 'line' | 'secrets'> {
-  // The path of the secret `key` begins that of `key_old`.
+  // Replace longer paths first, because the path of `key` is a prefix of the path of `key_old`.
   const paths = [...secretPaths].sort((a, b) => b.length - a.length);
   const marked = paths.reduce((text, path, index) => text.replaceAll(path, `\0${index}\0`), line);
   const words = marked.match(WORD) ?? [];
@@ -34,7 +34,7 @@ export function withHostSecrets(line: string, prefix: string): Pick<HostCommand,
 const asOctal = (path: string): string =>
   [...readFileSync(path)].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
 
-/** The account that the last `sudo -u` or `runuser -u` has changed to, as a word of the shell. Null for the login, and for root. */
+/** Returns the account from the last `sudo -u` or `runuser -u` as a shell word, or null for the login user and root. */
 function accountAfter(words: readonly string[]): string | null {
   let account: string | null = null;
   let isInOptions = false;

@@ -1,4 +1,4 @@
-/** One stage of a tool on another host: it is left there, run, and then asked after. */
+/** Runs one pipeline stage on a remote host: uploads it, executes it and queries its outcome. */
 import { createHash } from 'node:crypto';
 import type { SshProblem } from '../tool.ts';
 import { type Connection, randomId } from './connection.ts';
@@ -14,8 +14,9 @@ export interface StageProblem {
 const ANSWER_MS = 30_000;
 
 /**
- * Runs `ssh` on this laptop, and drops what the login shell prints before the command's id ($0). Without that id the command
- * is not known to have begun, which counts as a failure of `ssh` itself. The id also follows the input, as its end mark.
+ * Wraps the local `ssh` and discards login shell output before the command ID ($0). If the ID never appears, the
+ * command is not known to have started, which counts as an `ssh` failure. The ID is also appended to stdin as an end
+ * marker.
  */
 const AROUND_SSH = String.raw`
 skip() {
@@ -43,7 +44,10 @@ export class RemoteStage {
     this.#command = command;
   }
 
-  /** Nothing runs yet. @param exclusive see `ToolRequest` */
+  /**
+   * Uploads the command without starting it.
+   * @param exclusive see `ToolRequest`
+   */
   static async prepare(
     stage: SshStage,
     connection: Connection,
@@ -66,7 +70,7 @@ export class RemoteStage {
     return left?.trim() === 'left' ? new RemoteStage(stage, connection, command) : notStarted(stage, left);
   }
 
-  /** @param environment settings that only `ssh` gets */
+  /** @param environment variables that are passed only to `ssh` */
   argv(environment: readonly string[]): string[] {
     const { id, file, input } = this.#command;
     const ssh = this.#connection.command(input === 'terminal' ? '-tt' : '-T', `exec sh ${file}`);
@@ -74,7 +78,7 @@ export class RemoteStage {
     return input === 'terminal' ? withEnvironment : ['/bin/sh', '-c', AROUND_SSH, id, input, ...withEnvironment];
   }
 
-  /** `ssh` has ended with 255, or by a signal. Null when the program itself ended with 255. */
+  /** Call this after `ssh` exits with 255 or on a signal. Returns null if 255 was the program's own exit code. */
   async explainEnd(): Promise<StageProblem | null> {
     const answer = (await this.#connection.ask(endScript(this.#command), ANSWER_MS))?.trim();
     if (answer === '255') return null;
@@ -85,7 +89,7 @@ export class RemoteStage {
     };
   }
 
-  /** Ends the program with its children. Null when the host confirms that. */
+  /** Kills the program and its children. Returns null if the host confirms this. */
   async stop(): Promise<StageProblem | null> {
     const answer = (await this.#connection.ask(stopScript(this.#command), ANSWER_MS))?.trim();
     if (answer === 'stopped') return null;

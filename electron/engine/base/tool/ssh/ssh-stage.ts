@@ -1,14 +1,17 @@
-/** Reads the command that goes to a place by SSH: `ssh MARK [-J JUMP] [-p PORT] [-i KEY] -- DESTINATION LINE`. */
+/** Parses the SSH command for a remote target: `ssh MARK [-J JUMP] [-p PORT] [-i KEY] -- DESTINATION LINE`. */
 import { PLACE_OPTION } from '../ssh-place.ts';
 
 export interface SshStage {
   destination: string;
   options: readonly string[];
-  /** For a POSIX shell. When it is empty, the host is only connected to. */
+  /** POSIX shell command line. If it is empty, only the connection is tested. */
   line: string;
 }
 
-/** OpenSSH puts these into shell commands of its own, so no part may look like an option or mean something to a shell. */
+/**
+ * OpenSSH interpolates addresses into its own shell commands, so they must not look like an option or contain shell
+ * metacharacters.
+ */
 const ADDRESS = String.raw`(?:ssh://)?(?:\w[\w.+-]*@)*[\w:[][\w.:[\]-]*`;
 const DESTINATION = new RegExp(`^${ADDRESS}$`, 'u');
 const OPTIONS = new Map([

@@ -1,4 +1,4 @@
-/** Runs the stages of a tool that go to a place by SSH, with the installed OpenSSH. All other stages pass through unchanged. */
+/** Runs stages that have an SSH target through the system's OpenSSH. All other stages pass through unchanged. */
 import { homedir } from 'node:os';
 import { basename } from 'node:path';
 import type { HostKey } from '../../../../contract/host-key.ts';
@@ -12,15 +12,15 @@ import { goesToSshPlace, readSshStage, type SshStage } from './ssh-stage.ts';
 export interface SshDeps {
   runTool: RunTool;
   processEnv: Readonly<Record<string, string | undefined>>;
-  /** The newest that a person has accepted for each host. */
+  /** Returns the most recently accepted key of each host. */
   acceptedKeys: () => readonly HostKey[];
 }
 
-/** How a person logs in without a password. Only `ssh` gets these without `env_pass`. */
+/** Variables for passwordless login. Only `ssh` receives them unless they are listed in `env_pass`. */
 const LOGIN_VARIABLES = ['SSH_AUTH_SOCK', 'KRB5CCNAME'];
 const SSH_FAILED = 255;
 
-/** What a tool holds on hosts while it runs. */
+/** Remote resources that a tool holds while it runs. */
 interface Held {
   connections: Connection[];
   stages: Map<number, RemoteStage>;
@@ -64,7 +64,7 @@ export class SshTransport {
     }
   }
 
-  /** No stage of a pipe starts before all its hosts are reached. */
+  /** Connects to all hosts before any stage of the pipeline starts. */
   async #prepare(request: ToolRequest, held: Held): Promise<Refusal | null> {
     const { signal: stop, timeoutMs, exclusive } = request;
     const limit = timeoutMs === undefined ? [] : [AbortSignal.timeout(Math.ceil(Math.min(timeoutMs, 2 ** 31 - 1)))];
@@ -124,7 +124,7 @@ export class SshTransport {
   }
 }
 
-/** Without a refusal, the hosts were only to be reached. */
+/** A null `refusal` means that the request was only a connection test. */
 async function withoutStart(request: ToolRequest, refusal: Refusal | null): Promise<ToolOutcome> {
   const isStopped = request.signal?.aborted === true;
   const reason = isStopped ? 'It was stopped before it began.' : (refusal?.reason ?? null);
