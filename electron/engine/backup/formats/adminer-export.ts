@@ -1,19 +1,19 @@
-/** What an export of Adminer says of itself in its comments. They are the same for PostgreSQL and MySQL. */
+/** Parses the metadata comments of an Adminer export. They are the same for PostgreSQL and MySQL. */
 
 const FIRST_LINE = /^-- Adminer(?:Evo)? \d\S* (MySQL|MariaDB|PostgreSQL) (?:(.*) )?dump$/u;
-/** The server's time, with or without a zone. */
+/** The footer is the server time, with an optional time zone. */
 const LAST_LINE = /^-- \d{4}-\d\d-\d\d \d\d:\d\d:\d\d(?:\.\d+)?(?:[+-]\d\d(?::\d\d)?| [A-Z]+)?$/u;
 
 export class AdminerExport {
   isSeen = false;
-  /** Where Adminer could not read a table, it writes the server's error as a comment and goes on. */
+  /** If Adminer cannot read a table, it writes the server error as a comment and continues. */
   errorLine: number | null = null;
-  /** As the first line states it: "15.4 (Debian 15.4-1)", "10.11.6-MariaDB". */
+  /** Server version from the header, such as "15.4 (Debian 15.4-1)" or "10.11.6-MariaDB". */
   server: string | null = null;
   #isOpen = false;
   #wasCut = false;
 
-  /** @param text a comment that stands between statements */
+  /** @param text A comment between two statements. */
   take(text: string, line: number): void {
     const first = FIRST_LINE.exec(text);
     if (first !== null) {
@@ -24,7 +24,7 @@ export class AdminerExport {
     else if (this.#isOpen) this.errorLine ??= line;
   }
 
-  /** What is cut off, in words; null when nothing is. */
+  /** Describes the truncation, or returns null if the export is complete. */
   get cutOff(): string | null {
     return this.#isOpen || this.#wasCut
       ? 'the line with the time, with which Adminer ends an export, is missing'

@@ -1,45 +1,53 @@
-/** A backup that builds on earlier ones. Its format decides which it needs; `read/read-chain.ts` finds, fetches and verifies them. */
+/**
+ * Types for backups that depend on earlier ones. The format decides which backups are required, and
+ * `read/read-chain.ts` finds, fetches and verifies them.
+ */
 import { faultDamaged, type FoundFault } from '../core/fault.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 
 export interface EarlierBackup {
-  /** Its path below the folder of the chain. */
+  /** Path relative to the chain's directory. */
   name: string;
-  /** Its name differs from that of the tested backup only in date, number or level. */
+  /** True if its name differs from the tested backup's only in date, number or level. */
   isRelated: boolean;
-  /** Fetches and decrypts it. @returns its path on this laptop, which is valid until `close` or the end of the test */
+  /** Fetches and decrypts the backup. The returned local path is valid until `close` or the end of the test. */
   open(): Promise<string | FoundFault>;
   close(): Promise<void>;
 }
 
 export interface ChainSource {
-  /** Of the tested backup, in the same form as the names of the earlier ones. */
+  /** Name of the tested backup, in the same form as `EarlierBackup.name`. */
   name: string;
-  /** It was found among the files of another backup. */
+  /** True if the backup is nested inside another backup. */
   isPart: boolean;
-  /** The latest first. */
+  /** Returns the earlier backups, latest first. */
   listEarlier(): Promise<EarlierBackup[]>;
-  /** It is removed at the end of the test. */
+  /** Creates a temporary directory that is removed at the end of the test. */
   createFolder(): string;
 }
 
 export interface Chain<Reader> {
-  /** The oldest first. */
+  /** Sorted oldest first. */
   dependsOn: EarlierBackup[];
-  /** Reads the whole state, in place of the format's own reader. */
+  /** Replaces the format's default reader and reads the merged state of the chain. */
   reader?: Reader;
-  /** A file with the whole state, which is read in place of the backup. */
+  /** A file with the merged state, which is read instead of the backup. */
   path?: string;
-  /** A sentence without its full stop. */
+  /** A sentence without a trailing full stop. */
   warning?: string | undefined;
   note?: string | undefined;
 }
 
-/** The code is never `cut-off` or `empty`, because those would mean that the tested backup is still being written. */
+/**
+ * Never uses the fault codes `cut-off` or `empty`, because they imply that the tested backup is still being written.
+ */
 export const brokenLink = ({ name }: EarlierBackup, { detail }: FoundFault): FoundFault =>
   faultDamaged(`it depends on ${name}, which cannot be read: ${detail}`);
 
-/** @throws InconclusiveError for a part, whose chain may continue in an earlier copy of the backup around it */
+/**
+ * Throws InconclusiveError for a nested backup, because its chain may continue in an earlier restore point of the outer
+ * backup.
+ */
 export function missingLink({ isPart }: ChainSource, detail: string): FoundFault {
   if (!isPart) return faultDamaged(detail);
   throw new InconclusiveError(

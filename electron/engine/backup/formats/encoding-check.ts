@@ -1,24 +1,29 @@
-/** Detects an SQL dump whose UTF-8 was decoded with a Windows code page and encoded again, as `>` in Windows PowerShell does. */
+/**
+ * Detects a double-encoded SQL dump: UTF-8 that was decoded with a Windows code page and re-encoded, as `>` does in
+ * Windows PowerShell.
+ */
 import { isAscii, isUtf8 } from 'node:buffer';
 
-/** The characters of the bytes 0x80 to 0xFF in the code pages 850, 437 and 1252, and in Latin-1. */
+/** Characters for bytes 0x80 to 0xFF in code pages 850, 437 and 1252, and in Latin-1. */
 const CODE_PAGES = [
   'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø£Ø×ƒáíóúñÑªº¿®¬½¼¡«»░▒▓│┤ÁÂÀ©╣║╗╝¢¥┐└┴┬├─┼ãÃ╚╔╩╦╠═╬¤ðÐÊËÈıÍÎÏ┘┌█▄¦Ì▀ÓßÔÒõÕµþÞÚÛÙýÝ¯´\u00ad±‗¾¶§÷¸°¨·¹³²■\u00a0',
   'ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜ¢£¥₧ƒáíóúñÑªº¿⌐¬½¼¡«»░▒▓│┤╡╢╖╕╣║╗╝╜╛┐└┴┬├─┼╞╟╚╔╩╦╠═╬╧╨╤╥╙╘╒╓╫╪┘┌█▄▌▐▀αßΓπΣσµτΦΘΩδ∞φε∩≡±≥≤⌠⌡÷≈°∙·√ⁿ²■\u00a0',
   '€\u0081‚ƒ„…†‡ˆ‰Š‹Œ\u008dŽ\u008f\u0090‘’“”•–—˜™š›œ\u009džŸ\u00a0¡¢£¤¥¦§¨©ª«¬\u00ad®¯°±²³´µ¶·¸¹º»¼½¾¿ÀÁÂÃÄÅÆÇÈÉÊËÌÍÎÏÐÑÒÓÔÕÖ×ØÙÚÛÜÝÞßàáâãäåæçèéêëìíîïðñòóôõö÷øùúûüýþÿ',
   String.fromCharCode(...Array.from({ length: 128 }, (_, index) => 0x80 + index)),
 ];
-/** The byte order mark is left out, because the recoding program adds it. */
+/** Excludes the byte order mark, because the re-encoding tool adds it. */
 const NON_ASCII = /[^\p{ASCII}\ufeff]{1,600}/gu;
 const LEAST_GARBLED = 3;
 const MOST_SAMPLED = 100_000;
-/** Recoding garbles all text. A database with old garbled rows among correct ones is copied faithfully, and gets no warning. */
+/**
+ * Re-encoding garbles all text. A mix of garbled and correct rows comes from the source database and causes no warning.
+ */
 const MOST_CORRECT = 20;
-/** A run at the edge of a chunk, or with a byte that the code page lacks, looks correct. */
+/** A garbled run looks correct if it is at a chunk boundary or contains a byte that the code page does not define. */
 const GARBLED_PER_CORRECT = 50;
 
 export class EncodingCheck {
-  /** Both count runs of characters outside ASCII. */
+  /** Both counters count runs of non-ASCII characters. */
   #garbled = 0;
   #correct = 0;
 
@@ -31,7 +36,7 @@ export class EncodingCheck {
     }
   }
 
-  /** @returns a warning without its last full stop, or none */
+  /** Returns at most one warning, without a trailing full stop. */
   warnings(): string[] {
     if (this.#garbled < Math.max(LEAST_GARBLED, GARBLED_PER_CORRECT * this.#correct)) return [];
     return [

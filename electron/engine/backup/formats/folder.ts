@@ -1,4 +1,7 @@
-/** `folder`: plain files in a folder, as rsync and rsnapshot leave them. They are read where they lie; restoring is copying. */
+/**
+ * The `folder` format: plain files, as written by rsync or rsnapshot. They are read in place, and a restore copies
+ * them.
+ */
 import { closeSync, constants, openSync, readSync } from 'node:fs';
 import { relative } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -18,12 +21,12 @@ import { NotStreamable } from '../streamed/entry-tree.ts';
 import type { FilePass } from '../core/file-pass.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
-/** Reading blocks, so signals and timers get their turn this often. */
+/** Reads are synchronous, so yield to the event loop at this interval to handle signals and timers. */
 const PAUSE_EVERY_MS = 50;
 
 export const folder: FileFormat = {
   title: () => 'folder of files',
-  // It has no marks: `copies/dated-folders.ts` and `copies/plain-folders.ts` find it by what it does not contain.
+  // A folder has no signature. `copies/dated-folders.ts` and `copies/plain-folders.ts` detect it by exclusion.
   marks: {},
   content: FILES,
   stockCommands: ({ input, folder: to }) => [copyFolder(input.file, to)],
@@ -52,7 +55,7 @@ function inspectFiles(files: readonly FoundFile[]): BackupInspection {
   };
 }
 
-/** Every pass goes by the list of the first. */
+/** The first pass caches the file list for all later passes. */
 function passOverFolder(top: string): FilePass<BackupInspection> {
   let files: FoundFile[] | null = null;
   return async (visit, { signal, clock, progress }, isRepeated) => {

@@ -1,4 +1,4 @@
-/** What a kind of backup says of itself: how it is recognised, inspected, restored and counted. */
+/** The interface of a backup format: how a backup is detected, inspected, restored and counted. */
 import type { BackupContext } from '../core/context.ts';
 import { type LevelResult, levelFailed } from '../core/ladder.ts';
 import type { StatedBackupTime } from '../names/made-at.ts';
@@ -23,142 +23,169 @@ export interface RestoreOptions {
 
 export interface BackupInspection {
   listed: LevelResult;
-  /** What the format itself says of its bytes; null when listing failed already. */
+  /** Result of the format's built-in integrity check, or null if listing already failed. */
   intact: LevelResult | null;
   facts?: BackupFacts;
-  /** The server that it was made of, as far as it says. */
+  /** Source server, if the backup records it. */
   dumpedFrom?: ServerVersion;
-  /** Bytes that a restore writes, where they are more than the backup has. */
+  /** Size after a restore in bytes, if larger than the backup. */
   restoredSize?: number;
-  /** When it was made, where the backup itself says so; it stands before its name and its file's time. */
+  /** Creation time recorded in the backup. It takes precedence over the file name and mtime. */
   madeAt?: StatedBackupTime;
 }
 
-/** A backup that fails at the proof level `listed`. */
+/** Returns the inspection result for a backup that fails at the `listed` level. */
 export function notListed(found: FoundFault, by = 'reading to the end'): BackupInspection {
   return { listed: levelFailed(by, found), intact: null };
 }
 
 export interface BackupReader {
-  /** Whether it reads in a file back and forth, so that a compressed backup is unpacked for it first. */
+  /** True if the reader needs random access, so a compressed backup must be decompressed first. */
   needsPlainFile?: boolean;
-  /** It is what `openContent` would otherwise open as a compression, so unpacking stops before it. */
+  /**
+   * True if `openContent` would otherwise treat this format as a compression layer. Decompression stops at this layer.
+   */
   isArchiveLayer?: boolean;
-  /** Of a format with a password of its own, which `context.passwordSecret` names. @returns null if it opens, or has none */
+  /**
+   * For formats with built-in encryption, tries the password in `context.passwordSecret`. Returns null if it is correct
+   * or not required.
+   */
   tryPassword?(path: string, context: BackupContext): Promise<FoundFault | null>;
-  /** How the names of files end that lie beside the backup and belong to it. */
+  /** File name suffixes of sidecar files that belong to the backup. */
   beside?: readonly string[];
-  /** Of a folder of this laptop that is one backup: when it says that it was made. */
+  /** Returns the creation time recorded in a local directory-format backup. */
   statedTime?(folder: string): StatedBackupTime | undefined;
-  /** What `inspect` would find if the restore succeeds, for a backup of which the restore checks every byte anyway; else null. */
+  /**
+   * Returns the result that `inspect` would give if the restore succeeds. Returns null unless the restore verifies
+   * every byte anyway.
+   */
   preview?(path: string, context: BackupContext): Promise<BackupInspection | null>;
-  /** Of a format with increments: the earlier backups that this one needs. @returns null if it needs none */
+  /** For incremental formats, returns the earlier backups that this one depends on, or null if there are none. */
   findChain?(
     path: string,
     source: ChainSource,
     context: BackupContext,
   ): Promise<Chain<BackupReader> | FoundFault | null>;
   inspect(path: string, context: BackupContext): Promise<BackupInspection>;
-  /** Of a backup of files that can be proven without writing them. Its pass finds what `inspect` would. */
+  /** For file backups that can be tested without extracting them. The pass returns the same result as `inspect`. */
   stream?(path: string): FilePass<BackupInspection>;
-  /** @throws RestoreFailed when the backup is to blame, InconclusiveError when this laptop is, or when this version restores no such backup */
+  /**
+   * Throws RestoreFailed if the backup is at fault. Throws InconclusiveError for a local problem or an unsupported
+   * backup.
+   */
   restore(path: string, context: BackupContext, options: RestoreOptions): Promise<RestoredBackup>;
 }
 
-/** Names of roles have one character a byte, since their encoding is the dump's. */
+/** Role names are decoded as Latin-1 (one character per byte), because they use the dump's encoding. */
 export interface OwnedDump {
   form: 'archive' | 'sql' | 'folder';
-  /** Where the dump names it. */
+  /** Database name, or null if the dump does not include it. */
   database: string | null;
   encoding: string | null;
-  /** Those that it names, each with the words of CREATE ROLE that let it log in as before, if the dump has them. */
+  /** Referenced roles, each with the CREATE ROLE options that restore its login, if the dump includes them. */
   roles: ReadonlyMap<string, string>;
-  /** Of most tables; null for a dump that was made without owners. */
+  /** The role that owns the most tables, or null if the dump has no ownership information. */
   mainOwner: string | null;
-  /** The roles that own anything. */
+  /** Roles that own at least one object. */
   owners: readonly string[];
-  /** For a whole server: the databases that it creates, and in MongoDB each DATABASE.COLLECTION. */
+  /** For a full-server dump, the databases that it creates and, for MongoDB, each DATABASE.COLLECTION. */
   databases?: readonly string[];
   collections?: readonly string[];
 }
 
 export interface Marks {
-  /** On the first bytes below any compression, read as latin1. */
+  /** Matched against the first bytes after decompression, decoded as Latin-1. */
   bytes?: RegExp;
-  /** The same, tried only when the `bytes` of no format fit. */
+  /** Fallback for `bytes`, used only if no format's `bytes` pattern matches. */
   weakBytes?: RegExp;
-  /** Of a folder that is one backup as a whole: what follows its path in the path of a telling file. */
+  /** For a directory-format backup, matches the path of a marker file after the directory's own path. */
   folder?: RegExp;
-  /** Stands in for `folder` where a check has named the kind. */
+  /** Replaces `folder` when a check specifies the format explicitly. */
   folderOfCheck?: RegExp;
-  /** Such a folder is a part where it lies among the files of a backup, and no backup by itself. */
+  /** Matches a directory that counts as a nested backup inside another backup, but not as a standalone backup. */
   folderInside?: RegExp;
-  /** How many levels of such a folder a check has to list; default all. */
+  /** Number of directory levels that a check must list. Defaults to all. */
   depth?: number;
-  /** Its program keeps the copies in a folder of this name, beside other data. */
+  /** Name of the subdirectory in which the tool stores its backups, next to other data. */
   within?: string;
-  /** Of such a folder, only these files belong to the backup. */
+  /** If set, only matching files in the directory belong to the backup. */
   members?: RegExp;
   /**
-   * Among the files of another backup, a telling name may be chance. A `sure` folder is opened. A `doubtful` one may be what is left of
-   * such a backup, and brings a warning.
-   * @param names of its files, from the folder @param path of the folder inside the backup, between slashes
+   * Inside another backup, a marker file name may be a coincidence. A `sure` directory is opened. A `doubtful` one may
+   * be an incomplete backup and causes a warning.
+   * @param names File names relative to the directory.
+   * @param path Path of the directory inside the backup, with a leading and a trailing slash.
    */
   likeness?(names: readonly string[], path: string): 'sure' | 'doubtful' | 'chance';
-  /** What looks like another backup inside such a folder is only a piece of it. */
+  /** True if subdirectories that look like other backups are part of this one. */
   ownsInnerFolders?: boolean;
 }
 
 interface About {
-  /** "PostgreSQL 16 dump" @param server its version as the backup states it, or nothing */
+  /**
+   * Returns a title such as "PostgreSQL 16 dump".
+   * @param server Server version recorded in the backup. Empty if unknown.
+   */
   title(server: ServerVersionText): string;
   marks: Marks;
   content: Content;
-  /** How stock programs restore it: files into `places.folder`, a dump into `places.database`. */
+  /**
+   * Returns the commands that restore the backup with standard tools: files into `places.folder`, a dump into
+   * `places.database`.
+   */
   stockCommands(places: StockPlaces): StockCommand[];
-  /** A compression that belongs to the format, and is never taken off. */
+  /** A compression that is part of the format and is never removed. */
   ownLayer?: string;
-  /** Its files are of no use as they lie. A folder gets the database or the data folder that a restore makes of them. */
+  /**
+   * True if the raw files are not directly usable. A folder target then receives the restored database or data
+   * directory.
+   */
   isRestoredFirst?: boolean;
   /**
-   * Fills the folder of a restore, where unpacking the backup would not do.
-   * @returns the name of the one file that it wrote, or null for a data folder
+   * Populates the target folder when extracting the backup is not enough. Returns the name of the single file written,
+   * or null for a data directory.
    */
   writeOut?(path: string, into: { folder: string; name: string }, context: BackupContext): Promise<string | null>;
-  /** What a person should know of such a folder, as whole sentences. */
+  /** Note for the user about the restored folder, in full sentences. */
   noteOnFolder?: string;
-  /** For a dump that a server's client loads. `loadedByClient` provides it together with `stockCommands`. */
+  /** For dumps that are loaded by a database client. `loadedByClient` provides this together with `stockCommands`. */
   stockDump?: (places: StockPlaces) => StockDump;
-  /** Writes the whole dump so that it loads into an empty server. @returns null if it creates no database */
+  /** Writes the full dump in a form that loads into an empty server. Returns null if the dump creates no database. */
   writeAllDatabases?(path: string, file: string, context: BackupContext): Promise<OwnedDump | null>;
-  /** Every such dump is one of a whole server, even if that had only one database. */
+  /** True if the format always dumps a full server, even one with a single database. */
   isWholeServer?: boolean;
-  /** Of a dump with owners and rights: writes one database of it so that it loads under any name. @returns null if it has several, and none that is wanted */
+  /**
+   * Writes one database with its owners and privileges, in a form that loads under any name. Returns null if the dump
+   * has several databases and none is in `wanted`.
+   */
   writeWithOwners?(
     path: string,
     wanted: readonly string[],
     file: string,
     context: BackupContext,
   ): Promise<OwnedDump | null>;
-  /** Whether its own program may ask for a password, which the first bytes do not show. */
+  /** True if the format's tool may require a password that cannot be detected from the header. */
   mayHavePassword?: boolean;
-  /** Whether `database` can choose among several. */
+  /** True if the backup can contain several databases, which `database` selects from. */
   mayHoldDatabases?: boolean;
-  /** The server that it was made from, and when, as far as its first bytes say. */
+  /** Reads the source server version and the creation time from the header, if present. */
   origin?(head: Buffer): Promise<{ server: string; madeMs?: number | undefined }>;
 }
 
-/** "16.4", "10.11.6-MariaDB" or nothing, with what titles take of it: `major` is "16" or "9.6", `series` "10.11". */
+/**
+ * A server version such as "16.4" or "10.11.6-MariaDB", or empty if unknown. Titles use `major` ("16", "9.6") and
+ * `series` ("10.11").
+ */
 export interface ServerVersionText {
   text: string;
   major: string;
   series: string;
 }
 
-/** Each copy is a file, or a folder that is one backup as a whole. */
+/** A format in which each backup is one file or one directory. */
 export interface FileFormat extends About, BackupReader {}
 
-/** A snapshot or a backup set. `series` are the words by which `stanza` can choose it. */
+/** A snapshot or backup set. `series` lists the values of `stanza` that select it. */
 export interface RepositoryCopy {
   name: string;
   size: number;
@@ -167,42 +194,47 @@ export interface RepositoryCopy {
 }
 
 export interface RepositoryListing {
-  /** Newest first. A size that takes long to learn is 0, except that of the newest. */
+  /** Sorted latest first. A size that is expensive to compute is 0, except for the latest backup. */
   copies: RepositoryCopy[];
-  /** Of the server that they were made from. */
+  /** Version of the source server. */
   version?: string | undefined;
 }
 
-/** All copies lie in one repository, which its own program lists and restores. */
+/** A format that stores all backups in one repository, which its own tool lists and restores. */
 export interface RepositoryFormat extends About {
   repository: {
-    /** "restic repository" */
+    /** For example, "restic repository". */
     title: string;
-    /** It has a password, though no `cipher.answer`. */
+    /** True if the repository always requires a password. It needs no `cipher.answer`. */
     isAlwaysEncrypted: boolean;
-    /** Its program reads through rclone. Any other repository on a remote is fetched as a whole for its proof. */
+    /**
+     * True if the tool can read through rclone. Other remote repositories are downloaded in full for a restore test.
+     */
     readsRemotes?: boolean;
-    /** Of all its files, those that `copies` reads. Of the others it needs only the names and sizes. */
+    /** Returns the files whose content `copies` reads. For all other files it needs only names and sizes. */
     indexOf?(paths: readonly string[]): string[];
-    /** Of a folder of this laptop with a million files, the few files or folders that show that it is such a repository. */
+    /** Returns the few marker paths that identify a local repository, which avoids listing millions of files. */
     marksIn(path: string): string[];
-    /** What can be told before its program is asked. @param marks the files that fit `marks.folder` */
+    /**
+     * Returns what can be determined without running the tool.
+     * @param marks The files that match `marks.folder`.
+     */
     look?(
       source: BackupSource,
       marks: readonly string[],
       place: Place,
       context: BackupContext,
     ): Promise<Pick<RecognisedBackup, 'source' | 'cipher' | 'other_stanzas'>>;
-    /** Those of `stanza`, or all. @returns a result that says why, where they cannot be listed */
+    /** Lists the backups of `stanza`, or all backups. Returns a verdict with the reason if listing fails. */
     copies(spec: BackupSpec, context: BackupContext): Promise<RepositoryListing | Verdict>;
-    /** Reads the latest backup, or the one that `restore.set` names. @returns why there is nothing to read, if so */
+    /** Reads the latest backup, or the one in `restore.set`. Returns a verdict if there is nothing to read. */
     read(task: ReadTask): Promise<Verdict | null>;
   };
 }
 
 export type Format = FileFormat | RepositoryFormat;
 
-/** For `origin`: the version is the first group of `pattern`. */
+/** Builds an `origin` function that takes the version from the first capture group of `pattern`. */
 export const originBy =
   (pattern: RegExp): NonNullable<About['origin']> =>
   async (head) => ({ server: pattern.exec(head.toString('latin1'))?.[1] ?? '' });

@@ -1,4 +1,4 @@
-/** Every kind of backup that Blackstart opens. A new kind is one file in `formats/`, and one line here. */
+/** Registry of the supported backup formats. To add a format, create a file in `formats/` and register it here. */
 import { BackupEngine } from '../../../contract/check.ts';
 import type { Format, RepositoryFormat } from './format.ts';
 import { barman } from './barman/barman.ts';
@@ -24,7 +24,10 @@ import { gitBare, gitBundle } from './git/git.ts';
 import { folder } from './folder.ts';
 import { velero } from './velero.ts';
 
-/** The first whose mark fits is taken. Binary formats stand first: an archive or a database can hold the text of a dump. */
+/**
+ * The first matching format wins. Binary formats come first, because an archive or a database can contain the text of a
+ * dump.
+ */
 export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
   restic,
   pgbackrest,
@@ -57,7 +60,7 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
 export const KINDS_READ =
   'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, data files of PostgreSQL, SQLite, snapshots of Redis, etcd and Vault, archives of tar, zip and 7z, git repositories, folders of files, and backups of restic, Litestream, Borg, Duplicity, pgBackRest, Barman, mariabackup and Velero.';
 
-/** In the order of the table. */
+/** In the same order as `FORMATS`. */
 export const ENGINES = Object.keys(FORMATS).map((name) => BackupEngine.parse(name));
 
 export function repositoryOf(engine: BackupEngine | null | undefined): RepositoryFormat['repository'] | null {
@@ -65,7 +68,7 @@ export function repositoryOf(engine: BackupEngine | null | undefined): Repositor
   return format !== null && 'repository' in format ? format.repository : null;
 }
 
-/** Which program made a backup, by its first bytes. */
+/** Detects the backup format from the first bytes. */
 export function detectEngine(head: Buffer): BackupEngine | null {
   const text = head.toString('latin1');
   const find = (mark: 'bytes' | 'weakBytes'): BackupEngine | undefined =>

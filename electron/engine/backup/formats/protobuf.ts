@@ -1,6 +1,9 @@
-/** The little of Protocol Buffers that the entries of etcd and Vault need. Source: protobuf.dev, "Encoding". */
+/** A minimal Protocol Buffers decoder for etcd and Vault entries. See "Encoding" at protobuf.dev. */
 
-/** Bytes that have their length before them. @returns where they lie, perhaps beyond `bytes`; null if the length is not whole */
+/**
+ * Returns the range of a length-delimited field, which may extend past `bytes`. Returns null if the length prefix is
+ * incomplete.
+ */
 export function readDelimited(bytes: Buffer, at: number): { start: number; end: number } | null {
   let length = 0;
   for (const [index, byte] of bytes.subarray(at, at + 8).entries()) {
@@ -12,7 +15,7 @@ export function readDelimited(bytes: Buffer, at: number): { start: number; end: 
 
 const FIRST_FIELD_DELIMITED = 0x0a;
 
-/** Both programs write the key of an entry as its first field. @returns null when there is none */
+/** Returns the key, which etcd and Vault both store as the first field, or null if it is missing. */
 export function readEntryKey(entry: Buffer): Buffer | null {
   const key = entry[0] === FIRST_FIELD_DELIMITED ? readDelimited(entry, 1) : null;
   return key === null || key.end > entry.length ? null : entry.subarray(key.start, key.end);

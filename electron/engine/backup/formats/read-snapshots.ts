@@ -1,4 +1,7 @@
-/** Reads a repository of files: lists its snapshots, checks it, and restores the latest. */
+/**
+ * Common logic for file backup repositories: lists the snapshots, checks the repository and restores the latest
+ * snapshot.
+ */
 import { basename } from 'node:path';
 import { formatBytes, toSentence } from '../../../contract/wording.ts';
 import { ageSeconds } from '../core/age.ts';
@@ -16,14 +19,14 @@ import { InconclusiveError, type Verdict } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
 import { type ReadTask, exactTiming } from '../core/reading.ts';
 
-/** Each step throws FaultError when the backup is to blame, and InconclusiveError when this laptop is. */
+/** Each method throws FaultError if the backup is at fault, or InconclusiveError for a local problem. */
 export interface SnapshotReader {
   program: string;
-  /** What the program calls a snapshot: "archive". */
+  /** The tool's term for a snapshot, such as "archive". */
   noun: string;
-  /** What `check` or, without it, the restore proves of the bytes. */
+  /** Describes what `check` verifies, or what the restore verifies if there is no `check`. */
   intact: string;
-  /** Of two with the same time, the later one in the list is the newer. */
+  /** If two snapshots have the same time, the later one in the list counts as newer. */
   list(): Promise<RepositoryCopy[]>;
   open(snapshot: RepositoryCopy): Promise<OpenedSnapshot>;
   check?(): Promise<void>;
@@ -32,14 +35,17 @@ export interface SnapshotReader {
 export type SnapshotWork<T> = (spec: BackupSpec, reader: SnapshotReader) => Promise<T>;
 
 export interface OpenedSnapshot {
-  /** Bytes that a restore writes at the least. */
+  /** Minimum number of bytes that a restore writes. */
   size: number;
-  /** Where its program can give the files without writing them. It needs `check`. */
+  /** Set if the tool can stream files without extracting them. Requires `check`. */
   pass?: FilePass;
   restore(target: string, context: BackupContext): Promise<void>;
 }
 
-/** @param title "Borg repository" @returns its absolute path @throws InconclusiveError for a check that makes no sense for it */
+/**
+ * Returns the absolute path of the repository. Throws InconclusiveError if the check has unsupported options.
+ * @param title For example, "Borg repository".
+ */
 export function localRepositoryPath(spec: BackupSpec, title: string, context: BackupContext): string {
   if (spec.sums !== undefined || spec.sha256 !== undefined)
     throw new InconclusiveError(
@@ -54,7 +60,7 @@ export function localRepositoryPath(spec: BackupSpec, title: string, context: Ba
   return context.resolve(spec.at);
 }
 
-/** Newest first. `stanza` chooses a series, and `restore.set` one snapshot. */
+/** Returns the snapshots, latest first. `stanza` selects a backup series, and `restore.set` a single snapshot. */
 async function chooseSnapshots(spec: BackupSpec, reader: SnapshotReader): Promise<RepositoryCopy[]> {
   return (await reader.list())
     .filter(({ series }) => spec.stanza === undefined || series.includes(spec.stanza))
@@ -68,7 +74,7 @@ export async function listSnapshots(spec: BackupSpec, reader: SnapshotReader): P
     const [newest, ...older] = await chooseSnapshots(spec, reader);
     if (newest === undefined) return { copies: [] };
     const opened = await reader.open(newest).catch((thrown: unknown) => {
-      // A broken snapshot is still a copy, and its proof says what is wrong.
+      // A broken snapshot is still listed. Its restore test reports the fault.
       if (thrown instanceof FaultError && thrown.fault !== 'wrong-key') return newest;
       throw thrown;
     });

@@ -1,4 +1,4 @@
-/** How restic itself restores a snapshot. */
+/** Builds the restic command for a manual restore. */
 import { rcloneTarget, scpAddress } from '../stock/fetch-commands.ts';
 import type { StockPlaces } from '../stock/stock-command.ts';
 

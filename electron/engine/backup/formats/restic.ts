@@ -1,4 +1,4 @@
-/** `restic`: a repository on this laptop, in an object store or on a remote, read, checked and restored with restic itself. */
+/** The `restic` format: a local, S3 or remote repository. Reading, checking and restoring are delegated to restic. */
 import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { z } from 'zod';
@@ -60,7 +60,7 @@ const ASK_EVERY_MS = 60_000;
 interface Repository {
   spec: BackupSpec;
   context: BackupContext;
-  /** Of its location. */
+  /** Facts about the repository location. */
   facts: BackupFacts;
   call(host: BackupContext, ...args: string[]): Promise<ToolOutcome>;
   passOver(snapshot: Snapshot): FilePass;
@@ -94,7 +94,10 @@ export const restic: RepositoryFormat = {
   },
 };
 
-/** `cipher.secret` is the password; `stanza` names a tag, a host, a path or HOST:PATH where a repository has several series; `restore.set` one snapshot. */
+/**
+ * `cipher.secret` is the password. `stanza` selects a backup series by tag, host, path or HOST:PATH. `restore.set`
+ * selects a single snapshot.
+ */
 async function withRestic<T>(spec: BackupSpec, context: BackupContext, work: Work<T>): Promise<T | Verdict> {
   if (spec.sums !== undefined || spec.sha256 !== undefined)
     throw new InconclusiveError(
@@ -123,7 +126,9 @@ async function withRestic<T>(spec: BackupSpec, context: BackupContext, work: Wor
   });
 }
 
-/** Older versions of restic wait without end for a store that falls silent. So the store is asked every minute while restic runs. */
+/**
+ * Older restic versions hang forever on an unresponsive store, so this polls the store every minute while restic runs.
+ */
 async function whileStoreAnswers<T>(
   ask: () => Promise<unknown>,
   context: BackupContext,
@@ -188,7 +193,7 @@ function storeOptions({ endpoint }: S3Store, context: BackupContext): string[] {
   ];
 }
 
-/** The password lies in a 0600 file, in memory where it can, and is removed afterwards. */
+/** Writes the password to a 0600 file, on a memory-backed file system if possible, and removes it afterwards. */
 async function withUnlocked<T>(spec: BackupSpec, context: BackupContext, place: Place, work: Work<T>): Promise<T> {
   const program = requireProgram('restic', context);
   if (spec.cipher === undefined)
@@ -225,7 +230,7 @@ async function listRepository(repository: Repository): Promise<RepositoryListing
   const snapshots = await askSnapshots(repository);
   if (!Array.isArray(snapshots)) return notListable(repository.spec, snapshots);
   const copies = snapshots.map(toRepositoryCopy);
-  // Before restic 0.17, a snapshot does not say its size.
+  // Before restic 0.17, snapshots do not record their size.
   if (snapshots[0] !== undefined && copies[0]?.size === 0) {
     const stats = await askStats(repository, snapshots[0]);
     if (!('ok' in stats)) copies[0].size = stats.total_size;
@@ -251,7 +256,10 @@ async function readRepository(task: RepositoryTask): Promise<null> {
   return null;
 }
 
-/** A streamed test checks the packs while it reads the files, which also tell the size. @returns why it cannot be listed */
+/**
+ * A streamed test checks the packs while it reads the files, and derives the size from them. Returns the failure if the
+ * snapshot cannot be listed.
+ */
 async function readSnapshot(
   repository: RepositoryTask,
   newest: Snapshot,
@@ -274,7 +282,7 @@ async function readSnapshot(
   try {
     if (shouldStream(repository)) {
       checking = check(repository);
-      checking.catch(() => {}); // it is awaited below
+      checking.catch(() => {}); // Awaited below.
       const sizeOf = ({ list }: RestoredFiles): number => list.reduce((sum, { size }) => sum + size, 0);
       if (await stream(repository, newest, (files) => isIntact(sizeOf(files)))) return null;
     }
@@ -292,7 +300,7 @@ async function readSnapshot(
   }
 }
 
-/** @returns false if the snapshot has to be restored after all */
+/** Returns false if streaming is not possible and the snapshot must be restored to disk. */
 function stream(
   repository: RepositoryTask,
   newest: Snapshot,
@@ -304,12 +312,12 @@ function stream(
   });
 }
 
-/** As restic groups snapshots: by host and paths. */
+/** Groups snapshots by host and paths, as restic does. */
 function seriesOf({ hostname, paths }: Snapshot): string[] {
   return [paths.join(','), hostname, `${hostname}:${paths.join(',')}`];
 }
 
-/** Snapshots of /db-DATE.sql are copies of one backup, as files of such names are. */
+/** Snapshots of /db-DATE.sql belong to one backup series, just like files with such names. */
 function undatedSeriesOf(snapshot: Snapshot): string[] {
   return seriesOf({ ...snapshot, paths: snapshot.paths.map((path) => (isDated(path) ? seriesPattern(path) : path)) });
 }
@@ -336,7 +344,7 @@ function factsOfSnapshot(newest: Snapshot, snapshots: readonly Snapshot[], size:
   };
 }
 
-/** Newest first, of the series and the snapshot that the check names. */
+/** Returns the snapshots that match the check's series and snapshot ID, latest first. */
 async function askSnapshots({ call, spec, context }: Repository): Promise<Snapshot[] | FailedLevel> {
   context.progress('opening the repository');
   const outcome = await call(context, 'snapshots', '--json');
@@ -377,12 +385,12 @@ async function check({ call, spec, context, reading }: RepositoryTask): Promise<
     : refused(spec, outcome, 'it cannot be opened', 'restic check --read-data');
 }
 
-/** What restic refuses is the repository's fault, unless the network, the disk or an account of this laptop is to blame. */
+/** Treats a restic error as a repository fault, unless it is a network, local disk or permission problem. */
 function refused({ at }: BackupSpec, outcome: ToolOutcome, wrongPassword: string, by = 'restic'): FailedLevel {
   const text = `${outcome.stderr.text}\n${outcome.stdout.text}`;
   if (/wrong password|no key found/iu.test(text)) return levelFailed(by, { fault: 'wrong-key', detail: wrongPassword });
   if (saysDiskFull(text)) throw diskFull();
-  // A pack that is cut off also ends with EOF.
+  // A truncated pack also produces an EOF error.
   const mayBeNetwork = (isS3Address(at) || isRemoteAddress(at)) && !/unexpected file size/iu.test(text);
   if (
     mayBeNetwork &&
@@ -416,7 +424,10 @@ function faultLine(outcome: ToolOutcome): string {
   return (telling ?? lastErrorLine(outcome)).trim().slice(0, 200);
 }
 
-/** What only root may make: devices, owners, some attributes. @returns null when anything else went wrong */
+/**
+ * Returns the paths that failed only because they require root (devices, ownership, some attributes). Returns null if
+ * there was any other error.
+ */
 function forbiddenPaths({ stderr }: ToolOutcome): string[] | null {
   const faults = nonEmptyLines(stderr.text).filter((line) => !/^Fatal: There were \d+ errors$/u.test(line));
   const paths = faults.map((line) => /^ignoring error for (.+?): (?:.*: )?operation not permitted$/u.exec(line)?.[1]);
@@ -425,7 +436,7 @@ function forbiddenPaths({ stderr }: ToolOutcome): string[] | null {
     : paths.flatMap((path) => path ?? []);
 }
 
-/** What restic says when the fault is in the repository, not in the folder that it writes to. */
+/** restic errors that indicate a fault in the repository rather than in the target directory. */
 const DAMAGED_DATA =
   /ciphertext verification failed|(?:invalid|wrong) data returned|not found in (?:repository|index)/iu;
 

@@ -1,4 +1,6 @@
-/** Backups that Blackstart knows and does not open. They are named with what to do, and are never green. */
+/**
+ * Backup formats that Blackstart detects but cannot open. They are reported with advice and never count as verified.
+ */
 import { findStoredTables, TABLE_FILE } from '../contents/mariadb/table-files.ts';
 import type { FoundFault } from '../core/fault.ts';
 import type { Marks } from './format.ts';
@@ -10,11 +12,17 @@ export interface UnopenedKind {
   marks: Pick<Marks, 'bytes' | 'folder' | 'members'>;
   isDatabase: boolean;
   advice: string;
-  /** It may be no backup at all, so it brings no more than a warning. */
+  /** True if it may not be a backup at all, so it only causes a warning. */
   isDoubtful?: boolean;
-  /** Of a folder that is usually a piece of another kind. It counts only outside of any other, and if its marks fit this. */
+  /**
+   * For a directory that is usually part of another format. It only counts if it is outside any other backup and this
+   * returns true.
+   */
   isLoosePiece?(marks: readonly string[]): boolean;
-  /** Of a folder: what the names of its files alone show to be wrong. @param marks those that fit `marks.folder` */
+  /**
+   * Returns a fault that is evident from the directory's file names alone.
+   * @param marks The files that match `marks.folder`.
+   */
   findFault?(at: string, marks: readonly string[], place: Place): Promise<FoundFault | null>;
 }
 
@@ -36,7 +44,7 @@ const dataFolder = (server: string, folder: RegExp, dump: string): UnopenedKind 
   advice: `Blackstart cannot start a copied data folder of ${server}. Back the database up with ${dump} too, and prove that.`,
 });
 
-/** @param title of the format that a folder looks like, although its main files are missing */
+/** @param title Title of the format that the directory resembles, although its main files are missing. */
 export const remainsOf = (title: string, members: RegExp): UnopenedKind => ({
   title: `${title}, incomplete`,
   marks: { members },
@@ -45,7 +53,7 @@ export const remainsOf = (title: string, members: RegExp): UnopenedKind => ({
   advice: `It looks like a ${title} whose main files are missing, so nothing can be restored from it. If it is a backup, check the job that copies it.`,
 });
 
-/** Known by the names of its volumes. */
+/** Detected by the file names of its volumes. */
 export const SPANNED_ZIP: UnopenedKind = {
   title: 'zip archive in several volumes',
   marks: {},

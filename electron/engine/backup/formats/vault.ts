@@ -1,10 +1,10 @@
 /**
- * `vault`: what `vault operator raft snapshot save` writes, a tar archive in gzip of
+ * The `vault` format: the output of `vault operator raft snapshot save`. It is a gzipped tar archive that contains:
  *
- *   meta.json           with the size of the state
- *   state.bin           the entries: their keys are readable, their values are sealed
- *   SHA256SUMS          of those two
- *   SHA256SUMS.sealed   the same, sealed; Vault restores no snapshot without it
+ *   meta.json           metadata, including the size of the state
+ *   state.bin           the entries, with plain-text keys and encrypted values
+ *   SHA256SUMS          checksums of those two files
+ *   SHA256SUMS.sealed   the same checksums, encrypted; Vault requires this file for a restore
  */
 import { createGzip } from 'node:zlib';
 import { createHash, type Hash } from 'node:crypto';
@@ -24,7 +24,7 @@ import { RestoreFailed } from '../core/restored.ts';
 
 const SUMMED = ['meta.json', 'state.bin'] as const;
 const MEMBERS = [...SUMMED, 'SHA256SUMS', 'SHA256SUMS.sealed'];
-/** Far more than Vault allows for an entry, and than the small members have. */
+/** Far above Vault's entry size limit and the size of the metadata files. */
 const LARGEST_BYTES = 64 * 1024 * 1024;
 const Meta = z.looseObject({ Size: z.int() });
 
@@ -94,7 +94,7 @@ async function readSnapshot(path: string, context: BackupContext): Promise<State
   return state.hasKeyring ? state : faultDamaged('the snapshot has no keyring (core/keyring), so nothing can open it');
 }
 
-/** Counts the entries of state.bin as they come. */
+/** Counts the entries of state.bin as it is streamed. */
 class State {
   readonly counts = new Map<string, number>();
   hasKeyring = false;

@@ -1,12 +1,12 @@
 /**
- * `velero`: a backup in the layout that Velero writes into its store, or its tarball alone.
+ * The `velero` format: a backup in Velero's object store layout, or just its tarball.
  *
- *   backups/NAME/velero-backup.json            the Backup object with its phase and times
+ *   backups/NAME/velero-backup.json            the Backup object, with its `phase` and timestamps
  *   backups/NAME/NAME.tar.gz                   resources/RESOURCE/(cluster|namespaces/NAMESPACE)/NAME.json
- *   backups/NAME/NAME-resource-list.json.gz    what it says that it holds
+ *   backups/NAME/NAME-resource-list.json.gz    the list of included resources
  *   backups/NAME/NAME-….gz                     logs, volumes, results
  *
- * Source: Velero documentation, "Output file format".
+ * See "Output file format" in the Velero documentation.
  */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -30,9 +30,9 @@ import type { RestoredBackup } from '../core/restored.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 const RECORD = 'velero-backup.json';
-/** One object of Kubernetes; etcd itself takes no more than 1.5 MiB. */
+/** Size limit for one Kubernetes object. etcd itself allows at most 1.5 MiB. */
 const OBJECT_BYTES = 8 * 1024 * 1024;
-/** Names of a million objects. */
+/** Large enough for the names of a million objects. */
 const LIST_BYTES = 128 * 1024 * 1024;
 
 const Time = z.iso.datetime({ offset: true }).nullish();
@@ -102,7 +102,7 @@ async function inspectFolder(path: string, context: BackupContext): Promise<Back
   return { ...inspection, facts: { ...inspection.facts, ...factsOfRecord(record), volumes: volumesIn(path) } };
 }
 
-/** @param promised keys as `objectKey` makes them, or null when there is no list */
+/** @param promised The expected objects as `objectKey` keys, or null if there is no resource list. */
 async function inspectTarball(
   path: string,
   promised: Set<string> | FoundFault | null,
@@ -130,7 +130,7 @@ async function inspectTarball(
 
 const sealed = ({ wrapping, checksummed }: TarReading): boolean => wrapping === 'gzip' && checksummed;
 
-/** Every object of the tarball is parsed once, as its last byte has come. */
+/** Parses each object in the tarball once, after its last byte has been read. */
 class Objects {
   readonly keys = new Set<string>();
   readonly namespaces = new Set<string>();
@@ -149,7 +149,7 @@ class Objects {
     return (chunk) => open.chunks.push(chunk);
   }
 
-  /** @returns what is wrong with the first object that is none */
+  /** Returns the fault of the first invalid object, if any. */
   end(): FoundFault | null {
     this.#close();
     return this.#fault ?? (this.keys.size === 0 ? faultEmpty('the backup is empty: it contains no object') : null);
@@ -181,7 +181,7 @@ function shortfall({ keys }: Objects, promised: Set<string> | null): FoundFault 
       );
 }
 
-/** Null when Velero wrote none (before version 1.1). */
+/** Returns null if there is no list, as with Velero before version 1.1. */
 function resourceList(path: string): Set<string> | FoundFault | null {
   const file = join(path, `${basename(tarballIn(path), '.tar.gz')}-resource-list.json.gz`);
   if (!existsSync(file)) return null;
@@ -217,7 +217,7 @@ function factsOfRecord({ metadata, status }: Backup): BackupFacts {
   };
 }
 
-/** Volumes whose data lie elsewhere: in a repository of files, or as snapshots of the provider. */
+/** Counts the volumes whose data is stored elsewhere, in a file repository or as provider snapshots. */
 function volumesIn(path: string): number {
   const lists = readdirSync(path).filter((name) =>
     /-(?:podvolumebackups|volumesnapshots|csi-volumesnapshots)\.json\.gz$/u.test(name),
@@ -228,7 +228,7 @@ function volumesIn(path: string): number {
   }, 0);
 }
 
-/** Named after the backup, as its folder is; a folder that was renamed holds only one. */
+/** The tarball and its directory are named after the backup. A renamed directory must contain only one tarball. */
 function tarballIn(path: string): string {
   const named = join(path, `${recordOf(path)?.metadata.name ?? basename(path)}.tar.gz`);
   if (existsSync(named)) return named;
@@ -241,7 +241,7 @@ function tarballIn(path: string): string {
   return join(path, only[0] ?? basename(named));
 }
 
-/** Empty when it is larger than any list of a cluster, as a bomb is. */
+/** Returns an empty string if the content exceeds the size limit, which guards against decompression bombs. */
 function unpacked(path: string): string {
   return (
     attempt(() => gunzipSync(readNamedFile(path, LIST_BYTES), { maxOutputLength: LIST_BYTES }).toString('utf8')) ?? ''

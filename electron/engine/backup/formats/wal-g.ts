@@ -1,10 +1,10 @@
-/** Backups of WAL-G are not opened. The names of their files still show when the newest one cannot be recovered. */
+/** WAL-G backups are not opened, but their file names can show that the latest backup is unrecoverable. */
 import { posix } from 'node:path';
 import { findWalGap, segmentOf } from '../contents/postgres-files/wal-names.ts';
 import type { FoundFault } from '../core/fault.ts';
 import type { Place } from '../sources/place.ts';
 
-/** A finished backup has such a file, named after the segment at which it begins. */
+/** A completed backup has a sentinel file, named after its first WAL segment. */
 const FINISHED = /\/base_([0-9A-F]{24})\w*_backup_stop_sentinel\.json$/u;
 
 export async function findWalGFault(at: string, marks: readonly string[], place: Place): Promise<FoundFault | null> {

@@ -1,4 +1,4 @@
-/** Bytes that come in chunks, of which some can be looked at, or given back, before they are taken. */
+/** A chunked byte stream that supports peeking and pushing bytes back. */
 export class ByteSource {
   readonly #chunks: AsyncIterator<Buffer>;
   readonly #returned: Buffer[] = [];
@@ -7,7 +7,7 @@ export class ByteSource {
     this.#chunks = chunks[Symbol.asyncIterator]();
   }
 
-  /** Null at the end; never an empty chunk. */
+  /** Returns null at the end of the stream. Never returns an empty chunk. */
   async next(): Promise<Buffer | null> {
     const returned = this.#returned.pop();
     if (returned !== undefined) return returned;
@@ -22,7 +22,7 @@ export class ByteSource {
     if (bytes.length > 0) this.#returned.push(bytes);
   }
 
-  /** Fewer bytes than `count` only where there are no more. */
+  /** Returns fewer than `count` bytes only at the end of the stream. */
   async peek(count: number): Promise<Buffer> {
     const found: Buffer[] = [];
     for (let length = 0; length < count;) {
@@ -36,7 +36,7 @@ export class ByteSource {
     return bytes.subarray(0, count);
   }
 
-  /** @returns whether there were so many bytes */
+  /** Returns false if the stream ends before `count` bytes are skipped. */
   async skip(count: number): Promise<boolean> {
     for (let left = count; left > 0;) {
       const chunk = await this.next();

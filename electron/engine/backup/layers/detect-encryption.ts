@@ -1,4 +1,4 @@
-/** Which program encrypted a file, by its first bytes. */
+/** Detects the encryption tool from the first bytes of a file. */
 import { openSync } from 'node:fs';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
 import { readAt, withFile } from '../../base/files/file-access.ts';
@@ -9,7 +9,7 @@ interface Encryption {
   answers: KnownAnswer[];
 }
 
-/** A file of `openssl enc` does not say with which options it was made. These are tried, the likeliest first. */
+/** `openssl enc` does not record its options, so these are tried in order of likelihood. */
 const OPENSSL_OPTIONS = [
   {},
   { kdf: 'bytes-to-key' },
@@ -50,7 +50,7 @@ export function detectEncryption(path: string): Encryption | null {
       answers: OPENSSL_OPTIONS.map((one) => KnownAnswer.parse({ ...common, ...one })),
     };
   }
-  // tag, length and version of a session key's packet (RFC 9580, 5.1 and 5.3)
+  // Matches the tag, length and version of a session key packet (RFC 9580, 5.1 and 5.3).
   const packet = /^(?:(?<symmetric>(?:8c|c3)..0[456])|(?:84..|85....|c1(?:..){1,2})0[36])/u.exec(
     bytes.toString('hex', 0, 4),
   );

@@ -1,4 +1,7 @@
-/** The one way to a backup's bytes: through whatever compression lies around them, recognised by content, to the very end. */
+/**
+ * The single entry point for reading a backup's content. It detects and removes all compression layers, and reads the
+ * file to the end.
+ */
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
@@ -11,14 +14,14 @@ import { skipSkippableFrames, unpackGzip, unpackZstd } from './unpack-members.ts
 import { unpackZip } from './unpack-zip.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 
-/** A dump in gzip in a zip has two; a file that unpacks to itself would have no end. */
+/** A gzipped dump inside a zip has two layers. The limit stops a file that decompresses to itself. */
 const MOST_LAYERS = 4;
 
 export interface UnpackedContent {
   content: Readable;
-  /** From the outside: "gzip", "zip and gzip"; "none" for a file as it is. */
+  /** The layers, outermost first: "gzip", "zip and gzip", or "none" for an uncompressed file. */
   wrapping: string;
-  /** Whether a checksum of a compression covers every byte; final once `content` has ended. */
+  /** True if a compression checksum covers every byte. Only final once `content` has ended. */
   readonly checksummed: boolean;
 }
 
@@ -28,9 +31,10 @@ interface Layer {
 }
 
 /**
- * `content` ends only when the last byte of the file was read and found to belong to it.
- * With `keepsArchive`, a zip or 7z is the content, and is not opened.
- * @throws ContentFault, also from `content`, when the file is damaged, cut off or followed by other bytes; InconclusiveError when this laptop cannot open it
+ * `content` only ends once the last byte of the file has been read and validated.
+ * With `keepsArchive`, a zip or 7z archive is returned as is.
+ * @throws ContentFault (also from `content`) if the file is corrupt, truncated or has trailing garbage.
+ * @throws InconclusiveError if the file cannot be opened locally.
  */
 export async function openContent(
   path: string,
@@ -52,7 +56,7 @@ export async function openContent(
     throw thrown;
   }
   const content = Readable.from(source.rest(), { objectMode: false });
-  // `rest` closes the file only if somebody has begun to read. Nobody waits for an error of a stream that was given up.
+  // `rest` only closes the file once reading has started. Errors from an abandoned stream are ignored.
   content.once('close', () => void source.close().catch(() => undefined));
   return {
     content,
@@ -70,7 +74,7 @@ async function findLayer(source: ByteSource): Promise<Layer | null> {
   return compression === null ? null : { compression, checksummed: hasChecksum(compression, head) };
 }
 
-/** The layer's own source is closed with it, whichever ends first. */
+/** Closes the layer's source together with the layer, whichever ends first. */
 async function* unpack(
   layer: Layer,
   { source, path, isOuter }: { source: ByteSource; path: string; isOuter: boolean },
@@ -83,7 +87,7 @@ async function* unpack(
   }
 }
 
-/** @param path of the file itself, where nothing lies around this layer */
+/** @param path Path of the file if this is the outermost layer, otherwise null. */
 function unpacked(
   layer: Layer,
   source: ByteSource,
@@ -98,14 +102,14 @@ function unpacked(
         layer.checksummed = false;
       });
     case 'lzma':
-      return unpackByProgram(source, 'xz', context); // which tells both apart
+      return unpackByProgram(source, 'xz', context); // xz auto-detects both formats.
     case 'xz':
     case 'bzip2':
     case 'lz4':
     case 'lzip':
       return unpackByProgram(source, layer.compression, context);
     case 'zip':
-      // its list of files stands at its end
+      // The zip central directory is at the end of the file, so random access is required.
       if (path === null)
         throw new InconclusiveError(
           'unsupported',

@@ -1,4 +1,4 @@
-/** Opens a sealed backup with the key that its check names. */
+/** Decrypts a backup with the key specified in its check. */
 import type { ProbeOf } from '../../../contract/check.ts';
 import { decryptBackupFile } from '../../escrow/proof/known-answer.ts';
 import type { DecryptionFault } from '../../escrow/proof/known-answer-protocol.ts';
@@ -12,7 +12,10 @@ import { InconclusiveError } from '../core/outcome.ts';
 
 type Cipher = NonNullable<ProbeOf<'backup'>['cipher']>;
 
-/** @param to a path in a private folder, which the caller removes @param isBeginning `from` is cut off on purpose */
+/**
+ * @param to A path in a private directory, which the caller must remove.
+ * @param isBeginning True if `from` is intentionally only the start of the backup.
+ */
 export async function decryptSealedBackup(
   cipher: Cipher,
   from: string,
@@ -40,14 +43,17 @@ export async function decryptSealedBackup(
       'not-decrypted',
       `The decryption gave no result: ${fault.undecided}. The key and the backup may both be good.`,
     );
-  // A person who gave the key to a command has never seen the name that it has here.
+  // A user who passed the key to a command does not know its internal secret name.
   const tried = name === BACKUP_SECRET ? '' : ` (tried with the secret ${name})`;
   return fault === null
     ? levelProven(answer.kind, 'opened')
     : levelFailed(answer.kind, { fault: 'wrong-key', detail: `${fault}${tried}` });
 }
 
-/** A private key NAME that has a passphrase takes it from the secret NAME_passphrase. @returns why it did not open, or null */
+/**
+ * The passphrase of a private key NAME is read from the secret NAME_passphrase. Returns the reason for a failure, or
+ * null on success.
+ */
 async function decryptByGpg(
   secret: SecretHandle,
   from: string,
@@ -61,7 +67,7 @@ async function decryptByGpg(
   return opens ? null : 'the key does not open the backup, or the backup is damaged or cut off';
 }
 
-/** age, OpenPGP and AEAD authenticate every byte; `openssl enc` proves nothing about the bytes. */
+/** age, OpenPGP and AEAD authenticate every byte. `openssl enc` provides no integrity protection. */
 export function proofBySeal({ answer }: Cipher): LevelResult | null {
   return answer?.kind === 'age' || answer?.kind === 'openpgp' || answer?.kind === 'aead'
     ? levelProven(answer.kind, 'the encryption authenticates every byte')

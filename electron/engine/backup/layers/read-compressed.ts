@@ -1,4 +1,4 @@
-/** Reads a backup's content to its end, and says what its compression proves of its bytes. */
+/** Reads a backup's content to the end and reports whether a compression checksum covers it. */
 import { createWriteStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -16,14 +16,17 @@ export type CompressionFacts = Pick<UnpackedContent, 'wrapping' | 'checksummed'>
 
 export interface UnpackTarget {
   take?(chunk: Buffer): void;
-  /** Where the unwrapped bytes go (mode 0600), if anywhere. */
+  /** Optional path for the decompressed content, created with mode 0600. */
   unpackTo?: string | null;
-  /** What they go through before they are written. */
+  /** Transform to apply before writing. */
   change?: Transform | undefined;
   keepsArchive?: boolean;
 }
 
-/** @throws ContentFault when the file is damaged, cut off or followed by other bytes; `readOrDescribeFault` puts it in words */
+/**
+ * Throws ContentFault if the file is corrupt, truncated or has trailing garbage. `readOrDescribeFault` converts it to a
+ * message.
+ */
 export async function readCompressed(
   path: string,
   { take, unpackTo = null, change, keepsArchive = false }: UnpackTarget,
@@ -46,8 +49,9 @@ export async function readCompressed(
 }
 
 /**
- * For readers that need a file they can seek in: the backup itself where nothing lies around it, else unpacked for as long as `work` lasts.
- * @throws ContentFault as `openContent`
+ * Provides a seekable file: the backup itself if it is uncompressed, or a decompressed copy that exists while `work`
+ * runs.
+ * Throws the same errors as `openContent`.
  */
 export async function withUnpackedFile<T>(
   path: string,
@@ -67,14 +71,19 @@ export async function withUnpackedFile<T>(
   });
 }
 
-/** What the compression's own checksum proves. @param bare what to say of the format when nothing is wrapped around it */
+/**
+ * Derives the `intact` level from the compression checksum.
+ * @param bare Explanation to use if the file is not compressed.
+ */
 export function intactByCompression({ wrapping, checksummed }: CompressionFacts, bare: string): LevelResult {
   if (checksummed) return levelProven(`${wrapping} checksum`, `the checksum inside the ${wrapping} file is correct`);
   const why = wrapping === 'none' ? bare : `this ${wrapping} file was written without a checksum`;
   return levelUnprovable('the format', `${why}, so a changed byte would not be noticed; give \`sums\` or \`sha256\``);
 }
 
-/** What is wrong with the compression, as a person reads it; every other error is not the backup's fault and is thrown on. */
+/**
+ * Converts a decompression error into a user-facing fault. Other errors are not the backup's fault and are rethrown.
+ */
 export async function readOrDescribeFault<T>(
   read: () => Promise<T>,
   signal: AbortSignal,

@@ -1,4 +1,4 @@
-/** Compressions that Node does not know, by the program that belongs to each. */
+/** Uses external tools for compression formats that Node does not support. */
 import type { BackupContext } from '../core/context.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { mostTellingLine } from '../core/run-program.ts';
@@ -8,7 +8,7 @@ import { ContentFault } from './content-fault.ts';
 import { type PipeResult, pipeThroughProgram } from '../../base/tool/pipe-through.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 
-/** Each with its Debian package. lz4 says only with `-v` what is wrong behind the end, lzip only with `--trailing-error` that something is. */
+/** `from` is the Debian package. To report trailing garbage, lz4 needs `-v` and lzip needs `--trailing-error`. */
 const PROGRAMS = {
   xz: { words: ['--decompress', '--stdout'], from: 'xz-utils' },
   bzip2: { words: ['--decompress', '--stdout'], from: 'bzip2' },
@@ -16,7 +16,7 @@ const PROGRAMS = {
   lzip: { words: ['--decompress', '--stdout', '--trailing-error'], from: 'lzip' },
 } as const satisfies Partial<Record<Compression, { words: readonly string[]; from: string }>>;
 
-/** Options of the operator's own, which would change what the programs do. */
+/** Clears user-defined options that would change the tools' behaviour. */
 const ENVIRONMENT = { LC_ALL: 'C', XZ_OPT: '', XZ_DEFAULTS: '', BZIP: '', BZIP2: '' };
 
 export async function* unpackByProgram(
@@ -42,7 +42,7 @@ export async function* unpackByProgram(
 }
 
 function faultOf({ exitCode, words }: PipeResult, isPadded: boolean): Error | null {
-  // bzip2 calls zeros after its end garbage, too
+  // bzip2 also reports zero padding as trailing garbage.
   if (/trailing (?:data|garbage)|undecodable data/iu.test(words)) return isPadded ? null : new ContentFault('followed');
   if (exitCode === 0) return null;
   if (/cannot allocate|not enough memory|memory usage limit/iu.test(words))
@@ -54,7 +54,7 @@ function faultOf({ exitCode, words }: PipeResult, isPadded: boolean): Error | nu
   return new ContentFault('damaged', mostTellingLine(words) ?? 'it gives no reason');
 }
 
-/** No format ends with so many zeros, so that these are padding. */
+/** No format ends with this many zeros, so they must be padding. */
 const PADDING = 32;
 
 class Tail {

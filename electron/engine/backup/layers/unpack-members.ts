@@ -1,6 +1,6 @@
 /**
- * gzip and zstd to their very end. Both may be many members or frames, one after the other (pigz, pzstd, `cat a.gz b.gz`), and
- * Node's own stream stops after the first one of zstd.
+ * Decompresses gzip and zstd to the end of the input. Both can consist of several concatenated members or frames (pigz,
+ * pzstd, `cat a.gz b.gz`), and Node's zstd stream stops after the first frame.
  */
 import { constants, createGunzip, createZstdDecompress, type Gunzip, type ZstdDecompress } from 'node:zlib';
 import type { ByteSource } from './byte-source.ts';
@@ -10,7 +10,7 @@ import { InconclusiveError } from '../core/outcome.ts';
 
 const CHUNK = 256 * 1024;
 
-/** gzip's own padding, as tapes and block devices leave it, is zeros. */
+/** Accepts trailing zeros, which tapes and block devices add as padding. */
 export async function* unpackGzip(source: ByteSource): AsyncGenerator<Buffer> {
   yield* unpackOne(source, createGunzip({ chunkSize: CHUNK }));
   for (let chunk = await source.next(); chunk !== null; chunk = await source.next()) {
@@ -18,7 +18,7 @@ export async function* unpackGzip(source: ByteSource): AsyncGenerator<Buffer> {
   }
 }
 
-/** @param onUnchecked called for a frame without a checksum of its content */
+/** @param onUnchecked Called for each frame without a content checksum. */
 export async function* unpackZstd(source: ByteSource, onUnchecked: () => void): AsyncGenerator<Buffer> {
   for (;;) {
     await skipSkippableFrames(source);
@@ -29,7 +29,7 @@ export async function* unpackZstd(source: ByteSource, onUnchecked: () => void): 
     yield* unpackOne(
       source,
       createZstdDecompress({ chunkSize: CHUNK, params: { [constants.ZSTD_d_windowLogMax]: 31 } }),
-    ); // --long=31 is the widest
+    ); // --long=31 is the largest window.
   }
 }
 
@@ -43,7 +43,7 @@ export async function skipSkippableFrames(source: ByteSource): Promise<void> {
   }
 }
 
-/** One stream of Node's; what it leaves of the bytes goes back to the source. */
+/** Runs one Node decompression stream and pushes unconsumed bytes back to the source. */
 async function* unpackOne(source: ByteSource, stream: Gunzip | ZstdDecompress): AsyncGenerator<Buffer> {
   const fed = feed(source, stream).catch(
     (thrown: unknown) => void stream.destroy(thrown instanceof Error ? thrown : new Error(String(thrown))),
@@ -81,12 +81,12 @@ async function feed(source: ByteSource, stream: Gunzip | ZstdDecompress): Promis
   stream.end();
 }
 
-/** Errors of zlib and zstd carry a code; every other error is passed on as it is. */
+/** zlib and zstd errors have a code. All other errors are returned unchanged. */
 function asContentFault(thrown: unknown): unknown {
   if (!(thrown instanceof Error) || !('code' in thrown)) return thrown;
   const code = String(thrown.code);
   if (code === 'Z_BUF_ERROR') return new ContentFault('cut-off');
-  // only the beginning of a later member can lack the mark: that of the first was looked at
+  // The first member's magic was already checked, so a bad header can only be trailing data.
   if (thrown.message === 'incorrect header check' || code === 'ZSTD_error_prefix_unknown')
     return new ContentFault('followed');
   if (code === 'Z_MEM_ERROR' || code === 'ZSTD_error_memory_allocation')

@@ -1,4 +1,4 @@
-/** The one backup in a zip, and what belongs to it. */
+/** Extracts a single backup and its sidecar files from a zip archive. */
 import { createWriteStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -10,14 +10,14 @@ import { mayBeSettings } from '../core/settings-files.ts';
 import { ContentFault } from './content-fault.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 
-/** Of the names in a zip with several, as many as a line can say. */
+/** Maximum number of file names to include in a message. */
 const MOST_NAMED = 4;
-/** With more entries, those beside the backup are data too. */
+/** With more entries than this, the other files count as data too. */
 const MOST_WRAPPED = 16;
-/** 0 is stored, 8 is deflate; others need the program that wrote them. */
+/** 0 is stored and 8 is deflate. Other methods require an external tool. */
 const METHODS = [0, 8];
 
-/** @throws InconclusiveError when there are several, or it has a password */
+/** Throws InconclusiveError if the zip contains several backups or is password-protected. */
 export async function* unpackZip(path: string): AsyncGenerator<Buffer> {
   const zip = await openOrFault(path);
   try {
@@ -29,7 +29,10 @@ export async function* unpackZip(path: string): AsyncGenerator<Buffer> {
   }
 }
 
-/** Whether the zip is only the compression of one file, with a few notes and no settings beside it. One that is cut off counts as such. */
+/**
+ * Returns true if the zip only wraps one file, possibly with a few notes but no config files. A truncated zip counts as
+ * a wrapper.
+ */
 export async function wrapsOneFile(path: string): Promise<boolean> {
   let zip: ZipFile | undefined;
   try {
@@ -45,7 +48,10 @@ export async function wrapsOneFile(path: string): Promise<boolean> {
   }
 }
 
-/** A file under the backup's name with `suffix` after it, such as the log of a database, goes to `target`; without one nothing is written. */
+/**
+ * Extracts the sidecar file with the backup's name plus `suffix`, such as a WAL, to `target`. Does nothing if there is
+ * none.
+ */
 export async function unpackBesideInZip(path: string, suffix: string, target: string): Promise<void> {
   const zip = await openOrFault(path);
   try {
@@ -77,7 +83,7 @@ function asContentFault(thrown: unknown): Error {
   return new ContentFault('damaged', errorMessage(thrown));
 }
 
-/** The list of its files stands at the end, so that a zip without it is cut off. */
+/** The central directory is at the end of the file, so a zip without one is truncated. */
 async function openOrFault(path: string): Promise<ZipFile> {
   try {
     return await openPromise(path, {

@@ -1,4 +1,7 @@
-/** `kit add --container`: gets an image, starts it once to see that it has the server, and notes it. */
+/**
+ * Implements `kit add --container`: pulls an image, runs it once to check that it contains the server, and registers
+ * it.
+ */
 import { basename, dirname } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { createPrivateFolder, writeFileDurably } from '../../base/files/durable-file.ts';
@@ -19,7 +22,7 @@ export type ImageServer = keyof typeof IMAGES;
 
 const REQUIRE_PROGRAMS =
   'for name; do command -v "$name" >/dev/null || { echo "The image has no $name on its PATH." >&2; exit 1; }; done';
-/** Prints the path of the server, its version, and the files of its extensions. */
+/** Prints the server's path, its version and its extension files. */
 const DESCRIBE_POSTGRES = `server=$(readlink -f "$(command -v postgres)"); echo "$server"; "$server" --version || exit
 ls "$("$(dirname "$server")/pg_config" --sharedir)/extension" || true`;
 
@@ -27,11 +30,11 @@ interface ImageRequest extends FetchContext {
   dataDir: string;
   version: string;
   engine: string;
-  /** In place of the official one. */
+  /** Overrides the official image. */
   image?: string | undefined;
 }
 
-/** A name as Docker understands it, with its registry. Podman does not guess one. */
+/** Expands a name to include the registry, as Docker does. Podman does not assume a default registry. */
 export function fullImageName(name: string): string {
   if (!/^[a-z\d][\w.:/@-]*$/iu.test(name) || name.includes('//'))
     throw new EngineError('usage', `"${name}" is not the name of an image.`, {
@@ -41,7 +44,7 @@ export function fullImageName(name: string): string {
   return `docker.io/${name.includes('/') ? '' : 'library/'}${name}`;
 }
 
-/** Pulls the image unless the engine has it. @returns also the path of its note */
+/** Pulls the image unless it is already present. The result includes the path of its metadata file. */
 export async function addImage(server: ImageServer, request: ImageRequest): Promise<AddedImage & { note: string }> {
   const { dataDir, signal, version } = request;
   const image = fullImageName(request.image ?? `${IMAGES[server].official}:${version}`);
@@ -77,7 +80,7 @@ export async function addImage(server: ImageServer, request: ImageRequest): Prom
   return { ...added, note };
 }
 
-/** Without registry and tag, as a part of a file's name. */
+/** Strips the registry and tag, for use in a file name. */
 const repositoryOf = (image: string): string => image.replace(/^[^/]*\/|[:@].*/gu, '').replaceAll('/', '-');
 
 function readPostgres(printed: string, image: string, version: string): Omit<PostgresImage, keyof AddedImage> {

@@ -1,4 +1,7 @@
-/** `kit add postgres@16` and `mysql@8.4`: fetched, compared with the pins, unpacked, and put in place by a rename. */
+/**
+ * Implements `kit add postgres@16` and `mysql@8.4`: downloads the packages, verifies the pinned digests, extracts them
+ * and installs them with an atomic rename.
+ */
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -19,20 +22,23 @@ import {
 import { putInPlace } from './put-in-place.ts';
 import { unpackPackage } from './unpack-package.ts';
 
-/** What only compilers and readers of manuals need. */
+/** Development files and documentation are not needed at run time. */
 const UNUSED =
   /^(?:info|include|sbin|man|lib\/(?:pgxs|pkgconfig|cmake|terminfo)|share\/(?:doc|man|info|terminfo))(?:\/|$)|\.a$/u;
 
 export interface AddServerRequest extends FetchContext {
   dataDir: string;
-  /** A channel or a folder; without it an installed conda downloads. */
+  /** A channel URL or a local directory. If unset, an installed conda client downloads the packages. */
   from?: URL | string | undefined;
-  /** A folder that gets a copy of the packages, for laptops without a network. */
+  /** Directory that receives a copy of the packages for offline installation. */
   save?: string | undefined;
   progress(doing: string): void;
 }
 
-/** @param series of MySQL also a major version, for its newest build @throws EngineError `not-found` with what to install in its place */
+/**
+ * Throws EngineError `not-found`, with an alternative to install, if there is no such build.
+ * @param series For MySQL, a major version is also accepted and selects its latest build.
+ */
 export function requirePinnedBuild(server: ServerName, series: string): PinnedBuild {
   const builds = pinnedBuilds(server);
   const build = builds.findLast(({ version }) => version.startsWith(`${series}.`));
@@ -51,7 +57,7 @@ export function requirePinnedBuild(server: ServerName, series: string): PinnedBu
   );
 }
 
-/** Replaces the same series, so that a second call repairs it. */
+/** Replaces an existing installation of the same series, so running it again repairs the installation. */
 export async function addServer(build: PinnedBuild, request: AddServerRequest): Promise<AddedServer> {
   const series = seriesOf(build.name, build.version);
   try {

@@ -1,9 +1,9 @@
 /**
- * Database servers as container images. An engine is used only after a person has named it: it may run on another machine,
- * and restored rows would go there.
+ * Registry of database server images. A container engine is only used after the user selects it explicitly, because it
+ * may run on a remote host that would receive the restored data.
  *
  *     DATA/servers/mariadb-image.json
- *     DATA/servers/postgres-16-postgis-postgis-image.json      one for each major version and repository
+ *     DATA/servers/postgres-16-postgis-postgis-image.json      one per major version and repository
  */
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -13,16 +13,16 @@ import { serversFolder } from './added-servers.ts';
 
 const AddedImage = z.object({
   engine: z.string(),
-  /** For people. Earlier versions stored a short name. */
+  /** Display name. Earlier versions stored a short name. */
   image: z.string(),
-  /** The digest by which it is started, since a tag can move. */
+  /** The image is started by this digest, because tags are mutable. */
   id: z.string(),
-  /** For the engine, not for the container. */
+  /** Environment variables for the container engine, not for the container. */
   variables: z.record(z.string(), z.string()).default({}),
 });
 export type AddedImage = z.infer<typeof AddedImage>;
 
-/** `folder` holds the server's programs, inside the image. */
+/** `folder` is the directory of the server binaries inside the image. */
 const PostgresImage = AddedImage.extend({ major: z.int(), folder: z.string(), extensions: z.array(z.string()) });
 export type PostgresImage = z.infer<typeof PostgresImage>;
 

@@ -1,8 +1,8 @@
 /**
- * Where the servers of `kit add` lie: beside the kits and not in them, so that an import leaves them alone.
+ * Locates the servers installed by `kit add`. They are stored outside the kits, so a kit import does not affect them.
  *
  *     DATA/servers/postgres-16/{bin,lib,share}
- *     DATA/servers/postgres-16/added.json      the version, and the folder that is written into its programs
+ *     DATA/servers/postgres-16/added.json      the version and the prefix embedded in the binaries
  *     DATA/servers/mysql-8.4/…
  */
 import { join } from 'node:path';
@@ -20,13 +20,13 @@ export function serversFolder(dataDir: string): string {
   return join(dataDir, 'servers');
 }
 
-/** Null for a folder that `kit add` did not make. */
+/** Returns null if the directory was not created by `kit add`. */
 export function readAddedServer(folder: string): AddedServer | null {
   const note = AddedNote.safeParse(parseJson(tryReadText(join(folder, ADDED_NOTE)) ?? '')).data;
   return note === undefined ? null : { ...note, folder };
 }
 
-/** Newest first. */
+/** Returns the servers, latest version first. */
 export function listAddedServers(dataDir: string, server: ServerName): AddedServer[] {
   return namesInFolder(serversFolder(dataDir))
     .filter((name) => /^(\w+)-[\d.]+$/u.exec(name)?.[1] === server)

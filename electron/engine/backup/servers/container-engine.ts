@@ -1,4 +1,4 @@
-/** How Docker and Podman are called, so that a container has no network and shares its files with this account. */
+/** Builds the Docker and Podman options for a container that has no network and shares files with the current user. */
 import { basename } from 'node:path';
 import type { ToolRequest } from '../../base/tool/tool.ts';
 import { runSetupProgram } from './run-setup-program.ts';
@@ -12,7 +12,10 @@ const RUN_OPTIONS = [
 const ENGINE_VARIABLE =
   /^(?:DOCKER_(?:HOST|CONFIG)|CONTAINERS_(?:STORAGE_|REGISTRIES_)?CONF|REGISTRY_AUTH_FILE|XDG_(?:CONFIG|DATA)_HOME)$/u;
 
-/** The variables that lead to an engine on this laptop and to its images. A timer does not have them, so they are stored. */
+/**
+ * Returns the environment variables that locate a local engine and its images. They are stored, because scheduled jobs
+ * do not inherit them.
+ */
 export function engineVariablesOf(env: Readonly<Record<string, string | undefined>>): Record<string, string> {
   return Object.fromEntries(
     Object.entries(env).flatMap(([name, value = '']) =>
@@ -22,15 +25,15 @@ export function engineVariablesOf(env: Readonly<Record<string, string | undefine
 }
 
 export interface ContainerSetup {
-  /** Who this account is inside the container. */
+  /** The current user's IDs inside the container. */
   user: { uid: number; gid: number };
-  /** Rootless Docker shows this account as root, and no other user of the container may open its files. */
+  /** Rootless Docker maps the current user to root, and no other container user can open that user's files. */
   isMappedToRoot: boolean;
-  /** For `run`. The container then takes the arguments of `sh`. */
+  /** Options for `run`. The container's own arguments are passed to `sh`. */
   options: string[];
 }
 
-/** @throws EngineError `not-found` when the engine does not answer */
+/** Throws EngineError `not-found` if the engine does not respond. */
 export async function findContainerSetup(
   { engine, id }: { engine: string; id: string },
   request: Pick<ToolRequest, 'env' | 'signal'>,
@@ -39,9 +42,9 @@ export async function findContainerSetup(
   const ask = (...args: string[]): Promise<string> =>
     runSetupProgram([engine, ...args], { ...request, cwd: '/', timeoutMs: ENGINE_MS }, hint);
   const own = { uid: process.getuid?.() ?? 0, gid: process.getgid?.() ?? 0 };
-  // Many systems install Podman under the name docker, and it then calls itself so. Only its help speaks of pods.
+  // Many systems install Podman as `docker`, and it then reports that name. Only its help text mentions pods.
   const isPodman = /\bpods\b/u.test(await ask('--help'));
-  // Not every rootless engine says that it is one, so a container is asked who its root is.
+  // Not every rootless engine identifies itself as rootless, so read the UID map inside a container.
   const map = isPodman || own.uid === 0 ? '' : await ask('run', ...RUN_OPTIONS, id, '-c', 'cat /proc/self/uid_map');
   const isMappedToRoot = Number(/^\s*0\s+(\d+)/mu.exec(map)?.[1]) === own.uid;
   const user = isMappedToRoot ? { uid: 0, gid: 0 } : own;

@@ -1,4 +1,7 @@
-/** An installed micromamba, mamba or conda knows where conda-forge is on this network. It only downloads; it installs nothing. */
+/**
+ * Downloads packages with an installed micromamba, mamba or conda, which is already configured to reach conda-forge.
+ * Nothing is installed.
+ */
 import { basename, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { toolEnvironment } from '../../base/tool/environment.ts';
@@ -11,17 +14,20 @@ export const CONDA_FORGE = ['--override-channels', '--channel', 'conda-forge'];
 
 export interface Conda {
   name: string;
-  /** @returns what it printed */
+  /** Returns stdout. */
   run(words: string[]): Promise<string>;
-  /** @param packages by name or address @returns the folder with them */
+  /** Downloads packages by name or URL, and returns the directory that contains them. */
   download(packages: string[]): Promise<string>;
 }
 
-/** @param work an empty folder @returns null when none is installed */
+/**
+ * Returns null if no conda client is installed.
+ * @param work An empty directory.
+ */
 export function findConda(work: string, context: FetchContext): Conda | null {
   const settings = Object.keys(context.env).filter((name) => /^(?:CONDA|MAMBA|XDG_)/u.test(name));
   const env = toolEnvironment(context.env, settings);
-  // in a shell they are often functions, and these variables name the programs
+  // These commands are often shell functions, and the variables point to the real executables.
   const names = ['micromamba', 'mamba', env['MAMBA_EXE'] ?? '', 'conda', env['CONDA_EXE'] ?? ''];
   const [program] = names.flatMap((name) => findProgramPath(name, env) ?? []);
   if (program === undefined) return null;
@@ -48,7 +54,10 @@ export function findConda(work: string, context: FetchContext): Conda | null {
   return { name: basename(program), run, download };
 }
 
-/** @param work an empty folder @returns the folder with the packages */
+/**
+ * Returns the directory that contains the packages.
+ * @param work An empty directory.
+ */
 export async function downloadByConda(
   build: PinnedBuild,
   work: string,

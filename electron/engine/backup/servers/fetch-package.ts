@@ -1,4 +1,4 @@
-/** One pinned package from a folder or an address. Neither is trusted: only the digest decides. */
+/** Fetches one pinned package from a directory or URL. Neither source is trusted, so the digest is always verified. */
 import { createHash } from 'node:crypto';
 import { createReadStream, globSync, mkdirSync } from 'node:fs';
 import http, { type IncomingMessage } from 'node:http';
@@ -15,14 +15,14 @@ const SILENCE_MS = 30_000;
 const MOST_REDIRECTS = 5;
 
 export interface FetchContext {
-  /** Names the proxies. */
+  /** Provides the proxy settings. */
   env: Readonly<Record<string, string | undefined>>;
   signal: AbortSignal;
-  /** What the address must be, for one that does not answer; default: a channel of conda. */
+  /** Hint about the expected URL, shown if the download fails. Defaults to a hint about conda channels. */
   addressHint?: string;
 }
 
-/** @throws EngineError `not-found` when it cannot be had, `refused` when its bytes are not the pinned ones */
+/** Throws EngineError `not-found` if the package is unavailable, or `refused` if its digest does not match. */
 export async function fetchPackage(from: URL | string, pinned: PinnedPackage, context: FetchContext): Promise<Buffer> {
   const bytes =
     from instanceof URL
@@ -34,13 +34,13 @@ export async function fetchPackage(from: URL | string, pinned: PinnedPackage, co
   });
 }
 
-/** Into a folder from which another laptop can fetch it. */
+/** Saves the package to a directory that another laptop can install from. */
 export function savePackage(folder: string, { path }: PinnedPackage, bytes: Buffer): void {
   mkdirSync(dirname(join(folder, path)), { recursive: true });
   writeFileDurably(join(folder, path), bytes, 0o644);
 }
 
-/** Laid out as a channel, side by side, or as a package cache has them. */
+/** Supports a channel layout, a flat directory and a package cache layout. */
 function findInFolder(folder: string, { path }: PinnedPackage): string {
   const name = basename(path);
   const found = [path, name].find((one) => isFile(join(folder, one))) ?? globSync(`**/${name}`, { cwd: folder })[0];
@@ -57,7 +57,7 @@ async function download(channel: URL, { path, size }: PinnedPackage, context: Fe
     return await readAtMost(await open(address, context, MOST_REDIRECTS), size);
   } catch (thrown) {
     context.signal.throwIfAborted();
-    // only the host is named: the address of a private mirror can hold a token
+    // Report only the host, because the URL of a private mirror can contain a token.
     const why = errorMessage(thrown) || errorCode(thrown);
     throw new EngineError('not-found', `${path} could not be fetched from ${channel.host}: ${why}.`, {
       hint: /certificate/iu.test(why)
@@ -81,7 +81,7 @@ async function open(address: URL, context: FetchContext, redirects: number): Pro
   return open(new URL(location, address), context, redirects - 1);
 }
 
-/** Stops soon after `size`, so that an endless answer fails by its digest and not by memory. */
+/** Stops shortly after `size` bytes, so an endless response fails the digest check instead of exhausting memory. */
 async function readAtMost(stream: Readable, size: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let read = 0;

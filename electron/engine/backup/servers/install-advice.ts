@@ -1,4 +1,4 @@
-/** What to type on this laptop to get a database server that it lacks. */
+/** Platform-specific instructions for installing a missing database server. */
 import { tryReadText } from '../../base/files/file-access.ts';
 import { pinnedBuilds, seriesOf } from './pinned-builds.ts';
 
@@ -14,7 +14,10 @@ function systemFamily(): SystemFamily {
   return /^ID(?:_LIKE)?=.*(?:fedora|rhel)/mu.test(release) ? 'redhat' : 'other';
 }
 
-/** @param major without it any version will do @param fit a dump also goes into a newer server; a copy of a server's files does not */
+/**
+ * @param major The required version. If omitted, any version is accepted.
+ * @param fit A dump also restores into a newer server, but a physical backup needs the exact version.
+ */
 export function postgresAdvice(major?: number, fit: 'exact' | 'or-newer' = 'exact'): string {
   const builds = pinnedBuilds('postgres');
   const build =
@@ -36,7 +39,7 @@ export function installPostgresAdvice(major: number): string {
   }[systemFamily()];
 }
 
-/** @returns null where no build of this series can be added */
+/** Returns null if no build of this series is available. */
 export function mySqlAdvice(series: string): string | null {
   const isPinned = pinnedBuilds('mysql').some(({ version }) => seriesOf('mysql', version) === series);
   return isPinned ? `Run \`blackstart kit add mysql@${series}\` while there is a network.` : null;
@@ -60,7 +63,7 @@ export function mongoDbAdvice(): string {
   return `Run \`micromamba create -p ~/mongodb -c conda-forge mongodb mongo-tools\` and put ~/mongodb/bin on the PATH, or install MongoDB's package mongodb-org.${containerAdvice('mongodb@8.0')}`;
 }
 
-/** A sentence to append, with its leading space; nothing where containers are not used. */
+/** Returns a sentence with a leading space, or an empty string on platforms without container support. */
 export function postgresImageAdvice(major: number): string {
   return process.platform === 'linux'
     ? ` To restore in the image of your own server, run \`blackstart kit add postgres@${major} --container docker --image IMAGE\`.`

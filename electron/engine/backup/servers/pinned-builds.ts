@@ -1,4 +1,7 @@
-/** The builds of servers that can be added: conda-forge's, each package pinned. `scripts/pin-servers.mjs` makes the tables. */
+/**
+ * The installable server builds from conda-forge, with every package pinned. `scripts/pin-servers.mjs` generates the
+ * tables.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import mysql from './mysql-packages.json' with { type: 'json' };
@@ -8,11 +11,11 @@ export type ServerName = 'postgres' | 'mysql';
 
 interface PinnedServer {
   title: string;
-  /** The package whose version is that of the server. */
+  /** The package that determines the server version. */
   main: string;
-  /** The part of a version that a person names. */
+  /** Matches the part of the version that the user specifies. */
   series: RegExp;
-  /** `bin` goes on the PATH of runbooks, where the openssl of a library's package must not hide the system's. */
+  /** `bin` is added to the PATH of runbooks, so a dependency's openssl binary must not shadow the system one. */
   isProgram(packageName: string, path: string): boolean;
   table: Record<string, string[]>;
 }
@@ -36,12 +39,12 @@ export const SERVERS: Readonly<Record<ServerName, PinnedServer>> = {
 
 export const SERVER_NAMES: readonly ServerName[] = ['postgres', 'mysql'];
 
-/** "16" of PostgreSQL 16.4, "8.4" of MySQL 8.4.2. */
+/** Returns "16" for PostgreSQL 16.4 and "8.4" for MySQL 8.4.2. */
 export const seriesOf = (server: ServerName, version: string): string =>
   SERVERS[server].series.exec(version)?.[0] ?? '';
 
 export interface PinnedPackage {
-  /** Below the address of the channel: `linux-64/libpq-16.14-h3c8a8f5_0.conda`. */
+  /** Path relative to the channel URL, such as `linux-64/libpq-16.14-h3c8a8f5_0.conda`. */
   path: string;
   size: number;
   sha256: string;
@@ -54,7 +57,7 @@ export interface PinnedBuild {
   packages: readonly PinnedPackage[];
 }
 
-/** Oldest first; none for a platform that the table does not have. */
+/** Returns the builds, oldest first. The list is empty on an unsupported platform. */
 export function pinnedBuilds(server: ServerName): PinnedBuild[] {
   const { main, table } = SERVERS[server];
   const rows = (table[`${process.platform}-${process.arch}`] ?? []).map((row) => {
@@ -72,7 +75,7 @@ export function pinnedBuilds(server: ServerName): PinnedBuild[] {
     });
 }
 
-/** The builds of which a kit has every package, as `kit add --save KIT/servers` leaves them. */
+/** Returns the builds whose packages are all in the kit, as saved by `kit add --save KIT/servers`. */
 export function listBuildsIn(kit: string): PinnedBuild[] {
   return SERVER_NAMES.flatMap(pinnedBuilds).filter(({ packages }) =>
     packages.every(({ path }) => existsSync(join(kit, 'servers', path))),

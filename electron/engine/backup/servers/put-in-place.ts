@@ -1,10 +1,13 @@
-/** A folder of programs that is whole or absent, also after a power cut. */
+/** Installs a directory atomically, so it is either complete or absent, even after a power failure. */
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createPrivateFolder, renamePatiently, syncFolder, toDiskError } from '../../base/files/durable-file.ts';
 import { createTemporaryFolder, removeAfter, removeLeftoverFolders } from '../../base/tool/temporary-folder.ts';
 
-/** @param fill writes and syncs the files below `into`, and may use `work`; when it throws, nothing has changed */
+/**
+ * @param fill Writes and fsyncs the files in `into`, and can use `work` for temporary files. If it throws, nothing is
+ * changed.
+ */
 export async function putInPlace(folder: string, fill: (into: string, work: string) => Promise<void>): Promise<void> {
   const parent = dirname(folder);
   try {

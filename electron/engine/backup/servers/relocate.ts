@@ -1,4 +1,7 @@
-/** conda's programs hold the folder that they lie in: a long placeholder in the package, which an installation overwrites. */
+/**
+ * conda binaries embed their install prefix. Packages contain a long placeholder, which is overwritten during
+ * installation.
+ */
 import {
   chmodSync,
   copyFileSync,
@@ -16,7 +19,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { AddedServer } from './added-servers.ts';
 
-/** In place. Each C string keeps its length, so that nothing behind it moves. */
+/** Modifies the buffer in place. Each C string keeps its length, so no offsets change. */
 export function replacePlaceholder(program: Buffer, placeholder: string, prefix: string): void {
   if (Buffer.byteLength(prefix) > placeholder.length)
     throw new EngineError('refused', `The path ${prefix} is too long for the server's programs.`, {
@@ -25,7 +28,7 @@ export function replacePlaceholder(program: Buffer, placeholder: string, prefix:
   replaceInStrings(program, placeholder, prefix);
 }
 
-/** A shorter string is filled up with NULs; a longer one takes those that an earlier call left. */
+/** A shorter string is padded with NULs. A longer one uses the padding from an earlier call. */
 function replaceInStrings(program: Buffer, from: string, to: string): void {
   for (let at = program.indexOf(from); at >= 0; at = program.indexOf(from, at)) {
     const end = program.indexOf(0, at);
@@ -36,9 +39,9 @@ function replaceInStrings(program: Buffer, from: string, to: string): void {
 }
 
 /**
- * The same server in another folder, open to every account.
- * @param target shorter than the placeholder was, whose room is still there
- * @param programs those that have to know the new folder
+ * Mirrors the server into another directory that all users can read.
+ * @param target Must be shorter than the original placeholder, whose space is reused.
+ * @param programs The binaries that need the new prefix.
  */
 export function mirrorServer({ folder, prefix }: AddedServer, target: string, programs: readonly string[]): void {
   mirrorFolder(folder, target);
@@ -46,7 +49,7 @@ export function mirrorServer({ folder, prefix }: AddedServer, target: string, pr
     const path = join(target, 'bin', name);
     const program = readFileSync(path);
     replaceInStrings(program, prefix, target);
-    rmSync(path); // it may be a hard link to the original
+    rmSync(path); // It may be a hard link to the original.
     writeFileSync(path, program);
     chmodSync(path, 0o755);
   }

@@ -1,4 +1,4 @@
-/** A package manager or a container engine, called to get a server ready. */
+/** Runs a package manager or container engine during server setup. */
 import { basename } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { runQuietly } from '../../base/tool/run-quietly.ts';
@@ -6,7 +6,7 @@ import type { ToolRequest } from '../../base/tool/tool.ts';
 
 const DOWNLOAD_MS = 30 * 60_000;
 
-/** @returns what it printed @throws EngineError `not-found` with its last words and `hint` */
+/** Returns stdout. On failure, throws EngineError `not-found` with the last error output and `hint`. */
 export async function runSetupProgram(
   argv: readonly [string, ...string[]],
   request: Pick<ToolRequest, 'cwd' | 'env' | 'signal' | 'timeoutMs'>,

@@ -1,4 +1,7 @@
-/** A `.conda` package is a zip of two tar archives in zstd: `info-…` says which files hold the placeholder, `pkg-…` has the files. */
+/**
+ * A `.conda` package is a zip of two zstd tar archives. `info-…` lists the files that contain the placeholder, and
+ * `pkg-…` contains the files.
+ */
 import { buffer } from 'node:stream/consumers';
 import { zstdDecompressSync } from 'node:zlib';
 import { extract, type Header } from 'tar-stream';
@@ -15,12 +18,12 @@ const PackagePaths = z.object({
 
 export interface UnpackTarget {
   into: string;
-  /** Where the files will lie when they are used. */
+  /** The final installation path. */
   prefix: string;
   isWanted(path: string): boolean;
 }
 
-/** @param bytes of a package whose digest is the pinned one: its paths are trusted as its programs are */
+/** @param bytes A package that matches its pinned digest. Its paths are trusted, just like its binaries. */
 export async function unpackPackage(bytes: Buffer, target: UnpackTarget): Promise<void> {
   const list = (await readPart(bytes, 'info-')).find(({ header }) => header.name === 'info/paths.json');
   const { paths } = PackagePaths.parse(JSON.parse(list?.content.toString() ?? 'null'));

@@ -2,7 +2,10 @@ import { chmodSync, copyFileSync, mkdirSync, rmSync, symlinkSync, writeFileSync 
 import { dirname, join } from 'node:path';
 import type { Header } from 'tar-stream';
 
-/** One file or link of an archive whose digest was checked, so that its paths can be trusted. */
+/**
+ * Writes one file or link from an archive. The archive's digest must already be verified, because its paths are
+ * trusted.
+ */
 export function writeMember(
   into: string,
   { name, type, linkname, mode }: Pick<Header, 'name' | 'type' | 'linkname' | 'mode'>,
@@ -10,10 +13,10 @@ export function writeMember(
 ): void {
   const path = join(into, name);
   mkdirSync(dirname(path), { recursive: true });
-  rmSync(path, { force: true }); // two packages may bring the same file
+  rmSync(path, { force: true }); // Two packages can contain the same file.
   if (type === 'symlink') return symlinkSync(linkname, path);
   if (type === 'link') copyFileSync(join(into, linkname), path);
   else writeFileSync(path, content, { flush: true });
-  // whatever the umask: under root, the server's account reads them
+  // Ignore the umask. When Blackstart runs as root, the server's account must be able to read these files.
   chmodSync(path, (mode & 0o100) === 0 ? 0o644 : 0o755);
 }

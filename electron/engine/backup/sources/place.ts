@@ -1,33 +1,33 @@
-/** Where backups lie, on this laptop or in an object store: the files that an address means, and their first bytes. */
+/** Abstracts a local or remote backup location: lists the files at an address and reads their first bytes. */
 export interface PlacedFile {
-  /** Its whole path or address, with slashes. */
+  /** Full path or URL, with forward slashes. */
   at: string;
   size: number;
   mtimeMs: number;
-  /** Of a folder that stands in the list because its files could not be listed. */
+  /** Set for a directory that is included because its files could not be listed. */
   closed?: 'unreadable' | 'too-deep';
 }
 
-/** How a runbook's check reads its address: a link is a file too, and in an object store the address is the beginning of keys. */
+/** How a runbook check interprets its address: symlinks count as files, and an object store address is a key prefix. */
 export interface CheckScope {
-  /** Levels of folders that are listed. */
+  /** Number of directory levels to list. */
   depth: number;
 }
 
 export interface Place {
   isLocal: boolean;
-  /** An object store has keys, and no folders. */
+  /** True for an object store, which has keys instead of directories. */
   isStore?: boolean;
   list(at: string, scope?: CheckScope): Promise<PlacedFile[]>;
-  /** Paths of what lies beside one file. */
+  /** Returns the paths of a file's siblings. */
   neighbours(at: string): Promise<string[]>;
-  /** The links in a folder that lead nowhere. Only a file system has links. */
+  /** Returns the dangling symlinks in a directory. Only implemented for file systems. */
   danglingLinks?(folder: string): { name: string; target: string }[];
-  /** At least the first `bytes`, into a private file. */
+  /** Copies at least the first `bytes` bytes to a private file. */
   copyBeginning(at: string, bytes: number, to: string): Promise<void>;
 }
 
-/** Enough for YEAR/MONTH/DAY/DATABASE/FILE. */
+/** Deep enough for YEAR/MONTH/DAY/DATABASE/FILE. */
 export const DEEPEST = 5;
 export const NO_BACKUPS =
   /^(?:\..*|@eaDir|#recycle|#snapshot|lost\+found|\$RECYCLE\.BIN|System Volume Information|node_modules)$/u;

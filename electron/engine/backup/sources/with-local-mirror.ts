@@ -1,4 +1,7 @@
-/** A repository of PostgreSQL's backups in an object store: what the level needs is fetched, then judged as if it lay here. */
+/**
+ * Tests a PostgreSQL backup repository in an object store. Downloads the files that the requested level needs, and
+ * treats them as a local repository.
+ */
 import { chmodSync, chownSync, mkdirSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, posix, sep } from 'node:path';
@@ -25,9 +28,11 @@ import type { Reading } from '../core/reading.ts';
 type WorkHere<T> = (spec: BackupSpec, context: BackupContext) => Promise<T | Verdict>;
 
 interface Mirroring<T> {
-  /** The keys that are enough up to the level `listed`. Of the others, only the names are needed then. */
+  /**
+   * Matches the keys that must be downloaded for levels up to `listed`. For all other keys, only the names are needed.
+   */
   index: RegExp;
-  /** Gets the facts of the transfer. Its texts name the address, not the temporary folder. */
+  /** Receives the transfer facts. Its messages refer to the original address, not the temporary directory. */
   reading?: Reading;
   work: WorkHere<T>;
 }
@@ -62,7 +67,7 @@ async function mirror<T>(
       { ...place, ...nothingProven(spec), level: 'seen', archive: found.archived.tier },
     );
   const shallow = PROOF_LEVELS.indexOf(spec.level) <= PROOF_LEVELS.indexOf('listed');
-  // `rpo` counts from the last commit, which is in the newest WAL.
+  // `rpo` is measured from the last commit, which is in the latest WAL segment.
   const segmentIn = (key: string): string => segmentOf(posix.basename(key)) ?? '';
   const newestWal = [
     ...Map.groupBy(
@@ -100,7 +105,10 @@ async function mirror<T>(
   });
 }
 
-/** Root runs PostgreSQL's programs under another account, which may not enter our scratch folders. It gets a copy of a repository there. */
+/**
+ * Under root, the PostgreSQL tools run as another account that cannot access Blackstart's temporary directories. A
+ * repository in such a directory is copied for that account.
+ */
 export function withReadableRepository<T>(
   spec: BackupSpec,
   context: BackupContext,
@@ -117,7 +125,7 @@ export function withReadableRepository<T>(
   });
 }
 
-/** An empty folder that only we and PostgreSQL's account can enter. */
+/** Provides an empty directory that only the current user and the PostgreSQL account can access. */
 function withServersFolder<T>(context: BackupContext, work: (folder: string) => Promise<T>): Promise<T> {
   const account = serverAccount();
   return removeAfter(createTemporaryFolder(account === null ? context.scratchDir : tmpdir()), (folder) => {

@@ -1,4 +1,4 @@
-/** The folder of one server, as Barman and barman-cloud lay it out: backups in base/, and WAL in wals/. */
+/** Reads a server directory in the layout of Barman and barman-cloud: backups in base/, WAL in wals/. */
 import { basename, join } from 'node:path';
 import { isFolder, listFiles, namesInFolder, tryReadText } from '../../../base/files/file-access.ts';
 import { segmentOf } from '../../contents/postgres-files/wal-names.ts';
@@ -7,18 +7,18 @@ import { type DataPiece, findTarPieces } from '../postgres-files/data-files.ts';
 export interface BarmanBackup {
   id: string;
   folder: string;
-  /** As Barman says it: DONE, FAILED, STARTED and others. Empty when backup.info is missing or damaged. */
+  /** Barman status, such as DONE, FAILED or STARTED. Empty if backup.info is missing or corrupt. */
   status: string;
   endedMs: number;
   size: number;
-  /** Of PostgreSQL; null where backup.info does not say. */
+  /** PostgreSQL major version, or null if backup.info does not include it. */
   major: number | null;
   wal: { first: string; last: string };
 }
 
 const ID = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)$/u;
 
-/** Later versions of Barman keep this file in meta/. */
+/** Newer Barman versions store backup.info in meta/. */
 export function infoFilesOf(server: string, id: string): string[] {
   return [`${server}/meta/${id}-backup.info`, `${server}/base/${id}/backup.info`];
 }
@@ -28,7 +28,7 @@ export const listBackupIds = (server: string): string[] =>
     .filter((name) => ID.test(name))
     .toSorted();
 
-/** The newest first. */
+/** Returns the backups, latest first. */
 export function listBackups(server: string): BarmanBackup[] {
   return listBackupIds(server)
     .toReversed()
@@ -51,7 +51,10 @@ export function listBackups(server: string): BarmanBackup[] {
     });
 }
 
-/** barman-cloud leaves tar archives in the folder itself; Barman has data/ with files or archives, and a folder for each tablespace. */
+/**
+ * barman-cloud stores tar archives directly in the backup directory. Barman uses data/ (plain files or archives) and
+ * one directory per tablespace.
+ */
 export function findPieces({ folder }: BarmanBackup): DataPiece[] {
   const data = join(folder, 'data');
   if (!isFolder(data)) return findTarPieces(folder);
@@ -65,10 +68,10 @@ export function findPieces({ folder }: BarmanBackup): DataPiece[] {
 }
 
 export interface BarmanWal {
-  /** Paths of segments and of histories of timelines, by the names that PostgreSQL asks for. */
+  /** Paths of the WAL segments and timeline history files, keyed by the name that PostgreSQL requests. */
   files: Map<string, string>;
   segments: string[];
-  /** That is there, or that Barman's own list names. */
+  /** The latest segment that exists on disk or is listed in xlog.db. */
   newest: string | null;
 }
 

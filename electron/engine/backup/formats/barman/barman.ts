@@ -1,4 +1,7 @@
-/** `barman`: the backups of one server by Barman or barman-cloud, recovered to the end of their archive. Barman is not needed. */
+/**
+ * The `barman` format: Barman or barman-cloud backups of one server, recovered to the end of the WAL archive. It does
+ * not require Barman.
+ */
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pluralize } from '../../../../contract/wording.ts';
@@ -77,7 +80,7 @@ export const barman: RepositoryFormat = {
   },
 };
 
-/** The states of a backup that is still being taken. */
+/** Statuses of a backup that is still in progress. */
 const UNDER_WAY = new Set(['EMPTY', 'STARTED', 'SYNCING']);
 
 interface BarmanTask extends ReadTask {
@@ -132,7 +135,7 @@ async function readServer(given: ReadTask): Promise<Verdict | null> {
   return null;
 }
 
-/** @returns as `replayArchive`; null when the archive was not replayed to its end */
+/** Returns the result of `replayArchive`, or null if the archive was not replayed to the end. */
 async function readLevels(task: BarmanTask): Promise<number | null> {
   const { spec, context, reading, backup, wal, isNewest } = task;
   const fault = findCatalogFault(task);
@@ -170,7 +173,7 @@ async function verifyFiles({ context, reading, backup, wal }: BarmanTask): Promi
   const manifest = join(backup.folder, 'data', 'backup_manifest');
   try {
     const found = await inspectDataFiles(findPieces(backup), isFile(manifest) ? manifest : null, context);
-    // A restore reads them anyway.
+    // A restore reads the WAL files anyway.
     if (!reading.wants('restored')) await readWal(wal, neededWal(wal, backup), context);
     reading.set('intact', found.intact);
     return found;
@@ -210,7 +213,10 @@ async function searchNewestSegments({ context, backup, wal }: BarmanTask): Promi
 const neededWal = ({ files }: BarmanWal, { wal }: BarmanBackup): string[] =>
   [...files.keys()].filter((name) => name.endsWith('.history') || name >= wal.first);
 
-/** The server's account may not be allowed to read the archive itself. @returns the command that fetches one of them */
+/**
+ * Copies the WAL files, because the server's account may not have read access to the archive. Returns the command that
+ * fetches one file.
+ */
 async function unpackWal(
   wal: BarmanWal,
   names: readonly string[],
@@ -223,7 +229,10 @@ async function unpackWal(
   return fetchFromFolder(folder);
 }
 
-/** @param into where they are unpacked to, if anywhere @throws RestoreFailed */
+/**
+ * Throws RestoreFailed if a WAL file is corrupt.
+ * @param into Optional directory for the decompressed files.
+ */
 async function readWal(wal: BarmanWal, names: readonly string[], context: BackupContext, into?: string): Promise<void> {
   for (const [index, name] of names.entries()) {
     context.progress('reading the write-ahead log', index, names.length, 'items');
@@ -241,7 +250,8 @@ async function readWal(wal: BarmanWal, names: readonly string[], context: Backup
     );
     if ('fault' in read) throw new RestoreFailed(read.detail, read.fault);
     if (head[0] === undefined) throw new RestoreFailed(`the WAL file ${name} is empty`);
-    // The second byte of every version's mark is 0xD0 or 0xD1; zeros are damage, which the recovery finds.
+    // The second byte of the WAL magic number is 0xD0 or 0xD1 in every version. Zeros mean corruption, which recovery
+    // detects.
     if (!name.endsWith('.history') && ![0xd0, 0xd1, 0].includes(head[0][1] ?? 0))
       throw new InconclusiveError(
         'unreadable-wal',

@@ -1,4 +1,4 @@
-/** `borg`: a repository of Borg 1 on this laptop, listed, checked and restored by Borg itself. */
+/** The `borg` format: a local Borg 1 repository. Listing, checking and restoring are delegated to Borg. */
 import { writeFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 import { z } from 'zod';
@@ -26,7 +26,7 @@ import { type BackupSpec, nothingProven } from '../../core/spec.ts';
 import type { Verdict } from '../../core/outcome.ts';
 
 const MARK = /\/(?:integrity|hints)\.\d+$/u;
-/** The list of archives is written last, before the segments that commit it. */
+/** Borg writes the archive list last, just before the commit segments. */
 const LAST_SEGMENTS = 3;
 const Archives = z.object({ archives: z.array(z.object({ name: z.string(), start: z.string() })) });
 
@@ -94,7 +94,7 @@ async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: Snaps
 async function listArchives(run: BorgRunner, shadow: string): Promise<RepositoryCopy[]> {
   const indexed = lastTransaction(shadow);
   const { archives } = Archives.parse(JSON.parse(await run(['list', '--json'])));
-  // Without its last segments, Borg goes back to an earlier state and says nothing.
+  // If the last segments are missing, Borg silently rolls back to an earlier state.
   if (lastTransaction(shadow) < indexed)
     throw new FaultError('it is cut off: the last segments that its index names are missing or incomplete', 'cut-off');
   return archives.map(({ name, start }) => ({
@@ -105,7 +105,10 @@ async function listArchives(run: BorgRunner, shadow: string): Promise<Repository
   }));
 }
 
-/** Devices and pipes are left out, and so are flags, ACLs and attributes, with which a file could refuse to be removed. */
+/**
+ * Skips devices and FIFOs. Also skips flags, ACLs and extended attributes, which could make a file impossible to
+ * delete.
+ */
 async function openArchive(run: BorgRunner, archive: string, home: string): Promise<OpenedSnapshot> {
   const listed = await run(['list', '--format', '{type} {size} {health} {path}{NUL}', archive]);
   const [links, specials] = [new Set<string>(), new Array<string>()];

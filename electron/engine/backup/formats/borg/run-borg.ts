@@ -1,4 +1,4 @@
-/** Runs Borg with a home of its own, and says whose fault an error is. */
+/** Runs Borg with an isolated home directory and classifies its errors. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
@@ -13,23 +13,30 @@ import { capitalize } from '../../../../contract/wording.ts';
 import { isBorgPaperKey, openBorgKey } from '../../../escrow/key/borg-key.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
-/** The list of some million files. */
+/** Large enough for a listing of several million files. */
 const MOST_LISTED_BYTES = 400 * 1024 * 1024;
 const DAMAGE =
   /integrity ?error|checksum mismatch|mismatch|not found in repository|missing|no manifest|not a valid repository|valid configuration|problems found|errors found|check needed|inconsisten|FileNotFoundError|corrupt/iu;
 
 export interface BorgRunner {
-  /** @returns what it prints @throws FaultError, InconclusiveError */
+  /** Returns stdout. Throws FaultError or InconclusiveError if Borg fails. */
   (words: readonly string[], host?: BackupContext, cwd?: string): Promise<string>;
   passOver(archive: string): FilePass;
-  /** Lets Borg read a secret that is a paper key. It takes the place of a key in the repository, so that the paper is what is tried. */
+  /**
+   * Imports the secret if it is a Borg paper key. It overrides any key in the repository, so the test uses the printed
+   * key.
+   */
   importPaperKey(): Promise<void>;
 }
 
-/** Borg replaces {now} and the like in the names that it is given. */
+/** Escapes braces, because Borg expands placeholders such as {now} in its arguments. */
 export const withoutPlaceholders = (text: string): string => text.replace(/[{}]/gu, '$&$&');
 
-/** The secret is the passphrase, or the key, exported or from paper; then NAME_passphrase is its passphrase. @param hidden a private folder */
+/**
+ * The secret is either the passphrase or the key (exported or printed). The passphrase of a key is read from
+ * NAME_passphrase.
+ * @param hidden A private directory.
+ */
 export function borgRunner(repository: string, home: string, hidden: string, context: BackupContext): BorgRunner {
   const program = findProgramPath('borg', context.env);
   if (program === null)
@@ -81,7 +88,10 @@ export function borgRunner(repository: string, home: string, hidden: string, con
   return Object.assign(run, { passOver, importPaperKey });
 }
 
-/** What a person types when `borg key import --paper` asks: the lines without their numbers. Null for any other secret. */
+/**
+ * Returns the input for the prompts of `borg key import --paper`: the key lines without their numbers. Returns null if
+ * the secret is not a paper key.
+ */
 function paperKeyAnswers(secret: Buffer): string | null {
   if (!isBorgPaperKey(secret)) return null;
   const key = openBorgKey(secret);
@@ -89,7 +99,7 @@ function paperKeyAnswers(secret: Buffer): string | null {
   return key.secret.toString('latin1').replace(/^BORG.*\n|^ *\w+: /gmu, '');
 }
 
-/** It names no file: the names of files may be data. */
+/** The error never includes file names, because they may be sensitive. */
 function errorOfBorg(
   text: string,
   key: { name: string; hasPassphrase: boolean; isKey: boolean },

@@ -1,6 +1,6 @@
 /**
- * Borg writes into a repository also when it only reads: a lock, its settings during a check, a new index after a crash. So it
- * gets a folder of our own, with copies of the small files and links to the segments.
+ * Borg writes to a repository even during read operations: a lock, its config during a check, and a new index after a
+ * crash. It therefore runs on a shadow directory with copies of the small files and symlinks to the segments.
  */
 import { mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { chmod, copyFile } from 'node:fs/promises';
@@ -11,7 +11,7 @@ const COPIED = /^(?:README|config|nonce|(?:index|hints|integrity)\.\d+)$/u;
 
 export async function makeShadowRepository(source: string, shadow: string): Promise<void> {
   mkdirSync(join(shadow, 'data'), { recursive: true, mode: 0o700 });
-  // The index first: a backup that runs meanwhile only adds segments.
+  // Copy the index first, because a concurrent backup only adds segments.
   for (const name of readdirSync(source).filter((one) => COPIED.test(one))) {
     await copyFile(join(source, name), join(shadow, name));
     await chmod(join(shadow, name), 0o600);
@@ -24,7 +24,7 @@ export async function makeShadowRepository(source: string, shadow: string): Prom
   }
 }
 
-/** The number of the last transaction that the index knows, or -1. */
+/** Returns the last transaction ID in the index, or -1 if there is no index. */
 export function lastTransaction(repository: string): number {
   return Math.max(-1, ...readdirSync(repository).map((name) => Number(/^index\.(\d+)$/u.exec(name)?.[1] ?? -1)));
 }

@@ -1,4 +1,7 @@
-/** The backup sets of Duplicity, by the names of their files. Duplicity itself passes over a broken set, and restores an older one. */
+/**
+ * Derives Duplicity backup sets from file names. This is needed because Duplicity skips a broken set and restores an
+ * older one.
+ */
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { namesInFolder } from '../../../base/files/file-access.ts';
@@ -12,19 +15,19 @@ const FILE_NAME = new RegExp(
 );
 
 export interface BackupSet {
-  /** When it was made: 20261001T020000Z */
+  /** Creation timestamp, such as 20261001T020000Z. */
   name: string;
-  /** The set that an increment builds on. */
+  /** Parent set of an incremental backup. */
   from: string | undefined;
   manifest: string | undefined;
-  /** Names of files, by their numbers. */
+  /** File names, keyed by volume number. */
   volumes: Map<number, string>;
   size: number;
 }
 
 export function findBackupSets(folder: string): BackupSet[] {
   const sets = new Map<string, BackupSet>();
-  // The name of the manifest says what a set builds on. A volume that says otherwise is not of that set.
+  // The manifest name determines the parent set. A volume with a different parent does not belong to the set.
   const manifestsFirst = namesInFolder(folder).toSorted(
     (a, b) => Number(b.includes('.manifest')) - Number(a.includes('.manifest')),
   );
@@ -41,7 +44,7 @@ export function findBackupSets(folder: string): BackupSet[] {
   return [...sets.values()];
 }
 
-/** Of the files of a chain in any place. The newest set first. */
+/** Returns the sets in a local or remote file listing, latest first. */
 export function findManifests(
   files: readonly PlacedFile[],
 ): { name: string; manifest?: PlacedFile | undefined; size?: number; madeMs?: number }[] {
@@ -60,7 +63,9 @@ export function findManifests(
 export const timeOfSet = ({ name }: Pick<BackupSet, 'name'>): number =>
   Date.parse(name.replace(/^(\d{4})(\d\d)(\d\dT\d\d)(\d\d)/u, '$1-$2-$3:$4:'));
 
-/** From the named set back to its full backup. @throws FaultError when one of them is missing or not whole */
+/**
+ * Returns the chain from the named set back to its full backup. Throws FaultError if a set is missing or incomplete.
+ */
 export function chainOf(name: string, sets: readonly BackupSet[]): (BackupSet & { manifest: string })[] {
   const set = sets.find((one) => one.name === name);
   if (set === undefined) throw new FaultError(`its chain is broken: the set ${name} is missing`, 'cut-off');

@@ -1,4 +1,7 @@
-/** `duplicity`: a full backup with its increments in a folder of this laptop, restored by Duplicity itself. */
+/**
+ * The `duplicity` format: a full backup and its incrementals in a local directory. The restore is delegated to
+ * Duplicity.
+ */
 import { mkdirSync, readdirSync, renameSync, statSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { isFile, tryReadText } from '../../../base/files/file-access.ts';
@@ -31,7 +34,8 @@ export const duplicity: RepositoryFormat = {
     members: /\/duplicity-[^/]+$/u,
     likeness(names, path) {
       if (names.some((name) => /\.difftar|\.(?:manifest|sigtar)\.gpg$/u.test(name))) return 'sure';
-      // Its cache has decrypted manifests and no volumes. Only the path tells it from a plain chain that has lost its volumes.
+      // Duplicity's cache has decrypted manifests and no volumes. Only the path distinguishes it from an unencrypted
+      // chain whose volumes are missing.
       if (
         /\/\.?cache\/(?:duplicity|deja-dup)\/[^/]+\/$/u.test(path) ||
         !names.some((name) => /\.(?:manifest|sigtar)/u.test(name))
@@ -96,12 +100,12 @@ function openChain(folder: string, chain: Chain, context: BackupContext): Opened
     size: chain.reduce((sum, { size }) => sum + size, 0),
     restore: (target, guarded) =>
       removeAfter(createTemporaryFolder(context.scratchDir), async (home) => {
-        // Duplicity sees only this chain, so it can take no other, and write nothing beside it.
+        // Expose only this chain, so Duplicity cannot select another one or write to the backup directory.
         mkdirSync(join(home, 'chain'));
         for (const file of files) symlinkSync(join(folder, file), join(home, 'chain', file));
         const cache = join(home, 'cache', 'chain');
         await restoreChain(home, passphrase?.bytes(), guarded).catch((thrown: unknown) => {
-          // Where a file reaches into a missing volume, Duplicity stops without saying why.
+          // If a file spans a missing volume, Duplicity exits without an error message.
           if (thrown instanceof InconclusiveError && thrown.reason === 'unsupported')
             for (const set of chain) compareWithManifest(set, cache);
           throw thrown;
@@ -134,12 +138,12 @@ async function restoreChain(home: string, passphrase: Uint8Array | undefined, co
       'files',
     ],
     cwd: home,
-    // Duplicity takes a passphrase only from a terminal or from its environment.
+    // Duplicity only reads a passphrase from a terminal or the environment.
     env: { HOME: home, GNUPGHOME: home, LC_ALL: 'C.UTF-8', PASSPHRASE: Buffer.from(passphrase ?? []).toString('utf8') },
   });
   const text = `${stderr.text}\n${stdout.text}`;
   if (saysDiskFull(text)) throw diskFull();
-  // After these it goes on without the file, and ends with 0.
+  // After these errors, Duplicity skips the file and still exits with 0.
   if (/^Error '.*' patching /mu.test(text)) throw new FaultError('it is damaged: an increment does not fit its file');
   if (ok) return;
   if (/Bad session key/iu.test(text)) throw new FaultError('the passphrase does not open it', 'wrong-key');
@@ -157,7 +161,10 @@ async function restoreChain(home: string, passphrase: Uint8Array | undefined, co
     : new FaultError(`it is damaged: Duplicity reports "${found[0]}"`);
 }
 
-/** Duplicity does not miss the last volumes of a set. @param cache where it has put the manifests, decrypted */
+/**
+ * Duplicity does not detect that the last volumes of a set are missing.
+ * @param cache Directory with the decrypted manifests.
+ */
 function compareWithManifest(set: Chain[number], cache: string): void {
   const text = tryReadText(join(cache, set.manifest.replace(/\.(?:gpg|gz)$/u, '')));
   if (text === null)

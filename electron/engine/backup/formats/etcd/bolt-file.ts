@@ -1,9 +1,9 @@
-/** Reads the buckets of a Bolt database, in which etcd keeps its keys. Source: etcd-io/bbolt, its page and meta types. */
+/** Reads the buckets of a Bolt database, the storage backend of etcd. See the page and meta types in etcd-io/bbolt. */
 import { fstatSync } from 'node:fs';
 import { readAt } from '../../../base/files/file-access.ts';
 import { FaultError } from '../../core/fault.ts';
 
-/** On the first page, after its header. */
+/** The magic number follows the header of the first page. */
 export const BOLT_MARK = /^\0{8}\x04\0.{6}\xed\xda\x0c\xed/su;
 
 const HEADER_BYTES = 16;
@@ -19,7 +19,7 @@ export interface BoltEntry {
 
 const damaged = (): FaultError => new FaultError('the snapshot is damaged: a page of its database cannot be read');
 
-/** Every method throws FaultError for a file that is damaged or cut off. */
+/** All methods throw FaultError if the file is corrupt or truncated. */
 export class BoltFile {
   readonly #file: number;
   readonly #pageSize: number;
@@ -33,7 +33,7 @@ export class BoltFile {
     this.#file = file;
     this.#pageSize = first.readUInt32LE(24);
     if (this.#pageSize < 512) throw damaged();
-    // The two first pages are written in turn. The later transaction counts.
+    // The two meta pages are written alternately. The one with the higher transaction ID is current.
     const second = readAt(file, this.#pageSize, META_BYTES);
     const meta =
       second.length === META_BYTES && second.readBigUInt64LE(64) > first.readBigUInt64LE(64) ? second : first;
@@ -43,14 +43,14 @@ export class BoltFile {
       throw new FaultError('the snapshot is cut off: it has fewer pages than its header says', 'cut-off');
   }
 
-  /** Those at the top, by name. Give a value to `entries`. */
+  /** Returns the top-level buckets by name. Pass a value to `entries` to read that bucket. */
   buckets(): Map<string, Buffer> {
     const seen = new Set<number>();
     const entries = [...this.#walk(this.#page(this.#root, seen), seen, 0)];
     return new Map(entries.map(({ key, value }) => [key.toString('latin1'), value]));
   }
 
-  /** In the order of their keys. A small bucket has its only page in its own value. */
+  /** Yields the entries in key order. A small bucket stores its only page inline in its value. */
   entries(bucket: Buffer): Generator<BoltEntry> {
     if (bucket.length < HEADER_BYTES) throw damaged();
     const [root, seen] = [Number(bucket.readBigUInt64LE(0)), new Set<number>()];

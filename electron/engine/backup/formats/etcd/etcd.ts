@@ -1,4 +1,4 @@
-/** `etcd`: what `etcdctl snapshot save` writes, a Bolt database with its SHA-256 after it. */
+/** The `etcd` format: the output of `etcdctl snapshot save`, which is a Bolt database followed by its SHA-256. */
 import { createHash } from 'node:crypto';
 import { createReadStream, openSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,7 +19,7 @@ import { InconclusiveError } from '../../core/outcome.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 
 const HASH_BYTES = 32;
-/** The key of a change is its revision. That of a deletion has one byte more. */
+/** Each change is keyed by its revision. A tombstone key is one byte longer. */
 const REVISION_BYTES = 17;
 const RESTORE_MS = 30 * 60_000;
 
@@ -55,7 +55,7 @@ export const etcd: FileFormat = {
       );
     return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
       context.progress('restoring into a new data folder');
-      // The program ends without a reason for a damaged page, so the pages are read first.
+      // Read the pages first, because the tool exits without an explanation on a corrupt page.
       const counts = countKeys(path);
       const outcome = await runProgram(context, {
         argv: [program, 'snapshot', 'restore', path, '--data-dir', join(folder, 'data')],
@@ -73,7 +73,7 @@ export const etcd: FileFormat = {
   },
 };
 
-/** @returns the bucket with every change of a key that is not compacted */
+/** Returns the bucket that contains all uncompacted key revisions. */
 function changesIn(bolt: BoltFile): Buffer {
   const buckets = bolt.buckets();
   const changes = buckets.get('key');
@@ -100,7 +100,10 @@ async function checkHash(path: string, { signal }: BackupContext): Promise<Level
     : levelFailed('SHA-256', faultDamaged('the snapshot is damaged: it does not match the checksum at its end'));
 }
 
-/** The keys that are there after the last change. `snapshot status` also counts old revisions and etcd's own entries. */
+/**
+ * Counts the keys that exist at the latest revision. `snapshot status` would also count old revisions and internal
+ * entries.
+ */
 function countKeys(path: string): KeyCounts {
   const keys = new Set<string>();
   try {

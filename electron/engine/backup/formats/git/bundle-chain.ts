@@ -1,4 +1,4 @@
-/** Joins an incremental git bundle and the earlier bundles of its series into one complete bundle. Source: gitformat-bundle(5). */
+/** Merges an incremental git bundle and its predecessors into one complete bundle. See gitformat-bundle(5). */
 import { openSync } from 'node:fs';
 import { join } from 'node:path';
 import { readAt, withFile } from '../../../base/files/file-access.ts';
@@ -17,7 +17,7 @@ const MISSING = 'it is an incremental bundle, and an earlier bundle with the com
 
 interface BundleHeader {
   prerequisites: Set<string>;
-  /** Object ids by the names of the references. */
+  /** Object IDs, keyed by ref name. */
   refs: Map<string, string>;
   isSha256: boolean;
   isFiltered: boolean;
@@ -30,7 +30,7 @@ interface Bundle {
   header: BundleHeader;
 }
 
-/** @returns null if the file does not start with a complete header */
+/** Returns null if the file does not start with a complete header. */
 export function readBundleHeader(path: string): BundleHeader | null {
   for (let length = 64 * 1024; length <= MOST_HEADER_BYTES; length *= 4) {
     const bytes = withFile(openSync(path, 'r'), (file) => readAt(file, 0, length));
@@ -91,7 +91,10 @@ export async function joinBundles(
   return { dependsOn: bundles.flatMap(({ backup }) => backup ?? []), path: joined };
 }
 
-/** An increment omits unchanged branches, so every bundle since the last complete one counts. @returns the oldest first */
+/**
+ * Returns every bundle since the last full one, oldest first. All are needed, because an incremental bundle omits
+ * unchanged branches.
+ */
 async function findSeries(tested: Bundle, source: ChainSource, context: BackupContext): Promise<Bundle[] | FoundFault> {
   const earlier = (await source.listEarlier()).filter(({ name, isRelated }) => isRelated || /\.bundle\b/iu.test(name));
   const bundles = [tested];
@@ -106,7 +109,7 @@ async function findSeries(tested: Bundle, source: ChainSource, context: BackupCo
 
 function isNeeded({ backup, header }: Bundle, { header: later }: Bundle): boolean {
   if (backup?.isRelated !== true) return [...header.refs.values()].some((id) => later.prerequisites.has(id));
-  // A differential bundle replaces an earlier one that has the same base.
+  // A differential bundle supersedes an earlier one with the same base.
   const hasSameBase =
     header.prerequisites.size > 0 && [...header.prerequisites].every((id) => later.prerequisites.has(id));
   const isBuiltOn = [...header.refs.values()].some((id) => later.prerequisites.has(id));

@@ -1,4 +1,4 @@
-/** `git-bundle` and `git-bare`: the history of a repository, restored and checked by git itself. */
+/** The `git-bundle` and `git-bare` formats. git itself restores and verifies the repository history. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isFolder, listFiles, tryReadText } from '../../../base/files/file-access.ts';
@@ -11,11 +11,14 @@ import { withPlainFile } from '../../stock/stock-command.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 
-/** Objects and references only: no configuration, no hooks, and no list of other folders with objects. */
+/** Matches only objects and refs. Config, hooks and alternates are excluded. */
 const DATA =
   /^(?:packed-refs$|shallow$|refs\/(?!.*\.lock$)|objects\/(?:[0-9a-f]{2}\/[0-9a-f]+|pack\/[^/]+\.(?:pack|idx))$)/u;
 const OBJECT = String.raw`objects/(?:pack/pack-[0-9a-f]{40,64}\.(?:pack|idx)|[0-9a-f]{2}/[0-9a-f]{38})`;
-/** Old programs wrote such commits and trees. They are part of the history, and no damage of its backup. */
+/**
+ * Old tools wrote commits and trees with these errors. They are part of the history and do not indicate a corrupt
+ * backup.
+ */
 const OLD_MISTAKES = `badDate badDateOverflow badEmail badName badTimezone missingEmail missingNameBeforeEmail
   missingSpaceBeforeDate missingSpaceBeforeEmail zeroPaddedDate multipleAuthors duplicateEntries treeNotSorted gitmodulesName
   gitmodulesPath gitmodulesSymlink gitmodulesUrl`.split(/\s+/u);
@@ -51,7 +54,7 @@ export const gitBare: FileFormat = {
   title: () => 'git repository',
   stockCommands: ({ input, folder }) => [{ run: ['git', 'clone', '--mirror', '--no-local', input.file, folder] }],
   marks: {
-    // Whatever its name, its objects show it.
+    // The object files identify a repository regardless of its directory name.
     folder: new RegExp(
       String.raw`(?:(?<=[^/]\.git)/(?:HEAD|config|packed-refs)|/(?=objects/)(?<!/\.git/.*)${OBJECT})$`,
       'u',
@@ -74,7 +77,7 @@ export const gitBare: FileFormat = {
       throw new RestoreFailed('it is damaged: its file HEAD is missing or names no branch');
     await createRepository(git, /^\s*objectformat\s*=\s*sha256/imu.test(config));
     await copyFiles(path, folder, context.signal, DATA);
-    // A working copy may have staged files and no commit, or a commit and no branch.
+    // A working copy can have staged files without a commit, or a commit without a branch.
     const needsReference = !isOfWorkingCopy(path) && listFiles(join(folder, 'objects')).length > 0;
     if (needsReference && (await git('for-each-ref', '--count=1')) === '')
       throw new RestoreFailed('it is damaged: it has objects, but no branch or tag that leads to them');
@@ -98,10 +101,11 @@ export const gitBare: FileFormat = {
       { kind, path, branch: isBranchMissing ? undefined : branch },
       context,
     );
-    // A sound repository may have either of the two: a default branch that nobody pushed, or commits that were given up.
+    // Either condition alone is normal in a healthy repository: a default branch that was never pushed, or abandoned
+    // commits.
     if (isBranchMissing && /^dangling commit /mu.test(checked))
       return 'Its default branch is missing, and it has commits that no branch leads to. Check that the backup takes packed-refs and all of refs';
-    // Programs are often deployed as shallow clones.
+    // Applications are often deployed as shallow clones.
     const isShallow = !isOfWorkingCopy(path) && (await git('rev-parse', '--is-shallow-repository')) === 'true';
     return isShallow
       ? 'It is a shallow clone, so it lacks the older history. Clone with --mirror, and without --depth'

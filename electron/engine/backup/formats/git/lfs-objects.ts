@@ -1,4 +1,7 @@
-/** Checks that the backup of a repository has the Git LFS objects that its commits point to. It does not need git-lfs. */
+/**
+ * Checks that a repository backup contains the Git LFS objects that its commits reference. This does not require
+ * git-lfs.
+ */
 import { join } from 'node:path';
 import { countOf } from '../../../../contract/wording.ts';
 import { isFolder, listFiles } from '../../../base/files/file-access.ts';
@@ -16,11 +19,14 @@ const REMEDY = 'Run `git lfs fetch --all` before the backup, and include the fol
 interface Repository {
   kind: 'bundle' | 'mirror' | 'bare' | 'working-copy';
   path?: string;
-  /** The reference that HEAD names. */
+  /** The ref that HEAD points to. */
   branch?: string | undefined;
 }
 
-/** @returns a warning, without its full stop @throws RestoreFailed if the latest commit of a branch needs a missing object */
+/**
+ * Returns a warning without a trailing full stop, or null. Throws RestoreFailed if a branch tip references a missing
+ * object.
+ */
 export async function checkLfsObjects(
   git: GitRunner,
   repository: Repository,
@@ -41,13 +47,13 @@ export async function checkLfsObjects(
   const isMissing = ({ oid, size }: LfsPointer): boolean => !own.has(oid) && sizes.get(oid) !== size;
   const [needed, missing] = [current.filter(isMissing).length, all.filter(isMissing).length];
   if (missing === 0) return null;
-  // GitLab packs its objects into an archive, which is compared with its database.
+  // GitLab stores LFS objects in a separate archive, which is checked against its database.
   if (around.some(({ name }) => PACKED_STORE.test(name)))
     return isPart ? null : 'It uses Git LFS, and its objects were not checked because they are in a separate archive';
   const objects = (count: number): string => countOf(count, 'Git LFS object', 'Git LFS objects');
   if (needed === 0) return `Its tags or older commits need ${objects(missing)} that the backup lacks. ${REMEDY}`;
   const problem = `current files need ${objects(needed)} that the backup lacks. ${REMEDY}`;
-  // A git server may keep the objects in an object store, and a working copy has the files themselves.
+  // A git server may keep the objects in an object store, and a working copy contains the checked-out files.
   if (kind === 'working-copy' || (isPart && kind !== 'mirror')) return `Its ${problem}`;
   throw new RestoreFailed(`its ${problem}`);
 }
@@ -64,7 +70,7 @@ async function listPointers(git: GitRunner, commits: readonly string[]): Promise
   return findLfsPointers(await git.pipe(smallBlobs, ['cat-file', '--batch']));
 }
 
-/** @returns the ids of the objects that the repository has @throws RestoreFailed if one is corrupt */
+/** Returns the IDs of the objects stored in the repository. Throws RestoreFailed if one is corrupt. */
 async function verifyOwnObjects(
   path: string,
   pointers: readonly LfsPointer[],

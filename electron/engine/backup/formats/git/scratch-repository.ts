@@ -1,4 +1,7 @@
-/** A git repository of our own, into which a backup is restored. No configuration or hook of the backup or of this laptop is used. */
+/**
+ * Restores a backup into a temporary git repository. Config and hooks from both the backup and the local machine are
+ * ignored.
+ */
 import { devNull } from 'node:os';
 import { basename } from 'node:path';
 import { countOf } from '../../../../contract/wording.ts';
@@ -13,18 +16,18 @@ import { levelProven } from '../../core/ladder.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
 
-/** @returns what git prints @throws RestoreFailed, in words that name no file and no branch */
+/** Runs git and returns stdout. Throws RestoreFailed with a message that contains no file or branch names. */
 export interface GitRunner {
   (...words: string[]): Promise<string>;
-  /** Feeds the output of one git command to another. */
+  /** Pipes the output of one git command into another. */
   pipe(first: readonly string[], second: readonly string[]): Promise<string>;
 }
-/** @returns a warning, without its last full stop */
+/** Returns a warning without a trailing full stop, or null. */
 type Fill = (path: string, git: GitRunner, folder: string, context: BackupContext) => Promise<string | null>;
 
 const MOST_PIPED_BYTES = 256 * 1024 * 1024;
 
-/** The repository lacks commits that a bundle builds on. */
+/** The repository is missing a bundle's prerequisite commits. */
 export class PrerequisitesMissing extends RestoreFailed {}
 
 export const COMMITS: Content = {
@@ -48,7 +51,7 @@ export const COMMITS: Content = {
 
 export const isOfWorkingCopy = (path: string): boolean => basename(path) === '.git';
 
-/** git checks every object while `fill` restores it, and nothing short of that can tell whether they are whole. */
+/** git verifies every object while `fill` restores it. There is no cheaper way to check integrity. */
 export function restoredByGit(fill: Fill): Pick<BackupReader, 'preview' | 'inspect' | 'restore'> {
   const whole: BackupInspection = {
     listed: levelProven('git', 'every branch and tag has its whole history'),
@@ -70,7 +73,7 @@ export function restoredByGit(fill: Fill): Pick<BackupReader, 'preview' | 'inspe
   };
 }
 
-/** @param folder empty and private */
+/** @param folder An empty private directory. */
 export function gitIn(folder: string, context: BackupContext): GitRunner {
   const program = findProgramPath('git', context.env);
   if (program === null)
@@ -127,7 +130,10 @@ function errorOfGit(text: string, hasExited: boolean): Error {
   return new RestoreFailed(`it is damaged: ${found === null ? 'git refuses it' : `git reports "${found[0]}"`}`);
 }
 
-/** `commits` counts, and `newest` gives the time of the last commit; of all branches and tags, or of the one that follows. */
+/**
+ * `commits` returns the commit count and `newest` the time of the latest commit. Both take an optional ref and default
+ * to all branches and tags.
+ */
 async function ask(git: GitRunner, question: string): Promise<string> {
   const [, verb, reference = '--all'] = /^\s*(commits|newest)(?:\s+(\w\S*))?\s*$/u.exec(question) ?? [];
   if (verb === undefined)

@@ -1,4 +1,4 @@
-/** `litestream`: the replica of one SQLite database, restored to its last change. */
+/** The `litestream` format: a replica of one SQLite database, restored to its latest transaction. */
 import { appendFile, copyFile, mkdir, readFile, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -48,7 +48,7 @@ export const litestream: FileFormat = {
     }),
 };
 
-/** The files of 0.3 are SQLite's own, so SQLite restores them. */
+/** Litestream 0.3 stores native SQLite files, so SQLite can replay them directly. */
 async function replayLogs(
   { snapshot, logs }: Extract<ReplicaChain, { layout: 'wal' }>,
   copy: string,
@@ -57,7 +57,7 @@ async function replayLogs(
   await unpack(snapshot.path, copy, 'snapshot', context);
   const unpacked: string[] = [];
   for (const [index, segments] of logs.entries()) {
-    // A day has thousands of segments. Joined, they need one program for each WAL.
+    // One day produces thousands of segments. Concatenating them needs only one process per WAL.
     const log = `${copy}.${index}`;
     for (const { path } of segments) await appendFile(`${log}.lz4`, await readFile(path), { mode: 0o600 });
     await unpack(`${log}.lz4`, log, 'WAL', context);
@@ -76,7 +76,7 @@ async function unpack(path: string, unpackTo: string, what: string, context: Bac
   if ('fault' in read) throw new RestoreFailed(read.detail, read.fault);
 }
 
-/** Litestream gets a copy of just these files: it cannot write to the replica, nor stop early at a gap. */
+/** Runs Litestream on a copy of only these files, so it cannot modify the replica or stop early at a gap. */
 async function restoreByProgram(files: readonly ReplicaFile[], copy: string, context: BackupContext): Promise<void> {
   const program = findProgramPath('litestream', context.env);
   if (program === null)

@@ -1,8 +1,8 @@
 /**
- * Which files of a replica of Litestream lead to its last change. Only their names are read.
+ * Selects the files needed to restore a Litestream replica to its latest transaction, based on file names only.
  *
  *   0.3   generations/ID/snapshots/INDEX.snapshot.lz4, generations/ID/wal/INDEX_OFFSET.wal.lz4
- *   0.5   ltx/LEVEL/FIRST-LAST.ltx, in an object store 000LEVEL/FIRST-LAST.ltx; each holds a range of transactions
+ *   0.5   ltx/LEVEL/FIRST-LAST.ltx (000LEVEL/FIRST-LAST.ltx in an object store), one transaction range per file
  */
 import { basename } from 'node:path';
 import { type FoundFile, listFiles, newestTime } from '../../../base/files/file-access.ts';
@@ -11,13 +11,13 @@ import { faultDamaged, faultEmpty, type FoundFault } from '../../core/fault.ts';
 
 const OF_GENERATION = String.raw`generations/(?<generation>[\da-f]{16})/(?:snapshots/[\da-f]{8}\.snapshot|wal/[\da-f]{8}_[\da-f]{8,}\.wal)\.lz4`;
 const OF_LEVEL = String.raw`(?:ltx/|000)(?<level>\d)/[\da-f]{16}-[\da-f]{16}\.ltx`;
-/** The hidden folder beside a live database has the same layout, and is no replica. */
+/** The hidden directory next to a live database has the same layout but is not a replica. */
 export const REPLICA_FILE = new RegExp(String.raw`(?<!/\.[^/]+-litestream)/(?:${OF_GENERATION}|${OF_LEVEL})$`, 'u');
 
 export interface ReplicaFile extends FoundFile {
   generation: string | undefined;
   level: string | undefined;
-  /** The index of a WAL and the offset in it, or the first and the last transaction. */
+  /** WAL index and offset (0.3), or first and last transaction ID (0.5). */
   first: number;
   second: number;
 }
@@ -37,7 +37,7 @@ function listReplica(folder: string): ReplicaFile[] {
   });
 }
 
-/** Of the generation or the layout that was written last. An older one is never taken in its place. */
+/** Uses the most recently written generation or layout, and never falls back to an older one. */
 export function findChain(folder: string): ReplicaChain | FoundFault {
   const [files] = [...Map.groupBy(listReplica(folder), ({ generation = '' }) => generation).values()].toSorted(
     (a, b) => newestTime(b) - newestTime(a),
@@ -63,7 +63,9 @@ function chainOfLogs(all: readonly ReplicaFile[]): ReplicaChain | FoundFault {
   return { layout: 'wal', files: [snapshot, ...segments], snapshot, logs };
 }
 
-/** Levels repeat each other's transactions. The file that reaches furthest is taken, and of equals the highest level. */
+/**
+ * Compaction levels overlap. Picks the file that reaches the latest transaction, and breaks ties by the highest level.
+ */
 function chainOfTransactions(all: readonly ReplicaFile[]): ReplicaChain | FoundFault {
   const files: ReplicaFile[] = [];
   const furthestFirst = all.toSorted((a, b) => b.second - a.second || Number(b.level) - Number(a.level));

@@ -1,4 +1,4 @@
-/** The files of a backup of mariabackup, in a folder or in a stream, and what they say of it. */
+/** Reads the files and metadata of a mariabackup backup from a directory or a stream. */
 import { chownSync, constants, existsSync, openSync, writeSync } from 'node:fs';
 import { copyFile, chmod } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
@@ -10,18 +10,21 @@ import { FaultError } from '../../core/fault.ts';
 import { readXbstream } from './read-xbstream.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
-/** MariaDB 11 has renamed them. The file with `info` is written last. */
+/** MariaDB 11 renamed these files. The `info` file is written last. */
 const TELLING_FILE = /^(?:xtrabackup|mariadb_backup)_(checkpoints|info)$/u;
 
 interface BackupFacts {
   server: MysqlServer;
   files: number;
   size: number;
-  /** By the clock of its machine, without a time zone; NaN where it does not say. */
+  /** End time in the source host's local time, without a time zone. NaN if unknown. */
   endedMs: number;
 }
 
-/** @throws FaultError; InconclusiveError for a backup that cannot be started alone, or not by MariaDB */
+/**
+ * Throws FaultError for a broken backup. Throws InconclusiveError if the backup is not self-contained or MariaDB cannot
+ * start it.
+ */
 export async function readFacts(path: string, context: BackupContext): Promise<BackupFacts> {
   const sizes = new Map<string, number>();
   let text = '';
@@ -66,7 +69,7 @@ export async function readFacts(path: string, context: BackupContext): Promise<B
   return { server, files: sizes.size, size, endedMs: Date.parse(value('end_time').replace(' ', 'T')) };
 }
 
-/** Links are left out. @throws FaultError */
+/** Skips links. Throws FaultError if the backup is corrupt. */
 export async function writeFiles(
   path: string,
   { dataDir, account }: { dataDir: string; account: SystemAccount | null },

@@ -1,4 +1,7 @@
-/** `mariabackup`: a full backup as a folder or a stream. A copy is prepared by mariabackup, started, and its tables are checked. */
+/**
+ * The `mariabackup` format: a full backup as a directory or a stream. The test prepares a copy with mariabackup, starts
+ * a server on it and checks the tables.
+ */
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { mysqlName } from '../../../../contract/quoting.ts';
@@ -32,10 +35,10 @@ import { exportMariaDb } from '../../contents/mariadb/export-mariadb.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
 
-/** Of the backup's own configuration, only what says how its files are laid out is taken, and never a path. */
+/** Only InnoDB layout settings are taken from the backup's config. Paths are never used. */
 const LAYOUT = /^innodb_(?:page_size=\d+|undo_tablespaces=\d+|data_file_path=[\w:;]+)$/u;
 
-/** Not xtrabackup_checkpoints, which `--extra-lsndir` also puts beside a stream. */
+/** xtrabackup_checkpoints is not a reliable marker, because `--extra-lsndir` also writes it next to a stream. */
 const MARK = /\/backup-my\.cnf(?:\.(?:qp|xbcrypt|zst|lz4))*$/u;
 const TABLES_PER_QUERY = 50;
 
@@ -83,7 +86,7 @@ export const mariabackup: FileFormat = {
     const program = await requireMariabackup(`MariaDB ${dumpedFrom?.series ?? ''}`, context);
     let scratch: ScratchMariaDb | undefined;
     try {
-      // An added image is passed over: the server has to be the one that came with this mariabackup.
+      // Ignore any added container image, because the server must match the installed mariabackup.
       const { dataDir: _, ...host } = context;
       let lost: Pick<RestoredBackup, 'warning'> = {};
       const fill: FillDataFolder = async (account, folders) => {
@@ -120,7 +123,7 @@ export const mariabackup: FileFormat = {
   },
 };
 
-/** The format of the redo log changes from series to series. */
+/** The versions must match, because the redo log format differs between release series. */
 async function requireMariabackup(series: string, context: BackupContext): Promise<string> {
   const program = findProgramPath('mariadb-backup', context.env) ?? findProgramPath('mariabackup', context.env);
   const advice = `Install the server and mariabackup of ${series} (packages mariadb-server and mariadb-backup).`;
@@ -162,7 +165,7 @@ const prepareCopy =
     return layout.map((line) => `--${line}`);
   };
 
-/** The server knows a table only by its .frm file, and says nothing of rows that have none. */
+/** The server discovers tables by their .frm files and silently ignores data files that have none. */
 function describeLostTables(dataDir: string): Pick<RestoredBackup, 'warning'> {
   const { undescribed } = findStoredTables(listFiles(dataDir).map(({ path }) => toSlashes(relative(dataDir, path))));
   if (undescribed.length === 0) return {};
@@ -172,7 +175,7 @@ function describeLostTables(dataDir: string): Pick<RestoredBackup, 'warning'> {
   };
 }
 
-/** @returns how many were checked @throws RestoreFailed */
+/** Returns the number of tables checked. Throws RestoreFailed if a table is corrupt or missing. */
 async function checkTables(scratch: ScratchMariaDb, context: BackupContext): Promise<number> {
   const listed = await scratch.query(
     `SELECT json_quote(table_schema), json_quote(table_name) FROM information_schema.tables
@@ -190,7 +193,7 @@ async function checkTables(scratch: ScratchMariaDb, context: BackupContext): Pro
       `CHECK TABLE ${tables.slice(first, first + TABLES_PER_QUERY).join(', ')}`,
       'mysql',
     );
-    // Its messages may quote a row, so only the table is named.
+    // Report only the table name, because the server's messages can contain row data.
     const [, table] =
       /^([^\t\n]+)\tcheck\t(?:error\t|status\t(?!OK$|Table is already up to date))/imu.exec(answer) ?? [];
     if (table !== undefined)

@@ -1,6 +1,6 @@
 /**
- * The stream that mariabackup writes with `--stream=xbstream`: chunks of several files in turn, each with a CRC-32.
- * A chunk is a mark, flags, a type and a path; one with data goes on with length, offset, checksum and the bytes.
+ * Parses the output of `mariabackup --stream=xbstream`: interleaved chunks of several files, each with a CRC-32.
+ * A chunk has a magic number, flags, a type and a path. A data chunk adds length, offset, checksum and payload.
  */
 import { crc32 } from 'node:zlib';
 import type { BackupContext } from '../../core/context.ts';
@@ -12,12 +12,15 @@ import { InconclusiveError } from '../../core/outcome.ts';
 
 export const XBSTREAM_MARK = 'XBSTCK01';
 const LONGEST_PATH = 4096;
-/** mariabackup writes at most 10 MiB in one chunk. */
+/** mariabackup writes at most 10 MiB per chunk. */
 const LONGEST_CHUNK = 256 * 1024 * 1024;
 
 type ChunkReader = (name: string, offset: number, bytes: Buffer) => void;
 
-/** @param read is given an empty chunk at the end of each file, so also for an empty one @throws FaultError */
+/**
+ * Throws FaultError if the stream is corrupt or truncated.
+ * @param read Also called with an empty chunk at the end of each file, so empty files are reported too.
+ */
 export async function readXbstream(path: string, context: BackupContext, read: ChunkReader): Promise<void> {
   const fault = await readOrDescribeFault(
     async () => {
@@ -40,7 +43,7 @@ async function readChunks(source: ByteSource, read: ChunkReader): Promise<void> 
     if (!(await source.skip(count))) throw cutOff();
     return bytes;
   };
-  /** How many bytes each has so far. */
+  /** Bytes read so far for each open file. */
   const unfinished = new Map<string, number>();
   while ((await source.peek(1)).length > 0) {
     const head = await take(14);
@@ -62,7 +65,7 @@ async function readChunks(source: ByteSource, read: ChunkReader): Promise<void> 
     const place = await take(20);
     const bytes = await take(Number(place.readBigUInt64LE(0)), LONGEST_CHUNK);
     if (crc32(bytes) !== place.readUInt32LE(16)) throw damaged('the checksum of a chunk is wrong');
-    // The checksum does not cover the offset. mbstream also refuses a chunk that does not follow the one before.
+    // The checksum does not cover the offset. mbstream also rejects non-contiguous chunks.
     const offset = Number(place.readBigUInt64LE(8));
     if (offset !== (unfinished.get(name) ?? 0)) throw damaged('a chunk of a file is missing or out of order');
     unfinished.set(name, offset + bytes.length);

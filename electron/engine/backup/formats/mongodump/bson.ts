@@ -1,7 +1,10 @@
-/** BSON as far as a dump is judged by it: where a document ends, whether its elements are whole, and the plain values at its top. Source: bsonspec.org, version 1.1. */
+/**
+ * A minimal BSON parser for validating dumps. It finds document boundaries, checks elements and decodes top-level
+ * scalars. See bsonspec.org, version 1.1.
+ */
 import { FaultError } from '../../core/fault.ts';
 
-/** The server's own limit is 16 MiB; entries of the oplog may be larger. */
+/** The server's document limit is 16 MiB, but oplog entries can be larger. */
 const MOST_BYTES = 48 * 1024 * 1024;
 const LEAST_BYTES = 5;
 const MOST_DEPTH = 200;
@@ -12,7 +15,7 @@ export class BsonFault extends FaultError {
 
 export type BsonValue = string | bigint | boolean | null;
 
-/** @returns the document's length @throws BsonFault when no document can have it */
+/** Throws BsonFault if the length is truncated or invalid. */
 export function documentLength(bytes: Buffer, at = 0): number {
   if (bytes.length < at + 4) throw new BsonFault('a document is cut off', 'cut-off');
   const length = bytes.readInt32LE(at);
@@ -20,7 +23,7 @@ export function documentLength(bytes: Buffer, at = 0): number {
   return length;
 }
 
-/** Walks every element. Strings, integers, booleans are returned; of other types, only that the name is there (null). */
+/** Validates every element. Strings, integers and booleans are decoded, and all other types map to null. */
 export function readDocument(bytes: Buffer, depth = 0): Map<string, BsonValue> {
   if (depth > MOST_DEPTH) throw new BsonFault('its documents are nested too deeply');
   const end = documentLength(bytes) - 1;
@@ -44,12 +47,12 @@ const FIXED_SIZES = [
   { size: 1, types: [0x08] }, // boolean
   { size: 4, types: [0x10] }, // int32
   { size: 8, types: [0x01, 0x09, 0x11, 0x12] }, // double, date, timestamp, int64
-  { size: 12, types: [0x07] }, // object id
+  { size: 12, types: [0x07] }, // ObjectId
   { size: 16, types: [0x13] }, // decimal128
 ];
 const SIZE_OF_TYPE = new Map(FIXED_SIZES.flatMap(({ size, types }) => types.map((type) => [type, size])));
 
-/** Bytes of a value by the type before it. */
+/** Returns the size in bytes of a value of the given type. */
 function sizeOf(type: number, bytes: Buffer, at: number, end: number, depth: number): number {
   const fixed = SIZE_OF_TYPE.get(type);
   if (fixed !== undefined) return fixed;
@@ -87,7 +90,7 @@ function textSize(bytes: Buffer, at: number, end: number): number {
   return 4 + length;
 }
 
-/** Two texts up to their NUL: pattern and options. */
+/** A regular expression is two NUL-terminated strings: the pattern and the options. */
 function expressionSize(bytes: Buffer, at: number, end: number): number {
   const second = bytes.indexOf(0, at) + 1;
   const after = second === 0 ? 0 : bytes.indexOf(0, second) + 1;
@@ -116,9 +119,12 @@ function plainValue(type: number, bytes: Buffer, at: number, size: number): Bson
   }
 }
 
-/** Bytes in chunks of any size, given out as documents. `between` is asked where a document could begin; the bytes that it takes are none. */
+/**
+ * Splits arbitrary chunks into documents. `between` is called at each document boundary and can consume bytes that are
+ * not part of a document.
+ */
 export class DocumentStream {
-  /** The beginning of a document, joined only when it is whole: else one of 48 MiB is copied with every chunk. */
+  /** Chunks of an incomplete document. They are concatenated only once, to avoid copying up to 48 MiB per chunk. */
   #rest: Buffer[] = [];
   #missing = 0;
   readonly #take: (document: Buffer) => void;
@@ -128,7 +134,7 @@ export class DocumentStream {
     [this.#take, this.#between] = [take, between];
   }
 
-  /** @throws BsonFault */
+  /** Throws BsonFault if a document is invalid. */
   push(chunk: Buffer): void {
     if (chunk.length < this.#missing) {
       this.#missing -= chunk.length;
@@ -153,7 +159,7 @@ export class DocumentStream {
     this.#rest = at === bytes.length ? [] : [Buffer.from(bytes.subarray(at))];
   }
 
-  /** @throws BsonFault when it ended inside a document */
+  /** Throws BsonFault if the last document is incomplete. */
   end(): void {
     if (this.#rest.length > 0) throw new BsonFault('it ends inside a document', 'cut-off');
   }

@@ -1,4 +1,7 @@
-/** What mongodump writes of each collection beside its documents, as far as it says where these lie. Source: mongo-tools, "mongodump" and "archive". */
+/**
+ * Parses the mongodump collection metadata that is needed to locate the documents. See "mongodump" and "archive" in
+ * mongo-tools.
+ */
 import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
 
@@ -8,12 +11,15 @@ const Metadata = z.looseObject({
 });
 export type MongoMetadata = z.infer<typeof Metadata>;
 
-/** @param text JSON; null when it is none */
+/** Returns null if `text` is not valid metadata JSON. */
 export function parseMongoMetadata(text: string): MongoMetadata | null {
   return Metadata.safeParse(parseJson(text)).data ?? null;
 }
 
-/** Names under which the documents may lie; a view has none. Time series lie in buckets, up to MongoDB 8.2. */
+/**
+ * Returns the names under which the documents may be stored. A view has none. Up to MongoDB 8.2, time series are stored
+ * in bucket collections.
+ */
 export function dataFileNames(collection: string, metadata: MongoMetadata): string[] {
   if (metadata.type === 'view' || metadata.options?.viewOn !== undefined) return [];
   return metadata.type === 'timeseries' ? [`system.buckets.${collection}`, collection] : [collection];

@@ -1,6 +1,6 @@
 /**
- * `mongodump`: an archive, or a folder with a folder for each database, as they are or in gzip. Structure and checksums are
- * judged here, without a server.
+ * The `mongodump` format: an archive, or a directory with one subdirectory per database, optionally gzipped. Structure
+ * and checksums are validated without a server.
  */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
@@ -29,9 +29,9 @@ const CAUTION = 'The dump names its own databases, and adds to what they hold. U
 const ARCHIVE = loadedByClient(({ input }) => ({ into: 'mongodb', form: 'archive', input, caution: CAUTION }));
 
 const PART = /\.(?:bson|metadata\.json)(?:\.gz)?$/u;
-/** Metadata are a few kilobytes; a file of gigabytes is none. */
+/** Metadata files are only a few kilobytes, so a huge file cannot be metadata. */
 const METADATA_BYTES = 16 * 1024 * 1024;
-/** Written without metadata by mongodump itself. */
+/** mongodump writes these files without metadata. */
 const BARE = /(?:^|\/)(?:oplog|system\.[^/]*|\$admin[^/]*)\.bson/u;
 
 export const mongodump: FileFormat = {

@@ -1,7 +1,7 @@
 /**
- * An archive of `mongodump --archive`: a magic number, a header, the metadata of every collection, then documents of the
- * collections in segments, each with a header before and a terminator behind. The last header of a collection has the CRC-64
- * of its documents. Source: mongo-tools, "The Mongodump archive format specification".
+ * Parses the output of `mongodump --archive`: a magic number, a header, the metadata of all collections, and then
+ * segments of documents, each with a header and a terminator. The last header of a collection contains the CRC-64 of
+ * its documents. See "The Mongodump archive format specification" in mongo-tools.
  */
 import { Crc64, CRC64_XZ_POLYNOMIAL } from '../../sources/s3/s3-crc.ts';
 import { dataFileNames, parseMongoMetadata } from './mongo-metadata.ts';
@@ -17,14 +17,14 @@ export interface CollectionReading {
 
 export interface MongoReading {
   collections: Map<string, CollectionReading>;
-  /** Whether every collection carries a CRC-64 of its documents, which then held. */
+  /** True if every collection has a CRC-64 and all of them matched. */
   checksummed: boolean;
-  version: string | null; // of the server
+  version: string | null; // Server version.
 }
 
 interface Namespace extends CollectionReading {
   crc: Crc64;
-  /** As the archive says it; null until its end was read. */
+  /** CRC recorded in the archive, or null until the end of the collection has been read. */
   said: bigint | null;
 }
 
@@ -36,18 +36,18 @@ export class MongoArchive {
     (bytes) => this.#between(bytes),
   );
   readonly #namespaces = new Map<string, Namespace>();
-  /** Of each collection that the archive announces, the names under which its documents may come. */
+  /** For each collection declared in the archive, the names under which its documents may appear. */
   readonly #announced: string[][] = [];
   #place: 'magic' | 'header' | 'metadata' | 'segment' | 'documents' = 'magic';
   #current: Namespace | null = null;
   #version: string | null = null;
 
-  /** @throws BsonFault */
+  /** Throws BsonFault if the archive is malformed. */
   push(chunk: Buffer): void {
     this.#stream.push(chunk);
   }
 
-  /** @throws BsonFault when it is cut off, or a checksum does not hold */
+  /** Throws BsonFault if the archive is truncated or a checksum does not match. */
   end(): MongoReading {
     this.#stream.end();
     if (this.#place !== 'segment') throw new BsonFault('it is cut off: it ends before its collections do', 'cut-off');

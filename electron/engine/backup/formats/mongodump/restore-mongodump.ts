@@ -1,4 +1,4 @@
-/** A dump goes into a scratch MongoDB by mongorestore, with its indexes, views and time series. */
+/** Restores a dump into a temporary MongoDB server with mongorestore, including indexes, views and time series. */
 import { basename } from 'node:path';
 import { z } from 'zod';
 import { isFolder, listFiles, namesInFolder } from '../../../base/files/file-access.ts';
@@ -13,7 +13,7 @@ import { MONGORESTORE_OPTIONS as OPTIONS } from '../../../runbooks/format/system
 import { InconclusiveError } from '../../core/outcome.ts';
 import { RestoreFailed, type RestoredBackup } from '../../core/restored.ts';
 
-/** "7.0" of "7.0.14". */
+/** Returns the release series, such as "7.0" for "7.0.14". */
 export const mongoSeries = (version: string | null): string | null => /^\d+\.\d+/u.exec(version ?? '')?.[0] ?? null;
 
 export async function restoreMongodump(
@@ -36,7 +36,7 @@ export async function restoreMongodump(
         ));
     if (!ok && saysDiskFull(scratch.log())) throw diskFull();
     if (!ok) throw explainFailure(stderr.text, series, dumpedFrom?.series ?? null);
-    // it skips files that it does not expect, and still ends well
+    // mongorestore skips unexpected files and still exits with 0.
     if (/\s0 document\(s\) restored|don't know what to do with file .*\.bson\b/u.test(stderr.text))
       throw new InconclusiveError(
         'unsupported',
@@ -54,7 +54,7 @@ export async function restoreMongodump(
   }
 }
 
-/** The name of the database, if the folder is that of one database and not of a whole dump. */
+/** Returns the database name if the directory holds a single database, or null if it is the root of a dump. */
 export function soleDatabaseOf(path: string): string | null {
   const isOneDatabase = namesInFolder(path).some((name) => /\.metadata\.json(?:\.gz)?$/u.test(name));
   return isOneDatabase ? basename(path).replace(/[\s."$]/gu, '_') : null;
@@ -70,11 +70,11 @@ export function folderOptions(path: string): string[] {
   ];
 }
 
-/** From the first brace on, the message quotes a document. */
+/** Cuts the message at the first brace, because the rest contains document data. */
 export const mongoComplaint = (printed: string): string =>
   /(?:Failed|error connecting to host): ([^{\n]*)/u.exec(printed)?.[1]?.replace(/[\s:]+$/u, '') ?? 'it gave no reason';
 
-/** Only a duplicate key is the dump's fault on every version. */
+/** Only a duplicate key error indicates a bad dump regardless of the server version. */
 function explainFailure(printed: string, laptop: string | null, dump: string | null): Error {
   const why = mongoComplaint(printed);
   const duplicate = /E11000 .*?(?= dup key|$)/u.exec(why)?.[0];

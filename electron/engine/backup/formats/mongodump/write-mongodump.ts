@@ -1,4 +1,4 @@
-/** A dump of MongoDB as mongorestore reads it on the target, with the collections that it fills. */
+/** Writes a MongoDB dump for mongorestore on the target, and lists the collections that it populates. */
 import { mkdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { isFolder, listFiles } from '../../../base/files/file-access.ts';
@@ -13,7 +13,7 @@ import { soleDatabaseOf } from './restore-mongodump.ts';
 export async function writeMongodump(path: string, file: string, context: BackupContext): Promise<OwnedDump> {
   const form = isFolder(path) ? 'folder' : 'archive';
   const names = await (form === 'folder' ? writeFolder : writeArchive)(path, file, context);
-  // Every server has the first three databases, and the oplog belongs to none.
+  // admin, config and local exist on every server, and the oplog does not belong to a database.
   const collections = names
     .filter((name) => !/^(?:admin|config|local|)\./u.test(name))
     .map((name) => name.replace(/^([^.]+\.)system\.buckets\./u, '$1'));

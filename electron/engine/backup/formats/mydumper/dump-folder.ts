@@ -1,18 +1,18 @@
-/** The files of a folder of mydumper, in the order in which they are restored, and what its metadata says. */
+/** Lists the files of a mydumper directory in restore order and parses its metadata. */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { tryReadText } from '../../../base/files/file-access.ts';
 
-/** Triggers come last, so that they do not run for the restored rows. */
+/** Triggers come last so they do not fire for the restored rows. */
 const KINDS = ['create', 'sequence', 'table', 'rows', 'post', 'view', 'triggers'] as const;
 const SQL_FILE = /^(([^.]+?)(?:\..+?)?)(-schema(?:-(create|sequence|post|view|triggers))?)?\.sql(?:\.(?:gz|zst))?$/u;
-/** Their tables belong to the server that was dumped. */
+/** These system schemas are specific to the source server. */
 const SYSTEM = new Set(['mysql', 'sys', 'information_schema', 'performance_schema']);
 
 export interface DumpFile {
   name: string;
   kind: (typeof KINDS)[number];
-  /** As it stands in the names of files, which is not always its real name. */
+  /** Database name as it appears in file names, which can differ from the real name. */
   database: string;
 }
 
@@ -29,13 +29,13 @@ export function listDumpFiles(folder: string): DumpFile[] {
 }
 
 export interface DumpMetadata {
-  /** By the clock of the machine that made it; null when the dump has not finished. */
+  /** End time in the source host's local time, or null if the dump did not finish. */
   finishedAt: number | null;
-  /** Newer versions state them. `table` is quoted, with its database. */
+  /** Row counts, which only newer versions record. `table` is quoted and qualified with its database. */
   counts: { table: string; rows: number }[];
 }
 
-/** mydumper calls the file `metadata.partial` until it has finished. */
+/** The file is named `metadata.partial` until mydumper finishes. */
 export function readMetadata(folder: string): DumpMetadata {
   const text = tryReadText(join(folder, 'metadata')) ?? '';
   const [, day, time] = /^(?:# )?Finished dump at: (\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d)/mu.exec(text) ?? [];

@@ -1,4 +1,4 @@
-/** The files of a mydumper folder as one SQL text. Each must end with a whole statement. */
+/** Concatenates the files of a mydumper directory into one SQL stream. Each file must end with a complete statement. */
 import { join } from 'node:path';
 import type { BackupContext } from '../../core/context.ts';
 import { forPeople } from '../../contents/count-tables.ts';
@@ -12,9 +12,9 @@ const CREATED_DATABASE = /CREATE DATABASE (?:\/\*.*?\*\/ |IF NOT EXISTS )?(`(?:[
 const TAIL_BYTES = 16;
 
 export class JoinedFiles {
-  /** Files for rows that have no byte. */
+  /** Data files with a size of 0. */
   readonly empty: string[] = [];
-  /** Whether the checksum of a compression covers every file. */
+  /** True if every file is covered by a compression checksum. */
   isChecksummed = true;
   readonly #folder: string;
   readonly #context: BackupContext;
@@ -24,7 +24,7 @@ export class JoinedFiles {
     this.#context = { ...context, progress: () => {} };
   }
 
-  /** @throws FaultError when a file is cut off, damaged or missing */
+  /** Throws FaultError if a file is truncated, corrupt or missing. */
   async *text(files: readonly DumpFile[]): AsyncGenerator<Buffer> {
     const databases = new Map<string, string>();
     for (const file of files) {
@@ -44,7 +44,7 @@ export class JoinedFiles {
       yield Buffer.from(`\nUSE ${database};\n`, 'latin1');
       if (file.kind !== 'post' && file.kind !== 'triggers') yield* this.#read(file);
       else {
-        // inside a routine, mydumper puts a space between a semicolon and the end of the line
+        // Inside a routine body, mydumper adds a space between a semicolon and the newline.
         const sql = (await this.#readWhole(file)).replaceAll(';\n', ';;\n');
         yield Buffer.from(`DELIMITER ;;\n${sql}\nDELIMITER ;\n`, 'latin1');
       }

@@ -1,4 +1,7 @@
-/** `mydumper`: a folder with files of SQL for each table. They are restored as one text, so myloader is not needed. */
+/**
+ * The `mydumper` format: a directory with SQL files for each table. They are restored as one SQL stream, so myloader is
+ * not required.
+ */
 import { createWriteStream, readdirSync } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { pluralize } from '../../../../contract/wording.ts';
@@ -92,7 +95,10 @@ export const mydumper: FileFormat = {
   },
 };
 
-/** Older versions state no counts, and write no file for an empty table. Only its counter shows that it was in use. */
+/**
+ * Older versions record no row counts and write no file for an empty table. Only the AUTO_INCREMENT counter shows that
+ * a table once had rows.
+ */
 async function findEmptiedTables(restored: RestoredBackup): Promise<string[]> {
   const answer = await restored.query(
     `SELECT ${QUOTED_NAME} FROM information_schema.tables WHERE auto_increment > 1 AND table_schema <> 'mysql'`,
@@ -105,7 +111,7 @@ async function findEmptiedTables(restored: RestoredBackup): Promise<string[]> {
   return empty.split('\n').filter((name) => name !== '');
 }
 
-/** Only this proves that a file of rows is missing. */
+/** The recorded row counts are the only reliable way to detect a missing data file. */
 async function requireStatedRows({ counts }: DumpMetadata, restored: RestoredBackup): Promise<void> {
   if (counts.length === 0) return;
   const tables = new Set((await restored.query(`SELECT ${QUOTED_NAME} FROM information_schema.tables`)).split('\n'));

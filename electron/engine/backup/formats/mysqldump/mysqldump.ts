@@ -1,4 +1,7 @@
-/** `mysqldump`: SQL text of mysqldump, mariadb-dump, Adminer or Gitea, as it is or compressed, restored into a scratch server. */
+/**
+ * The `mysqldump` format: plain or compressed SQL from mysqldump, mariadb-dump, Adminer or Gitea, restored into a
+ * temporary server.
+ */
 import { serverSeries } from '../../contents/mariadb/mysql-server.ts';
 import { levelProven, levelUnprovable } from '../../core/ladder.ts';
 import type { StatedBackupTime } from '../../names/made-at.ts';
@@ -14,7 +17,7 @@ import { pluralize } from '../../../../contract/wording.ts';
 import type { ServerVersion } from '../../core/restored.ts';
 
 export const mysqldump: FileFormat = {
-  // Only MariaDB has versions from 10 to 19.
+  // Only MariaDB uses major versions 10 to 19.
   title: ({ text, series }) => `${/MariaDB|^1\d\./u.test(text) ? 'MariaDB' : 'MySQL'} ${series} dump`,
   marks: {
     bytes:
@@ -33,7 +36,7 @@ export const mysqldump: FileFormat = {
     const about = { database: null, encoding: null, mainOwner: null, owners: [] };
     return databases.length === 0 ? null : { form: 'sql', databases, roles, ...about };
   },
-  /** Reads it all once: a cut or a damage shows before a server is started for it. */
+  /** Reads the whole dump once to detect truncation or corruption before a server is started. */
   async inspect(path, context): Promise<BackupInspection> {
     const reading = await readOrDescribeFault(() => readMysqlDump(path, null, context), context.signal);
     if ('fault' in reading) return notListed(reading);
@@ -85,13 +88,13 @@ function listedBy({
   };
 }
 
-/** A file is as old as its oldest part. */
+/** A file with several dumps is dated by the oldest one. */
 function timeOf(parts: readonly DumpPart[]): { madeAt?: StatedBackupTime } {
   const times = parts.flatMap(({ finishedAt }) => finishedAt ?? []);
   return times.length === 0 ? {} : { madeAt: { at: Math.min(...times), by: 'the last line of the dump', local: true } };
 }
 
-/** What a reader to the end can hold against the dump; null when nothing. */
+/** Returns the fault found by reading the whole dump, or null if there is none. */
 function faultOf({ parts, tables, inserts, message, endsInside, adminer }: MysqlReading): FoundFault | null {
   if (adminer.cutOff !== null) return faultCutOff(`the dump is cut off: ${adminer.cutOff}`);
   const isWhole = parts.length > 0 && parts.every(({ complete }) => complete);

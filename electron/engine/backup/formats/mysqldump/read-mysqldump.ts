@@ -1,4 +1,4 @@
-/** Reads a dump in the SQL of MySQL to its end, and notes what only reading shows. */
+/** Scans a MySQL dump to the end and collects its metadata. */
 import type { Transform } from 'node:stream';
 import type { BackupContext } from '../../core/context.ts';
 import { MYSQL_8_OR_NEWER, type MysqlServer, parseServerVersion } from '../../contents/mariadb/mysql-server.ts';
@@ -8,13 +8,13 @@ import { AdminerExport } from '../adminer-export.ts';
 import { EncodingCheck } from '../encoding-check.ts';
 import { XORM_FIRST_LINE } from '../xorm-text.ts';
 
-/** One run of the program; several may stand in a file one after the other. */
+/** The output of one run of the dump tool. A file can contain several in sequence. */
 export interface DumpPart {
-  /** With the comments of mysqldump, which also say when it finished; other programs, and --skip-comments, write none of them. */
+  /** True if it has mysqldump's comments, which include the end time. Other tools and --skip-comments omit them. */
   hasComments: boolean;
-  /** Its end says that the writer finished. */
+  /** True if the footer shows that the dump finished. */
   complete: boolean;
-  /** When it finished, in the time zone of the writer, read in this laptop's; null with --skip-dump-date. */
+  /** End time. It is written in the source's time zone and parsed as local time. Null with --skip-dump-date. */
   finishedAt: number | null;
 }
 
@@ -25,31 +25,31 @@ export interface MysqlText {
   adminer: AdminerExport;
   encoding: EncodingCheck;
   isOfXorm: boolean;
-  /** Those that it was taken from, as far as it shows. */
+  /** Source servers, if the dump records them. */
   servers: MysqlServer[];
-  /** A character set that rows were written in: the narrowest, where there are several. */
+  /** Character set of the rows. If there are several, this is the narrowest. */
   charset: string | null;
-  /** Without quotes, and without the server's own. */
+  /** Unquoted names, excluding the system database. */
   createdDatabases: readonly string[];
-  /** Those that it uses and does not create, quoted. */
+  /** Quoted names of the databases that the dump uses but does not create. */
   expectedDatabases: readonly string[];
   tables: number;
   indexesOnExpressions: number;
-  /** Tables of which it says that only the rows of a condition were dumped. */
+  /** Number of tables that were dumped with a WHERE condition. */
   filteredTables: number;
-  inserts: number; // statements, each of many rows
-  /** Accounts that views and routines run as, each as it is written there: "`app`@`%`". */
+  inserts: number; // Counts statements, not rows.
+  /** Definers of views and routines, as written in the dump: "`app`@`%`". */
   definers: readonly string[];
-  /** What the program itself printed into the dump (`2>&1`), with its line. */
+  /** A message from the dump tool that was redirected into the dump (`2>&1`), with its line number. */
   message: { line: number; text: string } | null;
-  /** Whether the text after the last part breaks off. */
+  /** True if the text after the last part ends mid-statement. */
   endsInside: boolean;
 }
 
-/** Of a line, as much as is looked at: those with rows are megabytes long. */
+/** Only this many characters of each line are inspected, because INSERT lines can be megabytes long. */
 const LOOKED_AT = 300;
 
-/** Whole; the time is left out with --skip-dump-date. */
+/** Matches only a complete footer. --skip-dump-date omits the timestamp. */
 const LAST_LINE = /^-- Dump completed(?: on \d{4}-\d\d-\d\d +\d{1,2}:\d\d:\d\d)?$/u;
 const DEFINER = /\bDEFINER\s*=\s*((?:`[^`]+`|'[^'\\]+'|"[^"\\]+")@(?:`[^`]+`|'[^'\\]+'|"[^"\\]+"))/gu;
 const DATABASE = /^(?:(USE)|CREATE DATABASE(?: \/\*.*?\*\/| IF NOT EXISTS)?) (`(?:[^`]|``)+`)/u;
@@ -58,8 +58,9 @@ const KEPT_SETTING = /\bSET @OLD_(\w+) *=/gu;
 const RETURNED_SETTING = /= *(?:IFNULL\()?@OLD_(\w+)/gu;
 
 /**
- * @param unpackTo where the unwrapped text goes for the restore, or null @param change what it goes through on the way
- * @throws ContentFault when the file is damaged or cut off
+ * Throws ContentFault if the file is corrupt or truncated.
+ * @param unpackTo Path for the decompressed SQL, or null.
+ * @param change Transform to apply before writing.
  */
 export async function readMysqlDump(
   path: string,
@@ -72,12 +73,12 @@ export async function readMysqlDump(
   return { ...wrapped, ...notes.end() };
 }
 
-/** Keeps only the beginning of each line, so that a line of a gigabyte costs no memory. */
+/** Keeps only the start of each line, so memory use does not depend on line length. */
 export class MysqlNotes {
   #line = '';
   #last = '';
   #number = 0;
-  /** Between `DELIMITER ;;` and `DELIMITER ;` stands the text of routines, which may hold anything. */
+  /** True between `DELIMITER ;;` and `DELIMITER ;`, where routine bodies can contain arbitrary text. */
   #inRoutine = false;
   #tables = 0;
   #inserts = 0;
@@ -96,7 +97,7 @@ export class MysqlNotes {
   readonly #created = new Set<string>();
   readonly #definers = new Set<string>();
   readonly #parts: DumpPart[] = [];
-  /** Of the session, as the last part found them; it gives them back at its end. */
+  /** Session settings that the current part saved at its start and restores at its end. */
   readonly #keptSettings = new Set<string>();
 
   take(chunk: Buffer): void {
@@ -125,7 +126,7 @@ export class MysqlNotes {
       indexesOnExpressions: this.#indexesOnExpressions,
       filteredTables: this.#filteredTables,
       servers: servers.length === 0 && this.#hasMysqlCollation ? [MYSQL_8_OR_NEWER] : servers,
-      // Adminer reads in utf8mb4, and says so before the first table that needs it
+      // Adminer reads in utf8mb4 but only declares it before the first table that needs it.
       charset: this.#adminer.isSeen ? null : this.#charset,
       createdDatabases: [...this.#created]
         .map((name) => name.slice(1, -1).replaceAll('``', '`'))
@@ -175,7 +176,7 @@ export class MysqlNotes {
       this.#charset = this.#names;
   }
 
-  /** Where nothing else tells, a dump is whole when it has given back every setting that it kept. */
+  /** Without a footer, a dump counts as complete once it has restored every session setting that it saved. */
   #noteSettings(line: string): void {
     for (const [, name = ''] of line.matchAll(KEPT_SETTING)) {
       if (this.#keptSettings.has(name) || this.#parts.at(-1)?.complete !== false) this.#beginPart(false);
@@ -206,7 +207,7 @@ export class MysqlNotes {
   }
 }
 
-/** MySQL writes ` 2:00:01`, MariaDB `02:00:01`. */
+/** MySQL writes ` 2:00:01`, and MariaDB writes `02:00:01`. */
 function timeIn(line: string): number | null {
   const [, year, month, day, hour, minute, second] =
     /on (\d{4})-(\d\d)-(\d\d) +(\d{1,2}):(\d\d):(\d\d)/u.exec(line) ?? [];

@@ -1,4 +1,4 @@
-/** SQL text for MySQL or MariaDB, whichever program wrote it, restored into a scratch server. */
+/** Restores MySQL or MariaDB SQL from any dump tool into a temporary server. */
 import { createReadStream, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -27,15 +27,15 @@ import { mySqlAdvice } from '../../servers/install-advice.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, RestoreFailed, type RestoredDatabase } from '../../core/restored.ts';
 
-/** Takes what names no database itself. */
+/** Default database for statements that do not specify one. */
 const OWN_DATABASE = 'blackstart_scratch';
-/** MariaDB ignores the value, and says so. */
+/** MariaDB ignores a value for a generated column and emits this warning. */
 const GENERATED_VALUE = /^Warning \(Code 1906\): .* in table '(.*)' /gmu;
 
-/** Writes the text into a file, through `change`. */
+/** Writes the SQL to a file, piped through `change`. */
 type TextWriter = (file: string, change: Transform) => Promise<MysqlText>;
 
-/** @throws RestoreFailed when the backup is to blame, InconclusiveError when this laptop is */
+/** Throws RestoreFailed if the backup is at fault, or InconclusiveError for a local problem. */
 export async function restoreMysqlText(
   write: TextWriter,
   context: BackupContext,
@@ -80,9 +80,9 @@ export async function restoreMysqlText(
   }
 }
 
-/** @returns what the client printed: the server's warnings, which can quote rows */
+/** Returns the client output, which consists of server warnings and can contain row data. */
 async function feed(file: string, text: MysqlText, scratch: ScratchMariaDb, context: BackupContext): Promise<string> {
-  // a view of a view is refused while the account behind the first one is missing
+  // The server rejects a view on another view if the underlying view's definer does not exist.
   await scratch.provideDefiners(text.definers);
   const databases = [OWN_DATABASE, ...text.expectedDatabases];
   await scratch.query(
@@ -101,7 +101,7 @@ async function feed(file: string, text: MysqlText, scratch: ScratchMariaDb, cont
   return outcome.stdout.text;
 }
 
-/** The client also fails when its server or its container was killed, which says nothing about the dump. */
+/** The client also fails if the server or its container was killed, which does not indicate a bad dump. */
 async function findServerEnded(scratch: ScratchMariaDb, { signal }: BackupContext): Promise<InconclusiveError | null> {
   const answer = await scratch.query('SELECT 1', 'information_schema').catch(() => null);
   signal.throwIfAborted();
@@ -127,7 +127,10 @@ function findRefusedByMysql(printed: string): string[] {
   ];
 }
 
-/** What a server cannot know, because the dump comes from a newer or another one, says nothing about the dump. Rows are written the same for all. */
+/**
+ * An error caused by a newer or different source server does not indicate a bad dump. Row syntax is the same on all
+ * servers.
+ */
 async function refusal(
   complaint: string,
   text: string,
@@ -162,7 +165,7 @@ async function lineOf(path: string, wanted: number): Promise<string> {
   return '';
 }
 
-/** @returns `databases` with the largest first, and `database`: the wanted one, or else the first */
+/** Returns `databases` sorted largest first. `database` is the requested one, or the first by default. */
 export async function listDatabases(
   scratch: ScratchMariaDb,
   wanted: string | undefined,
@@ -173,7 +176,7 @@ export async function listDatabases(
   if (wanted !== undefined && names.length > 0 && !names.includes(wanted))
     throw new RestoreFailed(`the dump has no database ${wanted}, only ${names.join(', ')}`);
   if (own && names.length === 0) return { database: OWN_DATABASE, databases: [] };
-  // A check without `database` means the rows that name no database.
+  // A check without `database` uses the rows that are not assigned to a database.
   const databases = [...(own ? [OWN_DATABASE] : []), ...(await largestFirst(scratch, names))].map(
     (name): RestoredDatabase => ({
       name,

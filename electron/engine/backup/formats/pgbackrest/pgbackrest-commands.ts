@@ -1,4 +1,4 @@
-/** How pgBackRest itself restores a backup. */
+/** Builds the pgBackRest commands for a manual restore. */
 import type { StockCommand, StockPlaces } from '../../stock/stock-command.ts';
 
 export function pgBackRestCommands({ input, source, folder, copy, keyFile }: StockPlaces): StockCommand[] {

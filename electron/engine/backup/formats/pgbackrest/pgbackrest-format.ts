@@ -1,4 +1,4 @@
-/** `pgbackrest`: how a repository is recognised, with its stanzas and its encryption. */
+/** The `pgbackrest` format: detects a repository, its stanzas and its encryption. */
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
@@ -51,7 +51,7 @@ export const pgbackrest: RepositoryFormat = {
   },
 };
 
-/** @param indexes the file backup.info of each stanza */
+/** @param indexes The backup.info file of each stanza. */
 async function readStanzas(
   source: BackupSource,
   indexes: readonly string[],

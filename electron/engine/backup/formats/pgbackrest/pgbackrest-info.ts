@@ -1,4 +1,4 @@
-/** `pgbackrest info --output=json`, read for what a check needs. */
+/** Parses the output of `pgbackrest info --output=json`. */
 import { z } from 'zod';
 import { parseJson } from '../../../base/platform/attempt.ts';
 import type { RepositoryCopy } from '../format.ts';
@@ -30,25 +30,25 @@ const Info = z.array(
 
 export interface RepositoryInfo {
   stanza: string;
-  label: string; // of the backup that is judged
-  type: string; // full, diff, incr
-  version: string; // of PostgreSQL
+  label: string; // Label of the tested backup.
+  type: string; // full, diff or incr.
+  version: string; // PostgreSQL version.
   major: number;
-  size: number; // bytes of the database
+  size: number; // Database size in bytes.
   backups: number;
-  stopMs: number; // when the judged backup ended, milliseconds since 1970
-  copies: RepositoryCopy[]; // all backups, the oldest first
+  stopMs: number; // End time of the tested backup, in epoch milliseconds.
+  copies: RepositoryCopy[]; // All backups, oldest first.
   isNewest: boolean;
-  /** The folder of its WAL in the stanza's archive; an upgrade of PostgreSQL begins another. */
+  /** WAL directory in the stanza's archive. A PostgreSQL upgrade starts a new one. */
   archiveId: string;
-  /** The segments that it needs itself; null for a backup of a stopped server. */
+  /** The WAL range required for consistency, or null for an offline backup. */
   wal: { first: string; last: string } | null;
   walMax: string | null;
 }
 
 const UNREADABLE = 'its index cannot be read: the passphrase is wrong or missing, or the index is damaged';
 
-/** `restore.set` is the label of the wanted backup, default the newest. */
+/** `restore.set` selects a backup by label and defaults to the latest. */
 export function parsePgBackRestInfo(
   text: string,
   { stanza, restore, cipher }: BackupSpec,
@@ -56,7 +56,7 @@ export function parsePgBackRestInfo(
   const set = restore?.set;
   const unreadable: FoundFault = { fault: cipher === undefined ? 'damaged' : 'wrong-key', detail: UNREADABLE };
   const json = parseJson(text);
-  if (json === undefined) return unreadable; // a message in it can quote bytes that JSON does not allow
+  if (json === undefined) return unreadable; // An embedded message can contain bytes that are invalid in JSON.
   const stanzas = Info.parse(json);
   const names = stanzas.map((one) => one.name).join(', ');
   const found =
@@ -65,7 +65,7 @@ export function parsePgBackRestInfo(
     return stanzas.length > 1
       ? faultUnproven(`the repository has several stanzas (${names}): name one of them in the check, with \`stanza\``)
       : faultEmpty('the repository contains no stanza');
-  // with a wrong passphrase the index decrypts to noise, which the message then quotes
+  // With a wrong passphrase, the index decrypts to garbage, which the message then quotes.
   if (found.repo.some((one) => /FormatError|CryptoError|unable to flush|cipher/iu.test(one.status.message)))
     return unreadable;
   if (found.backup.length === 0)

@@ -1,4 +1,7 @@
-/** Whether a newer pgBackRest wrote a repository than the one that examines it: what that one refuses then says nothing of the backup. */
+/**
+ * Detects a repository written by a newer pgBackRest than the installed one. In that case, errors do not indicate a bad
+ * backup.
+ */
 import { join } from 'node:path';
 import { coerce, gt, type SemVer } from 'semver';
 import { namesInFolder } from '../../../base/files/file-access.ts';
@@ -12,7 +15,7 @@ export type CallPgBackRest = (
   parameters?: readonly string[],
 ) => Promise<ToolOutcome>;
 
-/** @throws InconclusiveError `tool-too-old` */
+/** Throws InconclusiveError `tool-too-old` if the installed version is older. */
 export async function requirePgBackRestVersion(path: string, call: CallPgBackRest): Promise<void> {
   const own = coerce((await call('version')).stdout.text);
   const wrote = await newestWriter(path, call);
@@ -24,7 +27,7 @@ export async function requirePgBackRestVersion(path: string, call: CallPgBackRes
   );
 }
 
-/** Each list of backups names the version that wrote it. pgBackRest prints it, since it may be sealed. */
+/** Each backup.info records the version that wrote it. The file may be encrypted, so it is read through pgBackRest. */
 async function newestWriter(path: string, call: CallPgBackRest): Promise<SemVer | null> {
   let newest: SemVer | null = null;
   for (const stanza of namesInFolder(join(path, 'backup'))) {
@@ -37,5 +40,5 @@ async function newestWriter(path: string, call: CallPgBackRest): Promise<SemVer 
   return newest;
 }
 
-/** As pgBackRest writes it: 2.45, 2.55.1. */
+/** Formats a version as pgBackRest does: 2.45, 2.55.1. */
 const formatVersion = ({ major, minor, patch }: SemVer): string => `${major}.${minor}${patch === 0 ? '' : `.${patch}`}`;

@@ -1,4 +1,4 @@
-/** `pgbackrest`: a repository on this laptop, verified and restored with pgBackRest itself into a scratch server. */
+/** Verifies a local repository with pgBackRest and restores it into a temporary server. */
 import { basename, dirname, join, relative } from 'node:path';
 import { isFolder, listFiles } from '../../../base/files/file-access.ts';
 import { ageSeconds } from '../../core/age.ts';
@@ -32,12 +32,12 @@ import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { replayArchive, noteRecoverableTime } from '../../contents/postgres-files/replay-archive.ts';
 import type { ReadTask } from '../../core/reading.ts';
 
-/** One repository under examination: how pgBackRest is called on it, and where it may work. */
+/** The repository under test, with its pgBackRest command line and working directory. */
 interface Repository extends ScratchPlace {
   spec: BackupSpec;
   context: BackupContext;
   path: string;
-  /** The program, with the options that every command gets. */
+  /** The executable and the options common to all commands. */
   program: readonly string[];
   call: CallPgBackRest;
 }
@@ -53,7 +53,7 @@ export const listPgBackRest = (spec: BackupSpec, context: BackupContext): Promis
     return notListable(spec, info);
   });
 
-/** Everything that the repository's programs write goes into a scratch folder, which is removed at the end. */
+/** Runs `work` with a temporary directory for all tool output, and removes it afterwards. */
 async function withRepository<T>(
   spec: BackupSpec,
   context: BackupContext,
@@ -108,7 +108,7 @@ async function readRepository(repository: Repository, task: ReadTask): Promise<n
   return null;
 }
 
-/** The paths of its files, by segment. */
+/** Returns the WAL file paths, keyed by segment name. */
 function listSegments({ path }: Repository, { stanza, archiveId }: RepositoryInfo): Map<string, string> {
   const archive = join(path, 'archive', stanza, archiveId);
   const files = isFolder(archive) ? listFiles(archive) : [];
@@ -120,7 +120,7 @@ function listSegments({ path }: Repository, { stanza, archiveId }: RepositoryInf
   );
 }
 
-/** In a scratch folder of its own, since a restore has removed the repository's. */
+/** Uses a new temporary directory, because the restore has already removed the repository's. */
 async function searchNewestSegments(repository: Repository, info: RepositoryInfo): Promise<number | null> {
   const { context } = repository;
   const place = makeScratchPlace(context);
@@ -129,7 +129,7 @@ async function searchNewestSegments(repository: Repository, info: RepositoryInfo
     const { program } = withProgram({ ...repository, ...place });
     const files = listSegments(repository, info);
     const segments = [...files.keys()].filter((segment) => segment >= (info.wal?.last ?? ''));
-    // `archive-get` needs a data folder. `repo-get` decrypts a file, and leaves it compressed.
+    // `archive-get` requires a data directory. `repo-get` decrypts a file but does not decompress it.
     return await findLastCommit(context, cluster, segments, async (segment) => {
       const decrypted = join(place.folder.socketDir, 'decrypted');
       const get = [
@@ -146,10 +146,10 @@ async function searchNewestSegments(repository: Repository, info: RepositoryInfo
   }
 }
 
-/** @throws InconclusiveError when this account may not read it */
+/** Throws InconclusiveError if the account has no read access. */
 async function askInfo({ call, spec, account }: Repository): Promise<RepositoryInfo | FoundFault> {
   const outcome = await call('info', ['--output=json'], spec.stanza);
-  // `info` ends with 0 then, and gives the error as the status of the stanza.
+  // On a permission error, `info` exits with 0 and reports the error as the stanza status.
   if (/Permission denied/u.test(`${outcome.stderr.text}${outcome.stdout.text}`)) {
     throw new InconclusiveError(
       'no-permission',
@@ -160,13 +160,13 @@ async function askInfo({ call, spec, account }: Repository): Promise<RepositoryI
   return parsePgBackRestInfo(outcome.stdout.text, spec);
 }
 
-/** The command reports its findings as text and ends with 0 either way. It does not mind a gap in the archive. */
+/** `pgbackrest verify` reports problems as text and exits with 0 either way. It ignores gaps in the WAL archive. */
 async function verify(repository: Repository, info: RepositoryInfo): Promise<LevelResult> {
   const { call, context, spec } = repository;
   context.tracker?.begin('intact');
   const isToTheEnd = info.isNewest && spec.restore?.target === undefined;
   const segments = listSegments(repository, info);
-  // With a configuration of the check, the repository may not be this folder.
+  // If the check provides its own config, the repository may be at a different location.
   const isElsewhere = spec.restore?.config !== undefined && segments.size === 0;
   const gap = info.wal === null || isElsewhere ? null : findWalGap(segments.keys(), info.wal, isToTheEnd);
   if (gap !== null) return levelFailed('the names in the archive', gap);
@@ -200,7 +200,7 @@ async function restore(repository: Repository, info: RepositoryInfo): Promise<St
     'restore',
     [
       `--pg1-path=${folder.dataDir}`,
-      // without a folder of their own, tablespaces would be restored to the paths that they had on the lost server
+      // Without remapping, tablespaces would be restored to their original paths on the source server.
       `--tablespace-map-all=${makeFolderFor(account, join(dirname(folder.dataDir), 'tablespaces'))}`,
       '--archive-mode=off',
       `--process-max=${restoreJobs()}`,
@@ -222,10 +222,10 @@ async function restore(repository: Repository, info: RepositoryInfo): Promise<St
   });
 }
 
-/** The repository's place always wins over the configuration's, so that the copy on this laptop is the one that is examined. */
+/** The repository path always overrides the config file, so the local copy is the one that is tested. */
 function withProgram(repository: Omit<Repository, 'program' | 'call'>): Repository {
   const { spec, context, path, account, folder } = repository;
-  // the passphrase of an encrypted repository goes into this file, never into an argument
+  // The passphrase of an encrypted repository is passed in this file, never on the command line.
   const config =
     spec.restore?.config === undefined
       ? writePrivateFile(repository, 'pgbackrest.conf', `[global]\nrepo1-path=${path}\n${cipherLines(spec, context)}`)
@@ -248,7 +248,7 @@ function withProgram(repository: Omit<Repository, 'program' | 'call'>): Reposito
         ...parameters,
       ]),
       cwd: folder.base,
-      // as variables, since not every command knows these as options
+      // Use environment variables, because not every command accepts these as options.
       env: {
         ...clientEnv(folder),
         PGBACKREST_LOCK_PATH: join(folder.socketDir, 'lock'),
@@ -258,7 +258,7 @@ function withProgram(repository: Omit<Repository, 'program' | 'call'>): Reposito
   return { ...repository, program, call };
 }
 
-/** pgBackRest knows one cipher, with a passphrase; its own file format is not read here. */
+/** pgBackRest supports a single passphrase-based cipher. Decryption is left to pgBackRest. */
 function cipherLines(spec: BackupSpec, context: BackupContext): string {
   if (spec.cipher === undefined) return '';
   if (spec.cipher.answer?.kind !== 'openssl-enc')

@@ -1,4 +1,4 @@
-/** The data in an archive of pg_dump, in the order in which they lie there: one kind of place for each of its formats. */
+/** Reads the data blocks of a pg_dump archive in storage order, with one reader per archive format. */
 import { createReadStream, openSync, statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -17,18 +17,18 @@ import { InconclusiveError } from '../../core/outcome.ts';
 
 export interface ArchiveBlock {
   entry: ArchiveEntry;
-  /** Number of the large object that the data are of, or null for rows. */
+  /** OID of the large object, or null for table data. */
   oid: number | null;
-  /** Unpacked; to be read to its end before the next block. */
+  /** Decompressed data. It must be fully consumed before the next block is read. */
   data: AsyncIterable<Buffer>;
-  /** In place of reading `data`, where the next block lies behind it. */
+  /** Alternative to consuming `data`, for formats that store blocks sequentially. */
   skip?: () => Promise<void>;
 }
 
 const ROWS = 1;
 const LARGE_OBJECTS = 3;
 
-/** Ends after the last block that the table of contents lists. Source of the format: pg_backup_custom.c. */
+/** Stops after the last block listed in the table of contents. See pg_backup_custom.c. */
 export async function* customBlocks(
   bytes: ArchiveBytes,
   head: ArchiveHead,
@@ -71,7 +71,7 @@ const ENDINGS: readonly [string, BlockCompression | 'gzip'][] = [
   ['.zst', 'zstd'],
 ];
 
-/** Source of the format: pg_backup_directory.c. */
+/** See pg_backup_directory.c for the format. */
 export async function* folderBlocks(
   folder: string,
   head: ArchiveHead,
@@ -79,7 +79,7 @@ export async function* folderBlocks(
   context: BackupContext,
 ): AsyncGenerator<ArchiveBlock> {
   const opened = new Set<string>();
-  /** A damaged name must not lead out of the folder, or to the rows of another table. */
+  /** A corrupt file name must not escape the directory or point to another table's data. */
   const isOwnFile = (name: string): boolean =>
     !/[/\\\0]/u.test(name) && !opened.has(name) && attempt(() => statSync(join(folder, name)).isFile()) === true;
   const open = async function* (name: string, of: string, isCopy = false): AsyncGenerator<Buffer> {
@@ -105,23 +105,25 @@ export async function* folderBlocks(
   }
 }
 
-/** What no decompression would notice: a file without a byte, and plain rows without the line `\.` that ends them. */
+/**
+ * Detects truncation that decompression would miss: an empty file, or uncompressed rows without the `\.` terminator.
+ */
 function endsEarly(path: string, compression: BlockCompression | 'gzip', isCopy: boolean): boolean {
   const { size } = statSync(path);
-  // An empty large object has a header only in gzip.
+  // An empty large object is a zero-byte file, except with gzip, which adds a header.
   if (size === 0) return isCopy || compression === 'gzip';
   if (compression !== 'none' || !isCopy) return false;
   const tail = withFile(openSync(path, 'r'), (file) => readAt(file, Math.max(0, size - 16), 16));
   return !/(?:^|\n)\\\.\s*$/u.test(tail.toString('latin1'));
 }
 
-/** Source of the format: pg_backup_tar.c. Its data are never compressed. @param content of the whole tar, of which `toc.dat` comes first */
+/** Reads the whole tar stream, which starts with `toc.dat`. Its data is never compressed. See pg_backup_tar.c. */
 export async function* tarBlocks(...parts: Parameters<typeof readTar>): AsyncGenerator<ArchiveBlock> {
   for await (const { data, ...block } of tellTarDamage(readTar(...parts)))
     yield { ...block, data: tellTarDamage(data, DataLost) };
 }
 
-/** The errors of tar-stream have neither a class nor a code. */
+/** tar-stream errors have no class or code, so they are matched by message. */
 async function* tellTarDamage<T>(read: AsyncIterable<T>, Damage = DumpDamaged): AsyncGenerator<T> {
   try {
     yield* read;
@@ -175,12 +177,12 @@ async function* readTar(
     member.resume();
   }
   const missing = [...listed].find((name) => !seen.has(name));
-  // pg_dump writes the script for psql last
+  // pg_dump writes restore.sql last.
   if (missing !== undefined || !seen.has('restore.sql'))
     throw new DumpDamaged(`the dump is cut off: ${missing ?? 'its last file, restore.sql,'} is missing`, 'cut-off');
 }
 
-/** One line a large object: its number and its file. */
+/** Each line has the OID and the file name of one large object. */
 function readObjectList(text: string): { oid: number; file: string }[] {
   return text
     .split('\n')

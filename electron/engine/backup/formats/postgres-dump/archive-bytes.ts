@@ -1,14 +1,14 @@
-/** The bytes of an archive of pg_dump, from beginning to end, in the numbers and texts that it writes. */
+/** A sequential reader for the integers and strings in a pg_dump archive. */
 import { DumpDamaged } from './dump-item.ts';
 
-/** A text in a table of contents is a statement; no statement is larger. */
+/** The longest strings in a table of contents are statements, which cannot exceed this size. */
 const LONGEST_TEXT = 1024 * 1024 * 1024;
 
 export class ArchiveBytes {
-  /** Set from the header on: an int is a sign and so many bytes, the least first. */
+  /** Set from the header. An integer is a sign byte followed by this many bytes, little-endian. */
   intSize = 4;
   readonly #chunks: AsyncIterator<Buffer>;
-  /** What was read so far, for a second reading. */
+  /** Chunks read so far, kept for `again`. */
   #read: Buffer[] | null = [];
   #bytes: Buffer = Buffer.alloc(0);
   #at = 0;
@@ -18,12 +18,12 @@ export class ArchiveBytes {
     this.#chunks = chunks[Symbol.asyncIterator]();
   }
 
-  /** The number of bytes that were taken. */
+  /** Number of bytes consumed. */
   get position(): number {
     return this.#received - (this.#bytes.length - this.#at);
   }
 
-  /** @returns fewer only at the end of the archive */
+  /** Returns fewer than `count` bytes only at the end of the archive. */
   async peek(count: number): Promise<Buffer> {
     await this.#fill(count);
     return this.#bytes.subarray(this.#at, this.#at + count);
@@ -48,7 +48,7 @@ export class ArchiveBytes {
     return toInt(await this.peek(1 + this.intSize));
   }
 
-  /** Null is written as a length below zero. */
+  /** A negative length encodes null. */
   async takeText(): Promise<Buffer | null> {
     const length = await this.takeInt();
     if (length < 0) return null;
@@ -56,7 +56,7 @@ export class ArchiveBytes {
     return Buffer.from(await this.take(length));
   }
 
-  /** One block of data, in larger pieces than it was written in. */
+  /** Yields one data block, coalesced into larger chunks. */
   async *takeBlock(): AsyncGenerator<Buffer> {
     for await (const pieces of this.#takePieces()) yield Buffer.concat(pieces);
   }
@@ -66,7 +66,10 @@ export class ArchiveBytes {
     while ((await pieces.next()).done !== true) continue;
   }
 
-  /** Each has its length before it, the last the length 0. A gigabyte has 250,000, so only missing bytes are waited for. */
+  /**
+   * Pieces are length-prefixed, and a length of 0 ends the block. A gigabyte has 250,000 pieces, so this only awaits
+   * when the buffer runs out.
+   */
   async *#takePieces(): AsyncGenerator<Buffer[]> {
     const wanted = 256 * 1024;
     let held: Buffer[] = [];
@@ -76,7 +79,7 @@ export class ArchiveBytes {
       if (length === 0) break;
       if (length < 0 || length > LONGEST_TEXT)
         throw new DumpDamaged('the dump is damaged: a block of its data has an impossible length');
-      // In parts, since a damaged length would have the next gigabyte held in memory.
+      // Read in slices, because a corrupt length could otherwise buffer a gigabyte in memory.
       for (let left = length; left > 0; left -= wanted) {
         const count = Math.min(left, wanted);
         held.push(this.#takeRead(count) ?? (await this.take(count)));
@@ -95,7 +98,9 @@ export class ArchiveBytes {
     return this.#bytes.subarray(this.#at - count, this.#at);
   }
 
-  /** The same bytes from the beginning; what was read is kept until then, or until `forget`. */
+  /**
+   * Returns a reader that restarts from the beginning. Consumed bytes are buffered until this or `forget` is called.
+   */
   again(): ArchiveBytes {
     const [read, chunks] = [this.#read ?? [], this.#chunks];
     this.#read = null;
@@ -111,13 +116,13 @@ export class ArchiveBytes {
     this.#read = null;
   }
 
-  /** Everything from here on, in the chunks in which it comes. */
+  /** Yields the remaining bytes in their original chunks. */
   async *rest(): AsyncGenerator<Buffer> {
     if (this.#at < this.#bytes.length) yield this.#bytes.subarray(this.#at);
     for (let next = await this.#chunks.next(); next.done !== true; next = await this.#chunks.next()) yield next.value;
   }
 
-  /** @returns whether there were enough */
+  /** Returns false if the archive ends before `count` bytes are available. */
   async #fill(count: number): Promise<boolean> {
     const held = [this.#bytes.subarray(this.#at)];
     let size = held[0]?.length ?? 0;

@@ -1,4 +1,4 @@
-/** The table of contents of an archive of pg_dump. Source of the format: pg_backup_archiver.c, ReadToc. */
+/** Parses the table of contents of a pg_dump archive. See ReadToc in pg_backup_archiver.c. */
 import type { ArchiveBytes } from './archive-bytes.ts';
 import type { ArchiveHead } from './archive-head.ts';
 import { DataLost, DumpDamaged } from './dump-item.ts';
@@ -6,26 +6,26 @@ import { refuseLongStatement } from './statement.ts';
 
 export interface ArchiveEntry {
   id: number;
-  /** "TABLE", "TABLE DATA", "FK CONSTRAINT". */
+  /** For example, "TABLE", "TABLE DATA" or "FK CONSTRAINT". */
   type: string;
   name: string;
-  /** Its statements; the encoding is the dump's. */
+  /** The entry's statements, in the dump's encoding. */
   sql: Buffer;
-  /** The COPY that takes its data; empty when the data are statements. */
+  /** The COPY statement for the entry's data. Empty if the data consists of INSERT statements. */
   copy: Buffer;
-  /** These three with one character a byte, since the encoding is the dump's. */
+  /** `schema`, `tablespace` and `owner` are decoded as Latin-1, because they use the dump's encoding. */
   schema: string | null;
   tablespace: string | null;
-  /** How its rows are stored, from version 1.14 on. */
+  /** Table access method, available since archive version 1.14. */
   accessMethod: string | null;
   owner: string | null;
   hasData: boolean;
-  /** Its file, in the formats that have one for each table. */
+  /** Data file name, in formats with one file per table. */
   file: string | null;
 }
 
 const EMPTY = Buffer.alloc(0);
-/** A million objects are more than any server takes; a larger number is damage. */
+/** No real database has this many objects, so a larger count means corruption. */
 const MOST_ENTRIES = 50_000_000;
 
 export async function readArchiveContents(bytes: ArchiveBytes, head: ArchiveHead): Promise<ArchiveEntry[]> {
@@ -42,25 +42,25 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
     (await bytes.takeText())?.toString(encoding) ?? null;
   const id = await bytes.takeInt();
   const hasDumper = (await bytes.takeInt()) !== 0;
-  await bytes.takeText(); // table and row of the catalogue that it had on its server
+  await bytes.takeText(); // Catalog table OID and object OID on the source server.
   await bytes.takeText();
   const [name, type] = [await text(), await text()];
   if (id <= 0 || type === null) throw new DumpDamaged('the table of contents is damaged');
-  if (version >= 11) await bytes.takeInt(); // section: the order of the entries tells the same
+  if (version >= 11) await bytes.takeInt(); // Section, which the entry order already implies.
   const sql = (await bytes.takeText()) ?? EMPTY;
-  await bytes.takeText(); // how to drop it
+  await bytes.takeText(); // DROP statement.
   const copy = (await bytes.takeText()) ?? EMPTY;
   const [schema, tablespace] = [await text('latin1'), await text('latin1')];
   const accessMethod = version >= 14 ? await text('latin1') : null;
-  if (version >= 16) await bytes.takeInt(); // kind of relation
+  if (version >= 16) await bytes.takeInt(); // relkind.
   const owner = await text('latin1');
-  await bytes.takeText(); // whether its rows have numbers of their own
+  await bytes.takeText(); // WITH OIDS flag.
   for (let needed = await bytes.takeText(); needed !== null; needed = await bytes.takeText()) continue;
   const place = kind === 'custom' ? await readPlace(bytes, offsetSize) : { file: await text() };
   const file = 'file' in place && place.file !== '' ? place.file : null;
   const hasData = hasDumper && (kind === 'custom' ? 'hasData' in place && place.hasData : file !== null);
   requireFittingType(type, hasDumper);
-  // pg_restore would leave the table empty without a word
+  // pg_restore would silently leave the table empty.
   if (type === 'TABLE DATA' && copy.length > 0 && !hasData)
     throw new DataLost(`the table of contents is damaged: it does not say where the data of ${name ?? 'a table'} are`);
   return {
@@ -78,13 +78,13 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
   };
 }
 
-/** Without this, one damaged byte in the entry of the large objects would hide them all. */
+/** Without this check, one corrupt byte in the BLOBS entry would hide all large objects. */
 function requireFittingType(type: string, hasDumper: boolean): void {
   const isFitting = hasDumper ? ['TABLE DATA', 'BLOBS', 'BLOB COMMENTS'].includes(type) : type !== 'BLOBS';
   if (!isFitting) throw new DataLost('the table of contents is damaged: the type of an entry does not fit its data');
 }
 
-/** Where its data lie is not needed, since all is read in order; 3 says that there are none. */
+/** The offset is ignored, because the archive is read sequentially. State 3 means that the entry has no data. */
 async function readPlace(bytes: ArchiveBytes, offsetSize: number): Promise<{ hasData: boolean }> {
   const state = await bytes.takeByte();
   await bytes.take(offsetSize);

@@ -1,21 +1,21 @@
-/** The header of an archive of pg_dump. Source of the format: pg_backup_archiver.c, ReadHead. */
+/** Parses the header of a pg_dump archive. See ReadHead in pg_backup_archiver.c. */
 import type { ArchiveBytes } from './archive-bytes.ts';
 import { DumpDamaged, UnknownLayout } from './dump-item.ts';
 
 export type BlockCompression = 'none' | 'zlib' | 'lz4' | 'zstd';
 
 export interface ArchiveHead {
-  /** Of 1.VERSION: 10 was written by PostgreSQL 8, 16 by PostgreSQL 17. */
+  /** Minor archive version (1.x). PostgreSQL 8 writes 10, and PostgreSQL 17 writes 16. */
   version: number;
-  /** Bytes of a place in the file. */
+  /** Size of a file offset in bytes. */
   offsetSize: number;
   kind: 'custom' | 'files';
   compression: BlockCompression;
-  /** What the clock of the dumping machine showed; its time zone is not written down. */
+  /** Local time on the host that ran pg_dump. The time zone is not recorded. */
   madeAt: Date | null;
-  /** Of the server that was dumped. */
+  /** Source server version. */
   server: string | null;
-  /** Of pg_dump. */
+  /** pg_dump version. */
   writer: string | null;
 }
 
@@ -23,7 +23,10 @@ export const OLDEST_ARCHIVE_MINOR = 10;
 export const NEWEST_ARCHIVE_MINOR = 16;
 const COMPRESSIONS = ['none', 'zlib', 'lz4', 'zstd'] as const;
 
-/** @param layout of another version than the archive states @returns null when it is no archive of pg_dump @throws UnknownLayout for a version that is not read here */
+/**
+ * Returns null if the input is not a pg_dump archive. Throws UnknownLayout for an unsupported version.
+ * @param layout Overrides the version declared in the archive.
+ */
 export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Promise<ArchiveHead | null> {
   if ((await bytes.peek(5)).toString('latin1') !== 'PGDMP') return null;
   await bytes.take(5);
@@ -37,7 +40,7 @@ export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Pro
       `Blackstart cannot read dumps from before 2005 (archive version ${major}.${stated}). Restore it with pg_restore.`,
     );
   const version = layout ?? stated;
-  await bytes.takeByte(); // revision
+  await bytes.takeByte(); // Revision.
   bytes.intSize = await bytes.takeByte();
   const offsetSize = await bytes.takeByte();
   const format = await bytes.takeByte();
@@ -48,7 +51,7 @@ export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Pro
   if (compression === undefined)
     throw new DumpDamaged('the header of the dump is damaged: it names no known compression');
   const madeAt = await readLocalTime(bytes);
-  await bytes.takeText(); // the database's name
+  await bytes.takeText(); // Database name.
   const [server, writer] = [await bytes.takeText(), await bytes.takeText()];
   return {
     version,
@@ -61,7 +64,7 @@ export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Pro
   };
 }
 
-/** As C's `struct tm`: the year counts from 1900, the month from 0; the last says whether it was summer time. */
+/** The fields follow C's `struct tm`: years since 1900, a zero-based month, and the DST flag last. */
 async function readLocalTime(bytes: ArchiveBytes): Promise<Date | null> {
   const fields: number[] = [];
   for (let count = 0; count < 7; count += 1) fields.push(await bytes.takeInt());

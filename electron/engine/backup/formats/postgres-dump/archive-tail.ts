@@ -1,4 +1,4 @@
-/** What follows the last data block of an archive in custom format. pg_restore never reads it. */
+/** Checks the bytes after the last data block of a custom-format archive. pg_restore never reads them. */
 import type { ArchiveBytes } from './archive-bytes.ts';
 import type { ArchiveEntry } from './archive-contents.ts';
 import { DataLost } from './dump-item.ts';
@@ -9,10 +9,10 @@ export const secondDump = (): DataLost =>
   new DataLost('the file contains two dumps, and pg_restore reads only the first one: keep each in a file of its own');
 
 /**
- * pg_dump finally seeks back and rewrites the table of contents with the data offsets. If the file is in append mode, that
- * copy lands at the end: with `>>` in every version, and with `>` since version 16.
- * @param contentsBytes the length of the first table of contents
- * @returns the number of bytes that are not such a copy
+ * When it finishes, pg_dump seeks back and rewrites the table of contents with the data offsets. If the file is in
+ * append mode, that copy is appended instead. This happens with `>>` in every version, and with `>` since version 16.
+ * @param contentsBytes Length of the first table of contents.
+ * @returns The number of trailing bytes that are not such a copy.
  */
 export async function readArchiveTail(
   bytes: ArchiveBytes,

@@ -1,17 +1,20 @@
-/** Which of several added images of one version a dump is restored in. */
+/** Selects the container image for a restore when several images of the same version were added. */
 import type { PostgresImage } from '../../servers/added-images.ts';
 import type { DumpItems } from './dump-item.ts';
 import { extensionCreatedBy } from './named-objects.ts';
 import { readStatement } from './statement.ts';
 
-/** The one that has most of the dump's extensions. @param isOneDatabase its extensions then come before its first table */
+/**
+ * Returns the image that provides most of the dump's extensions.
+ * @param isOneDatabase If true, all extensions precede the first table, so the scan can stop there.
+ */
 export async function chooseImage(
   images: readonly PostgresImage[],
   openDump: () => Promise<DumpItems>,
   isOneDatabase: boolean,
 ): Promise<PostgresImage | undefined> {
   if (images.length < 2) return images[0];
-  // The restore meets the same damage, and says what it is.
+  // Ignore errors here. The restore hits the same corruption and reports it.
   const needed = await listExtensions(openDump, isOneDatabase).catch(() => new Set<string>());
   const count = ({ extensions }: PostgresImage): number => extensions.filter((name) => needed.has(name)).length;
   return images.toSorted((a, b) => count(b) - count(a))[0];

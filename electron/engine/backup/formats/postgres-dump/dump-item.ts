@@ -1,26 +1,29 @@
-/** What every kind of PostgreSQL dump comes to when it is read: one order of things for the restore. */
+/** The common representation of all PostgreSQL dump formats: a sequence of items to restore. */
 import { FaultError } from '../../core/fault.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
 export type DumpItem =
-  /** The version of the server that the dump was made of, as it states it. */
+  /** The source server version recorded in the dump. */
   | { type: 'written-by'; major: number }
   | { type: 'connect'; database: string }
-  /** @property at where it stands: a line of the text, or an object of the archive */
+  /** `at` is a line number in an SQL dump, or an object description in an archive. */
   | { type: 'statement'; sql: Buffer; at: string | number }
-  /** A COPY; `rows` follow, then `rows-end`. */
+  /** A COPY statement, followed by `rows` items and `rows-end`. */
   | { type: 'copy'; sql: Buffer; at: string | number }
-  /** A large object that is there already; `rows` follow with its bytes, then `rows-end`. */
+  /** A large object, followed by `rows` items with its bytes and `rows-end`. */
   | { type: 'large-object'; oid: number; create: boolean; at: string | number }
-  /** Alone in its group: further readers, which take tables away from this one. Each must be read to its end before the next statement runs. */
+  /**
+   * Additional readers that take over tables from this one. Always the only item in its batch. Each reader must be
+   * drained before the next statement runs.
+   */
   | { type: 'readers'; readers: readonly DumpItems[] }
   | { type: 'rows'; bytes: Buffer }
   | { type: 'rows-end' };
 
-/** Read in groups, since a dump can hold ten million statements. */
+/** Items are batched, because a dump can contain ten million statements. */
 export type DumpItems = AsyncIterable<readonly DumpItem[]>;
 
-/** Reads everything and keeps nothing. */
+/** Drains the items and discards them. */
 export async function readToEnd(items: DumpItems): Promise<void> {
   const others: Promise<PromiseSettledResult<void>[]>[] = [];
   try {
@@ -32,22 +35,22 @@ export async function readToEnd(items: DumpItems): Promise<void> {
   for (const result of (await Promise.all(others)).flat()) if (result.status === 'rejected') throw result.reason;
 }
 
-/** "15.4" is version 15, and before version 10 "9.6.3" is 9.6; null where it is no version. */
+/** Returns 15 for "15.4" and, before version 10, 9.6 for "9.6.3". Returns null if the text is not a version. */
 export function majorVersion(text: string): number | null {
   const match = /^(\d+)(?:\.(\d+))?/u.exec(text);
   if (match === null) return null;
   return Number(match[1]) >= 10 ? Number(match[1]) : Number(match[0]);
 }
 
-/** The dump itself is at fault; `message` goes on a sentence about it. */
+/** The dump itself is at fault. `message` is a clause that is embedded in a longer sentence. */
 export class DumpDamaged extends FaultError {
   override readonly name = 'DumpDamaged';
 }
 
-/** Damage that pg_restore can skip without an error while it loses data, so its success would prove nothing. */
+/** Corruption that pg_restore can skip silently while losing data, so a successful pg_restore does not overrule it. */
 export class DataLost extends DumpDamaged {}
 
-/** The archive has a version or a layout that this reader does not know. */
+/** The archive version or layout is not supported by this reader. */
 export class UnknownLayout extends InconclusiveError {
   constructor(message: string) {
     super('unsupported', message);

@@ -1,4 +1,4 @@
-/** What the statements of one database in a dump say of its roles and its encoding. */
+/** Collects the roles and the encoding from the statements of one database in a dump. */
 import type { OwnedDump } from '../format.ts';
 import { isOwnerChange, rolesNamedBy } from './named-objects.ts';
 import type { Statement } from './statement.ts';
@@ -12,7 +12,7 @@ export class DumpRoles {
   readonly #named = new Set<string>();
   readonly #owners = new Set<string>();
   readonly #tablesOf = new Map<string, number>();
-  /** Of a dump of a whole server. */
+  /** Only populated for a cluster dump. */
   readonly logins = new Map<string, string>();
 
   take({ head, words }: Statement): void {
@@ -20,7 +20,7 @@ export class DumpRoles {
       head,
     );
     const roles = rolesNamedBy(head, words).map(unquoted);
-    // The superuser of a container may have another name.
+    // The superuser in a container may have a different name.
     const hasPostgres = (isOfRights ? words : isOwnerChange(words) ? words.slice(-1) : []).some(
       ({ value }) => value === 'postgres',
     );

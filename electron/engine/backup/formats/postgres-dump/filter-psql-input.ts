@@ -1,4 +1,7 @@
-/** Rewrites an untrusted SQL dump so that psql only sends it to the server: no programs, no files, no other connections. */
+/**
+ * Rewrites an untrusted SQL dump so psql can only send it to the server, and cannot run programs, access files or open
+ * other connections.
+ */
 import { randomBytes } from 'node:crypto';
 import { POSTGRES_CLIENT } from '../../contents/postgres/postgres-client.ts';
 import { DumpDamaged } from './dump-item.ts';
@@ -9,13 +12,13 @@ import { isInsert, readStatement } from './statement.ts';
 import { isLeftOut } from './statement-rules.ts';
 
 export interface PsqlFilterOptions {
-  /** Whether this psql has `\restrict`, which also covers input that psql parses differently from this filter. */
+  /** True if this psql supports `\restrict`, which also covers input that psql parses differently from this filter. */
   canRestrict: boolean;
   /** Without a superuser, ownership, privileges and server-wide objects are skipped, as in a restore test. */
   isSuperuser: boolean;
 }
 
-/** A backslash would begin a second command, and backticks start a shell. */
+/** A backslash would start a second command, and backticks run a shell. */
 const HARMLESS = /^\\(?:encoding|echo|qecho|warn|set|unset|timing|pset|x|a|t)(?: [^\\`\p{Cc}]*)?$/u;
 /** The dump controls these variables, and psql reads the value of `:NAME` as input, commands included. `\set` could copy one. */
 const UNSAFE_VARIABLE = /(?<!:):(?:LAST_ERROR_MESSAGE|DBNAME|USER)\b|^\\set .*:/u;
@@ -24,7 +27,7 @@ const NEEDS_SUPERUSER =
 const BYTE_ORDER_MARK = Buffer.from([0xef, 0xbb, 0xbf]);
 const END_OF_STATEMENT = Buffer.from('\n;\n');
 
-/** @throws DumpDamaged at a psql command that is not allowed */
+/** Throws DumpDamaged if the dump contains a disallowed psql command. */
 export async function* filterPsqlInput(
   input: AsyncIterable<Buffer>,
   { canRestrict, isSuperuser }: PsqlFilterOptions,
@@ -74,7 +77,7 @@ function needsSuperuser({ sql, line }: Extract<SqlPiece, { type: 'statement' }>)
   return isLeftOut(statement) || isOwnerChange(statement.words) || NEEDS_SUPERUSER.test(statement.head);
 }
 
-/** Of `\connect`, only the database is kept, so it cannot name another host or user. */
+/** Keeps only the database argument of `\connect`, so the dump cannot switch to another host or user. */
 function allowedCommand({ text, line }: Extract<SqlPiece, { type: 'command' }>): string {
   if (HARMLESS.test(text)) return text;
   const database = connectedTo(text);

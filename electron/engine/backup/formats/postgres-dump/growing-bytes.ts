@@ -1,13 +1,18 @@
-/** The unread rest of a text with the next chunk behind it. A rest that keeps growing is copied only when it has doubled. */
+/**
+ * Appends the next chunk to the unparsed remainder. A growing remainder is only copied each time it doubles in size.
+ */
 
-/** A shorter rest is copied each time, so that no room is held for it. */
+/** A smaller remainder is copied on every call, which avoids reserving spare capacity. */
 const GROWS_FROM_BYTES = 256 * 1024;
 
 export class GrowingBytes {
   #store: Buffer | null = null;
   #used = 0;
 
-  /** What was returned before stays as it is. @param rest the end of what the last call returned */
+  /**
+   * Never modifies previously returned bytes.
+   * @param rest A suffix of the buffer returned by the last call.
+   */
   join(rest: Buffer, chunk: Buffer): Buffer {
     const length = rest.length + chunk.length;
     if (rest.length < GROWS_FROM_BYTES) {

@@ -1,4 +1,4 @@
-/** What it means that the server refused a statement of a dump: this laptop's fault, or the backup's. Decided by SQLSTATE and versions. */
+/** Classifies a failed dump statement as a local problem or a bad backup, based on SQLSTATE and server versions. */
 import type { DatabaseError } from 'pg';
 import { installPostgresAdvice, postgresAdvice, postgresImageAdvice } from '../../servers/install-advice.ts';
 import { postgresMessageWithoutValues } from '../../core/without-values.ts';
@@ -11,21 +11,21 @@ import { RestoreFailed } from '../../core/restored.ts';
 
 export interface StatementRefusal {
   fault: DatabaseError;
-  /** A line of the text, or an object of the archive. */
+  /** A line number in an SQL dump, or an object description in an archive. */
   at: string | number;
   head: string;
-  /** Of the server that was dumped, as far as the dump says. */
+  /** Source server version, or null if the dump does not record it. */
   writtenBy: number | null;
   server: number;
-  /** A locale that this laptop lacks, in whose place the plain order of characters stands. */
+  /** A locale that is not installed locally and was replaced by the C locale. */
   missingLocale: string | null;
-  /** An extension that this laptop lacks, if that can be the cause. */
+  /** An extension that is not installed locally, if it could be the cause. */
   missingExtension: string | null;
-  /** Something that the statement names and the dump does not hold, as a dump of single tables leaves it out. */
+  /** An object that the statement references but the dump omits, as happens with single-table dumps. */
   leftOut: string | null;
 }
 
-/** The statement was not understood, or asks for something that is built into other versions. */
+/** SQLSTATEs for unknown syntax, or for built-in objects that exist only in other versions. */
 const OTHER_VERSION = new Set(['42601', NOT_SUPPORTED, '42883', '42704', '42P13', '22023', '42P17', '42809']);
 
 export function explainRefusal(refusal: StatementRefusal): InconclusiveError | RestoreFailed {

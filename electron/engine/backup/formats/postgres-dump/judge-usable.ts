@@ -1,4 +1,4 @@
-/** The warnings and notes about a PostgreSQL dump that was restored without an error. */
+/** Collects the warnings and notes for a PostgreSQL dump that restored without errors. */
 import { pluralize } from '../../../../contract/wording.ts';
 import { forPeople } from '../../contents/count-tables.ts';
 import { findPostgresGaps } from '../../contents/postgres/find-gaps.ts';

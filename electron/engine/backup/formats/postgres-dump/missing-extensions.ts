@@ -1,4 +1,7 @@
-/** Extensions that a dump needs and this laptop lacks. What needs them is left out, and everything else is restored. */
+/**
+ * Tracks extensions that a dump requires but that are not installed. Dependent objects are skipped, and everything else
+ * is restored.
+ */
 import type { DatabaseError } from 'pg';
 import { pluralize } from '../../../../contract/wording.ts';
 import { postgresImageAdvice } from '../../servers/install-advice.ts';
@@ -7,7 +10,7 @@ import type { Statement } from './statement.ts';
 import { isMissing } from './statement-rules.ts';
 import type { RestoredBackup } from '../../core/restored.ts';
 
-/** A foreign key whose unique index was left out, and a way to store rows that an extension brings. */
+/** Follow-on errors: a foreign key whose unique index was skipped, and a storage option provided by an extension. */
 const FOLLOWING_FAULTS = new Set(['42830', '22023']);
 
 export class MissingExtensions {
@@ -27,13 +30,13 @@ export class MissingExtensions {
     this.#databases.add(database);
   }
 
-  /** @returns the first missing extension, if its absence can be the cause of the fault */
+  /** Returns the first missing extension if it could have caused the error. */
   causeOf(fault: DatabaseError, database: string): string | null {
     const mayBeCause = this.#databases.has(database) && (isMissing(fault) || FOLLOWING_FAULTS.has(fault.code ?? ''));
     return mayBeCause ? ([...this.#names][0] ?? null) : null;
   }
 
-  /** @returns whether the restore goes on without the statement */
+  /** Returns true if the statement is skipped and the restore continues. */
   leaveOut(fault: DatabaseError, { head, words }: Statement, database: string): boolean {
     if (this.causeOf(fault, database) === null) return false;
     this.#statements += 1;
@@ -44,7 +47,11 @@ export class MissingExtensions {
     return true;
   }
 
-  /** A table that was left out leaves the backup unproven. Anything else is worth a warning. @param major of the dump @param image in which it was restored */
+  /**
+   * A skipped table means that the backup is not verified. Any other skipped object only causes a warning.
+   * @param major PostgreSQL major version of the dump.
+   * @param image Container image used for the restore.
+   */
   judge(major: number, image?: string): Pick<RestoredBackup, 'unproven'> & { warnings: string[] } {
     const [extension] = this.#names;
     if (extension === undefined) return { warnings: [] };

@@ -1,8 +1,8 @@
-/** Which roles and tablespaces a statement names: a restore has to make them first. */
+/** Extracts the roles and tablespaces that a statement references, because the restore must create them first. */
 import { sqlName } from '../../../../contract/quoting.ts';
 import type { SqlWord } from './sql-words.ts';
 
-/** Words that stand where a role does and are none, or are there in every server. */
+/** Keywords that can appear instead of a role name, and roles that exist on every server. */
 const NO_ROLES = new Set([
   'public',
   'current_user',
@@ -14,7 +14,7 @@ const NO_ROLES = new Set([
   'postgres',
 ]);
 
-/** Roles that the statement needs, as they are written there. */
+/** Returns the roles that the statement requires, as written in the statement. */
 export function rolesNamedBy(head: string, words: readonly SqlWord[]): string[] {
   const found: SqlWord[] = [];
   if (/^(?:create|alter|drop|comment on) (?:role|user|group) (?!mapping )/u.test(head))
@@ -34,12 +34,12 @@ export function rolesNamedBy(head: string, words: readonly SqlWord[]): string[] 
   );
 }
 
-/** `ALTER … OWNER TO role`. */
+/** Matches `ALTER … OWNER TO role`. */
 export function isOwnerChange(words: readonly SqlWord[]): boolean {
   return words[0]?.value === 'alter' && words.at(-3)?.value === 'owner' && words.at(-2)?.value === 'to';
 }
 
-/** Tablespaces in a clause or a setting; the empty one is the database's own. */
+/** Returns the tablespaces in a clause or setting. An empty name means the database default. */
 export function tablespacesNamedBy(words: readonly SqlWord[]): string[] {
   return words.flatMap((word, place) => {
     if (word.kind !== 'word' || (word.value !== 'tablespace' && word.value !== 'default_tablespace')) return [];
@@ -55,7 +55,7 @@ export function tablespacesNamedBy(words: readonly SqlWord[]): string[] {
   });
 }
 
-/** The list of names after the first (or last) of these words that is no name itself. */
+/** Returns the list of names after the first (or last) unquoted occurrence of one of the `after` keywords. */
 function listAfter(words: readonly SqlWord[], after: readonly string[], which: 'first' | 'last' = 'first'): SqlWord[] {
   const fits = (word: SqlWord): boolean => word.kind === 'word' && after.includes(word.value);
   const place = which === 'first' ? words.findIndex(fits) : words.findLastIndex(fits);
@@ -74,12 +74,12 @@ function listFrom(words: readonly SqlWord[], from: number): SqlWord[] {
   return found;
 }
 
-/** `SET SESSION AUTHORIZATION 'name'` writes a name as a text. */
+/** `SET SESSION AUTHORIZATION 'name'` gives the role as a string literal. */
 function asRole({ kind, raw, value }: SqlWord): string {
   return kind === 'text' ? sqlName(value) : raw;
 }
 
-/** @param words of a CREATE EXTENSION */
+/** @param words Tokens of a CREATE EXTENSION statement. */
 export function extensionCreatedBy(words: readonly SqlWord[]): SqlWord | undefined {
   return words.slice(2).find(({ value }) => !['if', 'not', 'exists'].includes(value));
 }

@@ -1,4 +1,7 @@
-/** Opens a PostgreSQL dump of any format as one sequence of statements and rows. The content decides the format. */
+/**
+ * Opens a PostgreSQL dump of any format as one sequence of statements and rows. The format is detected from the
+ * content.
+ */
 import { statSync } from 'node:fs';
 import { listFiles } from '../../../base/files/file-access.ts';
 import { restoreJobs } from '../../contents/postgres/scratch-postgres.ts';
@@ -14,20 +17,20 @@ import { readSqlDump } from './read-sql.ts';
 import { faultInBeginning } from './sql-beginning.ts';
 import { SqlDumpNotes } from './sql-dump-notes.ts';
 
-/** Enough for what programs print before a dump begins. */
+/** Large enough to skip any tool output that precedes the dump. */
 export const HEAD_BYTES = 64 * 1024;
 
-/** Below this size, more sessions cost more than they save. */
+/** Below this size, the overhead of parallel sessions outweighs the gain. */
 const PARALLEL_FROM_BYTES = 4 * 1024 * 1024;
 
 export type OpenedDump = {
   items: DumpItems;
   wrapped: CompressionFacts;
-  /** Why the archive was converted to SQL by pg_restore, if that deserves a warning. */
+  /** Why pg_restore was used to convert the archive to SQL, if the reason warrants a warning. */
   warning?: string;
 } & ({ archive: Archive } | { notes: SqlDumpNotes });
 
-/** Each call reads the dump again from its start. */
+/** Each call reopens the dump from the start. */
 export type DumpOpener = () => Promise<OpenedDump | FoundFault>;
 
 export function jobsFor(path: string): number {

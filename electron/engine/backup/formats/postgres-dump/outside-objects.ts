@@ -1,4 +1,4 @@
-/** Provides objects that a dump uses but does not create, because `pg_dump --schema` and `--table` leave them out. */
+/** Creates objects that a dump uses but does not define, because `pg_dump --schema` and `--table` omit them. */
 import type { DatabaseError } from 'pg';
 import { sqlName } from '../../../../contract/quoting.ts';
 import { listSome } from '../../contents/list-some.ts';
@@ -7,7 +7,9 @@ import type { ScratchCluster } from './scratch-cluster.ts';
 import type { Statement } from './statement.ts';
 import { isMissing } from './statement-rules.ts';
 
-/** The types, operator classes and functions of each extension that table and index definitions commonly name. */
+/**
+ * For each extension, the types, operator classes and functions that commonly appear in table and index definitions.
+ */
 const EXTENSION_OBJECTS: Readonly<Record<string, RegExp>> = {
   postgis: /^(?:geometry|geography|box[23]d|st_\w+|\w+_(?:geometry|geography)_ops\w*)$/u,
   vector: /^(?:vector|halfvec|sparsevec)(?:_\w+_ops)?$/u,
@@ -21,13 +23,16 @@ const EXTENSION_OBJECTS: Readonly<Record<string, RegExp>> = {
   'uuid-ossp': /^uuid_generate_v\w+$/u,
   pgcrypto: /^(?:gen_random_(?:uuid|bytes)|gen_salt|crypt|digest|pgp_(?:sym|pub)_\w+)$/u,
 };
-/** These add default operator classes, which a statement does not name. */
+/** These extensions add default operator classes, which statements do not mention by name. */
 const EXTENSION_OF_INDEX_METHOD = new Map([
   ['gist', 'btree_gist'],
   ['gin', 'btree_gin'],
 ]);
 
-/** Discourse dumps only the schema public. Its restore creates these trigger functions first, and finds its extensions installed. */
+/**
+ * Discourse dumps only the public schema. Its restore creates these trigger functions first and expects its extensions
+ * to be installed.
+ */
 const DISCOURSE_TRIGGER = /^CREATE TRIGGER .* EXECUTE \w+ (discourse_functions\.raise_\w+_readonly)\(\)$/su;
 const DISCOURSE_TABLES = ['topics', 'post_actions', 'uploads'];
 
@@ -42,7 +47,7 @@ export class OutsideObjects {
     this.#missing = missing;
   }
 
-  /** @returns whether something was created that the statement may have lacked */
+  /** Returns true if it created an object that the statement may depend on. */
   async provide(fault: DatabaseError, statement: Statement): Promise<boolean> {
     if (!isMissing(fault) || !/^(?:create|alter table) /u.test(statement.head)) return false;
     const trigger = DISCOURSE_TRIGGER.exec(statement.text)?.[1];
@@ -88,7 +93,10 @@ export class OutsideObjects {
   }
 }
 
-/** The server's message names the missing object, or its schema. Other names in the statement may be the dump's own. */
+/**
+ * Uses the server's error message, which identifies the missing object or its schema. Other names in the statement may
+ * be defined by the dump.
+ */
 function findNeededExtension(
   { code, message, routine }: DatabaseError,
   { words }: Statement,

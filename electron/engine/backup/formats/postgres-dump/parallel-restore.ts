@@ -1,6 +1,7 @@
 /**
- * What makes a large restore fast: tables and indexes in several sessions, and rows without a write-ahead log.
- * No other statement may run meanwhile, because for some of them the dump's role briefly has all rights.
+ * Speeds up large restores by loading tables and building indexes in parallel sessions, and by skipping the WAL for
+ * rows.
+ * No other statement may run concurrently, because some statements temporarily make the dump role a superuser.
  */
 import type { SqlSession } from '../../contents/postgres/sql-session.ts';
 import type { DumpItem, DumpItems } from './dump-item.ts';
@@ -14,7 +15,7 @@ const KEY = new RegExp(
   'u',
 );
 
-/** Statements of one kind do not need each other; null for all that must keep their order. */
+/** Statements of the same kind are independent of each other. Returns null for statements that must run in order. */
 export function parallelKind(sql: Buffer): 'index' | 'foreign-key' | null {
   const head = sql.toString('latin1', 0, 300);
   const key = KEY.exec(head)?.[1];
@@ -22,10 +23,13 @@ export function parallelKind(sql: Buffer): 'index' | 'foreign-key' | null {
   return key !== undefined || /^CREATE (?:UNIQUE )?INDEX (?!CONCURRENTLY)/u.test(head) ? 'index' : null;
 }
 
-/** With its schema; null for a COPY that is not as pg_dump writes it. */
+/** Returns the schema-qualified table name, or null if the COPY is not in pg_dump's usual form. */
 export const copiedTable = (sql: Buffer): string | null => COPY.exec(sql.toString('latin1'))?.[1] ?? null;
 
-/** Rows for a table that was emptied in the same transaction are not logged, and frozen ones are not written again when first read. */
+/**
+ * COPY skips the WAL if the table was truncated in the same transaction. FREEZE avoids rewriting the rows on first
+ * read.
+ */
 export async function fastestCopy(session: SqlSession, sql: Buffer): Promise<Buffer> {
   const [copy, table] = COPY.exec(sql.toString('latin1')) ?? [];
   if (copy === undefined || session.isInTransaction) return sql;
@@ -36,7 +40,7 @@ export async function fastestCopy(session: SqlSession, sql: Buffer): Promise<Buf
   return text === 't' ? Buffer.from(`TRUNCATE ONLY ${table}; ${copy} (FREEZE)`, 'latin1') : sql;
 }
 
-/** @param items only COPY statements with their rows */
+/** @param items Must contain only COPY statements and their rows. */
 export async function loadTables(items: DumpItems, session: SqlSession, runner: StatementRunner): Promise<void> {
   let copy: Extract<DumpItem, { type: 'copy' }> | null = null;
   for await (const group of items)
@@ -54,7 +58,7 @@ export async function loadTables(items: DumpItems, session: SqlSession, runner: 
     }
 }
 
-/** @returns those that were refused, in their order: they are run again one by one, and judged then */
+/** Returns the failed statements in their original order. The caller retries them serially and handles the errors. */
 export async function runInParallel<T extends { sql: Buffer }>(
   statements: readonly T[],
   cluster: ScratchCluster,

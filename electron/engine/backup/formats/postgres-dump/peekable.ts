@@ -1,4 +1,4 @@
-/** @returns the first bytes, and all of them from the beginning */
+/** Returns the first `count` bytes, and a stream of the full content including those bytes. */
 export async function peekable(
   content: AsyncIterable<unknown>,
   count: number,

@@ -1,6 +1,6 @@
 /**
- * pg_restore has the last word on an archive that our reader rejects. It never connects to a server: it converts the archive to
- * SQL, which is then checked and loaded with the same restrictions as a plain dump.
+ * Falls back to pg_restore for an archive that the built-in reader rejects. pg_restore never connects to a server. It
+ * only converts the archive to SQL, which is validated and loaded with the same restrictions as a plain dump.
  */
 import { statSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
@@ -22,7 +22,10 @@ const SILENCE_MS = 15_000;
 
 type PgRestore = (option: string) => AsyncGenerator<Buffer>;
 
-/** Runs `work` with our reader. If that rejects an archive that pg_restore reads completely, runs it again with pg_restore. */
+/**
+ * Runs `work` with the built-in reader. Retries with pg_restore if the reader rejects an archive that pg_restore can
+ * read completely.
+ */
 export async function withDump<T>(
   path: string,
   context: BackupContext,
@@ -52,7 +55,7 @@ export async function withDump<T>(
 const describeOverruled = ({ detail }: DumpDamaged): string =>
   `pg_restore restores the dump completely, but the file is not as pg_dump writes it (${detail}). Check the backup job and the storage`;
 
-/** pg_restore opens whatever file name the table of contents gives. */
+/** pg_restore opens any path in the table of contents, including paths outside the directory. */
 async function mayLeaveFolder(folder: string): Promise<boolean> {
   const contents = await readFile(join(folder, 'toc.dat'));
   return contents.includes('../') || contents.includes('..\\');
@@ -78,7 +81,7 @@ async function* readOutput(program: string, args: readonly string[], context: Ba
   }
 }
 
-/** The exit status is not enough: pg_restore ignores missing large objects, and rows that end early. */
+/** The exit code is not enough, because pg_restore ignores missing large objects and truncated rows. */
 async function isComplete(pgRestore: PgRestore): Promise<boolean> {
   try {
     const list = await text(Readable.from(pgRestore('--list')));
@@ -97,7 +100,10 @@ async function isComplete(pgRestore: PgRestore): Promise<boolean> {
   }
 }
 
-/** The tables and large objects whose data a script contains. Rows without their end marker swallow the next table's heading. */
+/**
+ * Tracks which tables and large objects have data in a script. Rows without a terminator swallow the next table's
+ * header.
+ */
 class ScriptData {
   #tables = 0;
   readonly #unwrittenObjects = new Set<string>();
@@ -111,7 +117,7 @@ class ScriptData {
     if (call === 'open') this.#unwrittenObjects.delete(oid);
   }
 
-  /** @param list the output of `pg_restore --list` */
+  /** @param list The output of `pg_restore --list`. */
   satisfies(list: string): boolean {
     const listed = list.match(/^\d+; \d+ \d+ TABLE DATA /gmu)?.length ?? 0;
     return this.#tables === listed && this.#unwrittenObjects.size === 0;

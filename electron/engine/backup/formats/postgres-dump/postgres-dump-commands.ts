@@ -1,4 +1,4 @@
-/** How stock programs turn a dump of PostgreSQL into what psql or pg_restore loads. */
+/** Builds the standard commands that prepare a PostgreSQL dump for psql or pg_restore. */
 import { PG_RESTORE } from '../../../runbooks/format/system/restore/clients.ts';
 import { through } from '../../stock/layer-commands.ts';
 import { loadedByClient } from '../../stock/load-commands.ts';
@@ -6,14 +6,14 @@ import { loadedByClient } from '../../stock/load-commands.ts';
 const into = 'postgres';
 const caution = 'The roles that own objects in the dump must exist.';
 
-/** A folder cannot go through a pipe, so pg_restore converts it to SQL. */
+/** A directory cannot be piped, so pg_restore converts it to SQL. */
 export const ARCHIVE_COMMANDS = loadedByClient(({ input, isFolder }) =>
   isFolder
     ? { into, caution, form: 'sql', input: through(input, [...PG_RESTORE, '--no-tablespaces', '--file=-']) }
     : { into, caution, form: 'archive', input },
 );
 
-/** sed leaves out what the dump drops first, because a new database does not have it. */
+/** Strips the leading DROP statements, because those objects do not exist in a new database. */
 const WITHOUT_DROPS = ['sed', '-E', '1,/^CREATE /{/^(DROP|ALTER .* DROP) /d;}'];
 
 export const SQL_COMMANDS = loadedByClient(({ input, evidence }) => ({
@@ -21,7 +21,7 @@ export const SQL_COMMANDS = loadedByClient(({ input, evidence }) => ({
   input: evidence.drops_first === true ? through(input, WITHOUT_DROPS) : input,
 }));
 
-/** sed leaves out what fails on a new server. */
+/** Strips the statements that fail on a new server. */
 const FOR_NEW_SERVER = [
   'sed',
   '-E',

@@ -1,4 +1,7 @@
-/** Dumps of pg_dump and pg_dumpall in every format. They are read here and restored over PostgreSQL's protocol, without psql. */
+/**
+ * Handles all pg_dump and pg_dumpall formats. Dumps are parsed here and restored over the PostgreSQL wire protocol,
+ * without psql.
+ */
 import { createReadStream, openSync, statSync } from 'node:fs';
 import { readAt, withFile } from '../../../base/files/file-access.ts';
 import { postgresLaptopFault, serverEnded } from '../../core/laptop-faults.ts';
@@ -42,10 +45,10 @@ import { InconclusiveError } from '../../core/outcome.ts';
 import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/restored.ts';
 import { listRestoredDatabases } from '../../contents/postgres/list-restored-databases.ts';
 
-/** Of one database, or of a whole server with its roles. */
+/** A single database, or a whole cluster including its roles. */
 export type DumpScope = 'database' | 'cluster';
 
-/** The server's superuser has a name of its own, since dumps bring theirs. */
+/** The superuser needs a distinct name, because dumps reference their own superuser. */
 const SUPERUSER = 'blackstart_scratch';
 
 const TAR_HEADER_BYTES = 512;
@@ -79,7 +82,7 @@ export const postgresDumpall: FileFormat = {
   marks: { bytes: /^-- PostgreSQL database cluster dump/mu },
 };
 
-/** Archives of pg_dump in its custom, directory and tar format. */
+/** pg_dump archives in custom, directory or tar format. */
 export const postgresCustom: FileFormat = {
   ...formatOf('database'),
   ...ARCHIVE_COMMANDS,
@@ -95,20 +98,20 @@ export const postgresCustom: FileFormat = {
   },
   async origin(head) {
     const start = head.toString('latin1', 0, 5) === 'PGDMP' ? 0 : TAR_HEADER_BYTES;
-    // the restore says what is wrong with a header
+    // Ignore a bad header here. The restore reports it.
     const found = await readArchiveHead(new ArchiveBytes(Readable.from([head.subarray(start)]))).catch(() => null);
     return { server: found?.server ?? '', madeMs: found?.madeAt?.getTime() };
   },
   preview: previewArchive,
 };
 
-/** From the table of contents of a large archive that lies here as pg_dump wrote it. */
+/** Previews a large, unmodified local archive from its table of contents. */
 async function previewArchive(path: string, context: BackupContext): Promise<BackupInspection | null> {
   if (jobsFor(path) === 1) return null;
   const isFolder = statSync(path).isDirectory();
   if (!isFolder && withFile(openSync(path, 'r'), (opened) => readAt(opened, 0, 5).toString()) !== 'PGDMP') return null;
   const file = isFolder ? null : createReadStream(path);
-  // what is wrong with it, the full reading says
+  // Ignore errors here. The full read reports them.
   const archive = await openArchive(path, file, context).catch(() => null);
   file?.destroy();
   if (archive === null) return null;
@@ -116,17 +119,17 @@ async function previewArchive(path: string, context: BackupContext): Promise<Bac
   return 'fault' in found ? null : found;
 }
 
-/** From the beginning of a large text as pg_dump writes it without options. The restore holds its end against it. */
+/** Previews a large SQL dump in pg_dump's default form from its header. The restore validates the end of the dump. */
 async function previewText(path: string, context: BackupContext): Promise<BackupInspection | null> {
   if (!statSync(path).isFile() || jobsFor(path) === 1) return null;
-  // what is wrong with it, the full reading says
+  // Ignore errors here. The full read reports them.
   const wrapped = await openContent(path, context).catch(() => null);
   if (wrapped === null) return null;
   const first = await peekable(wrapped.content, HEAD_BYTES).catch(() => null);
   wrapped.content.destroy();
   const text = first?.head.toString('latin1') ?? '';
   const series = majorVersion(/^-- Dumped from database version (\S+)/mu.exec(text)?.[1] ?? '');
-  // Only the last frame of zstd tells whether all of them have a checksum.
+  // With zstd, it is unknown until the last frame whether all frames have a checksum.
   const isUsual =
     text.startsWith('--\n-- PostgreSQL database dump\n') &&
     !/^(?:-- Started on |DROP |ALTER .* DROP )/mu.test(text) &&
@@ -139,7 +142,7 @@ async function previewText(path: string, context: BackupContext): Promise<Backup
   };
 }
 
-/** Reads it all once: a cut or a damage shows before a server is started for it. */
+/** Reads the whole dump once to detect truncation or corruption before a server is started. */
 export async function inspectDump(path: string, of: DumpScope, context: BackupContext): Promise<BackupInspection> {
   const found = await readOrDescribeFault(async () => {
     try {
@@ -192,7 +195,7 @@ function listedBy({ statements, dumps, hasDatabase, hasLastKey, adminer }: SqlDu
   };
 }
 
-/** What a reader to the end can hold against a dump in SQL; null when nothing. */
+/** Returns the fault found by reading the whole SQL dump, or null if there is none. */
 function faultOf({ command, cutOff, dumps, statements, hasDatabase }: SqlDumpNotes, of: DumpScope): FoundFault | null {
   if (command !== null)
     return faultQuotingFile(
@@ -237,7 +240,7 @@ function intactByBlocks(compression: Archive['head']['compression'], format: Arc
   return levelUnprovable('the format', `${why}, so a changed byte would not be noticed; give \`sums\` or \`sha256\``);
 }
 
-/** @throws RestoreFailed when the backup is to blame, InconclusiveError when this laptop is */
+/** Throws RestoreFailed if the backup is at fault, or InconclusiveError for a local problem. */
 export async function restoreAnyDump(
   path: string,
   of: DumpScope,
@@ -316,7 +319,7 @@ async function restoreOpened(
   }
 }
 
-/** A scratch server runs nothing foreign and reaches nothing outside, so it may hold less than the dump. */
+/** The temporary server runs no untrusted code and has no external access, so it may contain less than the dump. */
 async function findStandIns(
   scratch: ScratchPostgres,
   database: string,
@@ -328,7 +331,7 @@ async function findStandIns(
   return restored.leftOut[0] ?? ((await scratch.query(sql, database)).split('\n')[0] || null);
 }
 
-/** The dump of one database has no list of databases. */
+/** A single-database dump has no database list. */
 async function listRestored(
   scratch: ScratchPostgres,
   { filled }: RestoredDump,
@@ -341,7 +344,7 @@ async function listRestored(
   return listRestoredDatabases(scratch, wanted, (sql, database) => askRestored(scratch, sql, database));
 }
 
-/** As the role that owns everything restored, and that can reach nothing else. */
+/** Runs the query as the unprivileged role that owns the restored objects. */
 async function askRestored(scratch: ScratchPostgres, sql: string, database: string): Promise<string> {
   try {
     return await scratch.query(sql, database, DUMP_ROLE);

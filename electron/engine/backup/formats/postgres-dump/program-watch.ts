@@ -1,28 +1,28 @@
 /**
- * Detects that a dump ran `COPY … PROGRAM`. The server refuses the statement, but logs nothing if an exception handler catches the
- * error. With `log_parser_stats` it logs every nested statement before it runs, also one that EXECUTE built from pieces.
- * That log is large, so it is on only while code of the dump can run such a statement.
+ * Detects attempts to run `COPY … PROGRAM`. The server rejects the statement, but logs nothing if an exception handler
+ * catches the error. With `log_parser_stats`, it logs every nested statement before execution, including dynamic SQL
+ * from EXECUTE. That log is large, so it is only enabled while code from the dump could run such a statement.
  */
 import type { DatabaseError } from 'pg';
 import type { ScratchCluster } from './scratch-cluster.ts';
 import { readSqlWords, type SqlWord } from './sql-words.ts';
 import type { Statement } from './statement.ts';
 
-/** pg_dump itself writes only SELECTs that call a function of pg_catalog. */
+/** The only SELECT statements that pg_dump writes are calls to pg_catalog functions. */
 const RUNS_CODE =
   /^(?:do|call|with|values|update|delete|merge|execute|explain|select(?! (?:\* from )?pg_catalog \. (?:setval|set_config|lo_?\w+|pg_restore_\w+|count) ))\b/u;
 const ROUTINE = /^create (?:or replace )?(?:function|procedure) /u;
 /** Each statement adds about 1 kB to the log. */
 const MOST_TRACED_STATEMENTS = 50_000;
-/** Further lines of a log entry start with a tab. */
+/** Continuation lines of a log entry start with a tab. */
 const NESTED_STATEMENT = /CONTEXT: {2}SQL statement "(.*(?:\n\t.*)*)/gu;
 const CALLED_SQL_FUNCTION = /CONTEXT: {2}SQL function "(.*)" (?:during startup|statement \d)/gu;
 
 export class ProgramWatch {
   readonly #cluster: ScratchCluster;
-  /** The log names an SQL function that runs, but does not quote its statements. */
+  /** The log includes the name of a running SQL function, but not its statements. */
   readonly #functionsWithProgram = new Set<string>();
-  /** A constraint, an index or a trigger can call such a routine at any time. */
+  /** A constraint, index or trigger can call such a routine at any time. */
   #hasSuspectRoutine = false;
   #isTracing = false;
   #traced = 0;
@@ -42,18 +42,20 @@ export class ProgramWatch {
     if (this.#hasSuspectRoutine || RUNS_CODE.test(head)) await this.#trace(true, 1);
   }
 
-  /** @param statements the number of COPY or INSERT statements that follow */
+  /** @param statements The number of COPY or INSERT statements that follow. */
   async beforeRows(statements: number): Promise<void> {
     await this.#trace(this.#hasSuspectRoutine, statements);
   }
 
-  /** The restore ignores some errors by itself, such as those of a materialized view that reads from outside. */
+  /**
+   * Needed because the restore ignores some errors, such as those from a materialized view that reads external data.
+   */
   noteFault({ code, routine, where = '' }: DatabaseError): void {
     const nested = /^SQL statement "(.*)/su.exec(where)?.[1] ?? '';
     this.#wasRefused ||= code === '42501' && routine === 'DoCopy' && runsProgram(nested);
   }
 
-  /** @returns a warning without its last full stop, or none */
+  /** Returns at most one warning, without a trailing full stop. */
   async end(): Promise<string[]> {
     await this.#trace(false, 0);
     const log = this.#traced === 0 ? '' : this.#cluster.server.log();
@@ -76,7 +78,7 @@ export class ProgramWatch {
   }
 }
 
-/** @param sql one or more statements */
+/** @param sql One or more statements. */
 function runsProgram(sql: string): boolean {
   if (!/program/iu.test(sql)) return false;
   const words = readSqlWords(sql, Infinity);

@@ -1,13 +1,13 @@
-/** Decompresses and splits the start of a dump while `initdb`, which uses one core, creates the server. */
+/** Decompresses and parses the start of a dump while the single-threaded `initdb` creates the server. */
 import type { DumpItem, DumpItems } from './dump-item.ts';
 
 const MOST_BYTES = 48 * 1024 * 1024;
-/** An item costs memory beyond its bytes. */
+/** Estimated memory overhead per item. */
 const ITEM_BYTES = 256;
 
 /**
- * Reads until `until` settles or the buffer is full, and then waits for `until`.
- * @returns all items. An error of the reader is thrown at its place among them.
+ * Buffers items until `until` settles or the buffer is full, and then waits for `until`.
+ * Returns all items. A read error is rethrown at its original position in the sequence.
  */
 export async function readAhead(items: DumpItems, until: Promise<unknown>): Promise<DumpItems> {
   const source = items[Symbol.asyncIterator]();
@@ -22,7 +22,7 @@ export async function readAhead(items: DumpItems, until: Promise<unknown>): Prom
     held.push(result.value);
     for (const item of result.value) bytes += sizeOf(item);
   }
-  next.catch(() => {}); // it is awaited below
+  next.catch(() => {}); // Awaited below.
   await until.catch(async (thrown: unknown) => {
     await source.return?.();
     throw thrown;
@@ -38,7 +38,7 @@ export async function readAhead(items: DumpItems, until: Promise<unknown>): Prom
 }
 
 function sizeOf(item: DumpItem): number {
-  // Reading on would take the tables that the other readers should load.
+  // Reading further would claim tables that the other readers should load.
   if (item.type === 'readers') return MOST_BYTES;
   return ITEM_BYTES + ('bytes' in item ? item.bytes.length : 0) + ('sql' in item ? item.sql.length : 0);
 }

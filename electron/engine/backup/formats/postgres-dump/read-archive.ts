@@ -1,4 +1,4 @@
-/** An archive of pg_dump (`-Fc`, `-Fd`, `-Ft`) as one order of statements and rows, as pg_restore would run them. */
+/** Converts a pg_dump archive (`-Fc`, `-Fd`, `-Ft`) into a sequence of statements and rows, in pg_restore's order. */
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -17,32 +17,36 @@ export interface Archive {
   format: 'custom' | 'directory' | 'tar';
   head: ArchiveHead;
   entries: readonly ArchiveEntry[];
-  /** Reads every block to its end; what is missing or damaged is thrown as DumpDamaged. */
+  /** Reads every block in full. Throws DumpDamaged if data is missing or corrupt. */
   items: DumpItems;
-  /** Bytes after the last block that do not belong to the archive. It is set when `items` has ended. */
+  /** Number of unexpected bytes after the last block. Set once `items` is exhausted. */
   extraBytes?: number;
 }
 
 interface Contents {
   head: ArchiveHead;
   entries: ArchiveEntry[];
-  /** The length of the table of contents. */
+  /** Length of the table of contents in bytes. */
   length: number;
 }
 
-/** What pg_restore sets before it begins. */
+/** The session settings that pg_restore applies before a restore. */
 const SETTINGS = [
   'check_function_bodies = false',
   'xmloption = content',
   'client_min_messages = warning',
   'row_security = off',
 ];
-/** Of the database as a whole, which the scratch server has already. */
+/** Database-level entries are skipped, because the database already exists on the temporary server. */
 const OF_DATABASE = /^DATABASE\b/u;
-/** These ask for rights and rows of everything else, so pg_restore runs them last. */
+/** These depend on all other privileges and data, so pg_restore runs them last. */
 const LAST = new Set(['MATERIALIZED VIEW DATA', 'EVENT TRIGGER']);
 
-/** @param content of a file, already unpacked; null for a folder @param jobs how many may read at once; 1 unless `content` is the file as it is @returns null when it is no archive of pg_dump */
+/**
+ * Returns null if the input is not a pg_dump archive.
+ * @param content The decompressed file content, or null for a directory.
+ * @param jobs Number of parallel readers. Must be 1 unless `content` is the raw file.
+ */
 export async function openArchive(
   path: string,
   content: AsyncIterable<Buffer> | null,
@@ -94,7 +98,7 @@ async function openFolder(path: string, context: BackupContext, jobs: number): P
   };
 }
 
-/** The table of contents is the first file in it, so that one reading does for all. */
+/** The table of contents is the first member, so a single pass is enough. */
 async function openTar(bytes: ArchiveBytes): Promise<Archive | null> {
   const found: Contents[] = [];
   const blocks = tarBlocks(bytes.rest(), async (toc) => {
@@ -126,7 +130,10 @@ async function readContentsFile(chunks: AsyncIterable<Buffer>): Promise<Contents
   return readContents(new ArchiveBytes(chunks));
 }
 
-/** @throws UnknownLayout when the archive is whole, but laid out as another version than it states: who knows which pg_restore takes it */
+/**
+ * Throws UnknownLayout if the archive is intact but its layout does not match its declared version. It is then unclear
+ * which pg_restore can read it.
+ */
 async function readContents(bytes: ArchiveBytes): Promise<Contents | null> {
   try {
     const head = await readArchiveHead(bytes);
@@ -161,7 +168,10 @@ async function isLaidOutAs(bytes: ArchiveBytes, layout: number): Promise<boolean
   }
 }
 
-/** Statements keep the order of the table of contents; data come when they are met, after all that stands before them. */
+/**
+ * Yields statements in table of contents order. Each data block is yielded when it is read, after all entries that
+ * precede it.
+ */
 async function* readItems(
   head: ArchiveHead,
   entries: readonly ArchiveEntry[],
@@ -197,7 +207,10 @@ async function* readItems(
   yield* statements.last();
 }
 
-/** The large objects whose data must come. Old archives name none, and those of `pg_upgrade` hold no data. */
+/**
+ * Returns the large objects that must have data. Old archives do not list them, and `pg_upgrade` archives contain no
+ * data.
+ */
 function largeObjectsOf(entries: readonly ArchiveEntry[]): Set<number> {
   if (!entries.some(({ type, hasData }) => type === 'BLOBS' && hasData)) return new Set();
   const lists = entries.map(({ type, name, sql }) =>
@@ -219,7 +232,7 @@ async function* readBlock(
   statements: ArchiveStatements,
 ): AsyncGenerator<readonly DumpItem[]> {
   if (oid === null && entry.copy.length === 0) {
-    // written with --inserts
+    // The dump was created with --inserts.
     const splitter = new SqlSplitter({ escapes: statements.escapes });
     for await (const chunk of data) yield asItems(splitter.push(chunk), entry);
     yield asItems(splitter.end(), entry);
@@ -243,13 +256,13 @@ function asItems(pieces: ReturnType<SqlSplitter['push']>, entry: ArchiveEntry): 
 }
 
 class ArchiveStatements {
-  /** Whether texts in the statements have escapes, as old servers wrote them. */
+  /** True if string literals use backslash escapes, as on old servers. */
   escapes = false;
-  /** Archives before version 12 have no entries for single large objects. */
+  /** Archives before version 1.12 have no entries for individual large objects. */
   readonly makesObjectsWithData: boolean;
   readonly #entries: readonly ArchiveEntry[];
   readonly #last: DumpItem[] = [];
-  /** Old archives name things without their schema. */
+  /** Old archives use unqualified object names. */
   readonly #needsSchema: boolean;
   readonly #set = new Map<string, string>();
   #next = 0;
@@ -310,12 +323,12 @@ class ArchiveStatements {
   }
 }
 
-/** "the table data pages" */
+/** Returns a description such as "the table data pages". */
 function placeOf({ type, name }: ArchiveEntry): string {
   return `the ${type.toLowerCase()} ${name}`;
 }
 
-/** The entry lists the numbers of large objects, one a line. */
+/** The entry lists one large object OID per line. */
 function makeObjects(list: string): string {
   return `SELECT pg_catalog.count(pg_catalog.lo_create(oid)) FROM pg_catalog.unnest('{${list.trim().split(/\s+/u).join(',')}}'::pg_catalog.oid[]) AS listed(oid)`;
 }

@@ -1,4 +1,7 @@
-/** The SQL text of pg_dump and pg_dumpall, also several in one file, as one order of statements and rows. */
+/**
+ * Converts the SQL output of pg_dump and pg_dumpall into a sequence of statements and rows. A file can contain several
+ * dumps.
+ */
 import { sqlName } from '../../../../contract/quoting.ts';
 import { XORM_FIRST_LINE } from '../xorm-text.ts';
 import { DumpDamaged, type DumpItem } from './dump-item.ts';
@@ -7,7 +10,7 @@ import { type SqlPiece, SqlSplitter } from './split-sql.ts';
 
 const MARK = Buffer.from([0xef, 0xbb, 0xbf]);
 
-/** @param notes filled while the text is read; what it says at its end is known then */
+/** @param notes Populated during reading, and complete only once the stream has ended. */
 export async function* readSqlDump(
   content: AsyncIterable<Buffer>,
   notes: SqlDumpNotes = new SqlDumpNotes(),
@@ -17,7 +20,7 @@ export async function* readSqlDump(
   for await (const chunk of content) {
     if (isFirst) notes.isOfXorm = XORM_FIRST_LINE.test(chunk.toString('latin1', 0, 100));
     notes.encoding.take(chunk);
-    // Windows puts a mark before text
+    // Windows tools prepend a byte order mark.
     yield toItems(splitter.push(isFirst && chunk.subarray(0, 3).equals(MARK) ? chunk.subarray(3) : chunk), notes);
     isFirst = false;
   }
@@ -36,7 +39,7 @@ function toItems(pieces: readonly SqlPiece[], notes: SqlDumpNotes): DumpItem[] {
     if (notes.writtenBy !== null && notes.writtenBy !== before)
       items.push({ type: 'written-by', major: notes.writtenBy });
     const item = toItem(piece);
-    // Adminer names its database, and never creates it
+    // Adminer connects to its database but never creates it.
     if (item?.type === 'connect' && notes.adminer.isSeen) items.push(createDatabase(item.database));
     if (item !== null) items.push(item);
   }
@@ -67,7 +70,10 @@ function toItem(piece: SqlPiece): DumpItem | null {
   }
 }
 
-/** `\connect name`, `\connect "name"`, or `\connect -reuse-previous=on "dbname='name'"`; null for every other command. */
+/**
+ * Parses `\connect name`, `\connect "name"` and `\connect -reuse-previous=on "dbname='name'"`. Returns null for any
+ * other command.
+ */
 export function connectedTo(command: string): string | null {
   const words = /^\\c(?:onnect)?\s+(?:-reuse-previous=\w+\s+)?(.+)$/su.exec(command)?.[1];
   if (words === undefined) return null;

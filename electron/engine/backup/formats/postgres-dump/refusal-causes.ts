@@ -1,20 +1,20 @@
-/** The usual cause of an error that PostgreSQL reports while it loads a dump, and the remedy. */
+/** Maps PostgreSQL errors during a restore to their usual cause and fix. */
 import type { DatabaseError } from 'pg';
 
 interface Cause {
   /** SQLSTATE. */
   code: RegExp;
-  /** The first words of the statement. */
+  /** Matches the first tokens of the statement. */
   head?: RegExp;
-  /** The server's context line, which names the function that was running. */
+  /** Matches the error context, which includes the name of the running function. */
   where?: RegExp;
-  /** Sentences without the last full stop. */
+  /** One or more sentences, without a trailing full stop. */
   advice: string;
 }
 
 const UNDEFINED_OBJECT = /^(?:42704|42883|42P01)$/u;
 
-/** The first match counts. */
+/** The first match wins. */
 const CAUSES: readonly Cause[] = [
   {
     code: UNDEFINED_OBJECT,

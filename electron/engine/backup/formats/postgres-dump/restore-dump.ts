@@ -1,4 +1,4 @@
-/** Runs a dump, of whatever kind, on a scratch server: statement by statement, with one judgement for what the server refuses. */
+/** Executes a dump of any format on a temporary server, statement by statement, with common error handling. */
 import type { ScratchPostgres } from '../../contents/postgres/scratch-postgres.ts';
 import { isDatabaseError } from '../../contents/postgres/sql-session.ts';
 import type { DumpItem, DumpItems } from './dump-item.ts';
@@ -12,27 +12,30 @@ import { StatementRunner } from './run-statement.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 
 export interface RestoredDump {
-  /** Databases in which it made something. */
+  /** Databases in which the dump created objects. */
   filled: readonly string[];
-  /** What was not restored since it reaches outside, for people. */
+  /** User-facing descriptions of objects that were skipped because they access external systems. */
   leftOut: readonly string[];
   missingExtensions: MissingExtensions;
   hasTimescale: boolean;
-  /** In its place stands the plain order of characters. */
+  /** A missing locale that was replaced by the C locale. */
   missingLocale: string | null;
-  /** Whether it says that row security was on while it was made. */
+  /** True if the dump was created with row security enabled. */
   hidesRows: boolean;
-  /** Each without its last full stop. */
+  /** Sentences without a trailing full stop. */
   warnings: readonly string[];
   notes: readonly string[];
 }
 
 type Statement = Extract<DumpItem, { type: 'statement' }>;
 
-/** Statements of one kind that go in one message: a dump written with --inserts has millions. */
+/** Statements of the same kind are sent in batches of this size, because a dump created with --inserts has millions. */
 const BATCH_BYTES = 128 * 1024;
 
-/** @param isText it has no further readers, so its tables load side by side through a spool @throws RestoreFailed when the dump is to blame, InconclusiveError when this laptop is */
+/**
+ * Throws RestoreFailed if the dump is at fault, or InconclusiveError for a local problem.
+ * @param isText True if the dump has only one reader, so tables are loaded in parallel through a spool.
+ */
 export async function restoreDump(
   items: DumpItems,
   server: ScratchPostgres,
@@ -65,13 +68,13 @@ class DumpRestore {
   readonly #runner: StatementRunner;
   readonly #jobs: number;
   readonly #spooled: SpooledTables | null;
-  /** Tables that other sessions are loading. */
+  /** Pending table loads in other sessions. */
   #loading: Promise<unknown> | null = null;
-  /** Indexes or foreign keys that wait to be made together. */
+  /** Indexes or foreign keys queued for parallel creation. */
   #keys: Statement[] = [];
   #batch: Statement[] = [];
   #batchBytes = 0;
-  /** Where rows go now; `nowhere` after a COPY that was left out. */
+  /** Current destination for rows. It is `nowhere` after a skipped COPY. */
   #rows:
     | { to: 'copy'; sql: Buffer; at: string | number }
     | { to: 'large-object'; oid: number; at: string | number; offset: number }
@@ -89,7 +92,7 @@ class DumpRestore {
     this.#spooled?.close();
   }
 
-  /** @returns null when there is nothing to wait for, which is so for most of ten million rows */
+  /** Returns null if there is nothing to await, which is the fast path for most rows. */
   take(item: DumpItem): Promise<void> | null {
     if (item.type === 'rows' && this.#rows.to === 'copy') return this.#cluster.session.sendRows(item.bytes);
     if (item.type === 'rows' && this.#rows.to === 'spool')
@@ -171,17 +174,17 @@ class DumpRestore {
   }
 
   async #startLoading(readers: readonly DumpItems[]): Promise<void> {
-    // other sessions would not see its tables; readers that never start take none
+    // Other sessions cannot see uncommitted tables. Readers that never start do not claim any.
     if (this.#cluster.session.isInTransaction) return;
     await this.#runner.programs.beforeRows(0);
     const sessions = await this.#cluster.openMoreSessions(readers.length);
     this.#loading = Promise.all(
       readers.flatMap((reader) => sessions.splice(0, 1).map((session) => loadTables(reader, session, this.#runner))),
     );
-    this.#loading.catch(() => {}); // it is looked at before the next statement
+    this.#loading.catch(() => {}); // Awaited before the next statement.
   }
 
-  /** @returns whether it was kept for later */
+  /** Returns true if the statement was deferred. */
   async #holdKey(statement: Statement): Promise<boolean> {
     const kind = this.#jobs === 1 || this.#cluster.session.isInTransaction ? null : parallelKind(statement.sql);
     if (kind === null) return false;
@@ -210,7 +213,7 @@ class DumpRestore {
     }
   }
 
-  /** All rows in one message; when one is refused, each for itself, to find it. */
+  /** Sends the batch in one message. On an error, retries each statement separately to find the one that failed. */
   async #flush(): Promise<void> {
     const batch = this.#batch;
     if (batch.length === 0) return;

@@ -1,6 +1,7 @@
 /**
- * The only login of a rehearsal's server that runs outside a sandbox. Like the role of a restore test, it cannot start programs,
- * load code or use the server's files. Unlike that role, it is used by stock clients, so the server itself provides what they need.
+ * Sets up the only login role of a rehearsal server that runs without process isolation. Like the restore test role, it
+ * cannot run programs, load code or access server files. Unlike that role, it is used by standard clients, so the
+ * server itself must provide what they need.
  */
 import { sqlText } from '../../../../contract/quoting.ts';
 import { isLanguageExtension, isNetworkExtension } from './stand-ins.ts';
@@ -8,15 +9,16 @@ import type { ScratchPostgres } from '../../contents/postgres/scratch-postgres.t
 
 const ROLE = 'postgres';
 
-/** Before PostgreSQL 16, CREATEROLE can grant itself these roles, so they are deleted. */
+/** Before PostgreSQL 16, a role with CREATEROLE can grant itself these predefined roles, so they are deleted. */
 const CREATE_ROLE = `CREATE ROLE ${ROLE} LOGIN CREATEDB CREATEROLE BYPASSRLS IN ROLE pg_monitor;
   DELETE FROM pg_authid WHERE rolname IN ('pg_execute_server_program', 'pg_read_server_files', 'pg_write_server_files')`;
 
 const textArray = (names: readonly string[]): string => `ARRAY[${names.map(sqlText).join(', ')}]::text[]`;
 
 /**
- * Most extensions need a superuser. pg_dump writes IF NOT EXISTS, so its statement succeeds after this trigger has installed one.
- * As members of plpgsql, the trigger and its function are not dumped and keep their owner.
+ * Most extensions require a superuser, so this event trigger installs them. pg_dump writes IF NOT EXISTS, so its own
+ * statement then succeeds. The trigger and its function are added to the plpgsql extension, so they are not dumped and
+ * keep their owner.
  */
 function installExtensionsOnDemand(available: readonly string[]): string {
   const name = '("[^"]+"|\\w+)';
@@ -45,7 +47,9 @@ function installExtensionsOnDemand(available: readonly string[]): string {
   UPDATE pg_extension SET extowner = '${ROLE}'::regrole`;
 }
 
-/** The server's superuser, who must have another name, cannot log in afterwards. @returns the name of the role */
+/**
+ * Returns the name of the role. The server's superuser must have a different name and can no longer log in afterwards.
+ */
 export async function restrictToOrdinaryRole(server: ScratchPostgres): Promise<string> {
   const available = (await server.query('SELECT name FROM pg_available_extensions')).split('\n');
   await server.query(`${CREATE_ROLE}; ALTER DATABASE template0 ALLOW_CONNECTIONS true`);

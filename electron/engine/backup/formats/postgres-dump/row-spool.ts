@@ -1,4 +1,7 @@
-/** The rows of one table on their way to a slower session: a ring in a file without a name, so that memory stays flat. */
+/**
+ * Buffers the rows of one table for a slower session. It is a ring buffer in an unlinked file, so memory use stays
+ * constant.
+ */
 import { closeSync, openSync, unlinkSync, writeSync } from 'node:fs';
 import { readAt } from '../../../base/files/file-access.ts';
 
@@ -10,7 +13,7 @@ export class RowSpool {
   #written = 0;
   #read = 0;
   #state: 'open' | 'ended' | 'closed' = 'open';
-  /** Of the reader or the writer: both never wait at once. */
+  /** Wakes the reader or the writer. Only one of them waits at a time. */
   #wake = (): void => {};
 
   constructor(path: string, capacity: number) {
@@ -19,7 +22,7 @@ export class RowSpool {
     unlinkSync(path);
   }
 
-  /** Waits while the ring is full. After `close`, the bytes are dropped. */
+  /** Waits while the buffer is full. Bytes written after `close` are discarded. */
   async write(bytes: Buffer): Promise<void> {
     for (let done = 0; done < bytes.length && this.#state === 'open';) {
       const at = this.#written % this.#capacity;

@@ -1,6 +1,6 @@
 /**
- * One statement of a dump on the scratch server. What this laptop lacks is provided and the statement tried again; what
- * PostgreSQL's documentation calls harmless is ignored; the rest is judged.
+ * Executes one dump statement on the temporary server. Missing prerequisites are created and the statement is retried.
+ * Errors that the PostgreSQL documentation describes as harmless are ignored, and all others are classified.
  */
 import type { DatabaseError } from 'pg';
 import { sqlText } from '../../../../contract/quoting.ts';
@@ -28,14 +28,14 @@ import type { RestoreFailed } from '../../core/restored.ts';
 
 export class StatementRunner {
   writtenBy: number | null = null;
-  /** Whether the dump says that row security was on while it was made. */
+  /** True if the dump was created with row security enabled. */
   hidesRows = false;
   readonly leftOut: string[] = [];
   readonly missingExtensions = new MissingExtensions();
   readonly timescale: TimescaleRestore;
   readonly outside: OutsideObjects;
   readonly programs: ProgramWatch;
-  /** Databases in which something was made. */
+  /** Databases in which objects were created. */
   readonly filled = new Set<string>();
   readonly #cluster: ScratchCluster;
   #languages: ReadonlySet<string> = new Set();
@@ -62,7 +62,7 @@ export class StatementRunner {
     await this.#execute(statement);
   }
 
-  /** @returns whether the server waits for rows */
+  /** Returns true if the server is ready to receive rows. */
   async startCopy(sql: Buffer, at: string | number): Promise<boolean> {
     const fault = await this.#cluster.session.startCopy(sql);
     if (fault === null) this.filled.add(this.#cluster.session.database);
@@ -70,7 +70,7 @@ export class StatementRunner {
     return fault === null;
   }
 
-  /** @returns whether its table is absent for lack of an extension */
+  /** Returns true if the table was skipped because of a missing extension. */
   leaveOutCopy(fault: DatabaseError, sql: Buffer, at: string | number): boolean {
     return this.#leaveOut(fault, readStatement(sql, at));
   }
@@ -115,7 +115,7 @@ export class StatementRunner {
     if (head.startsWith('create extension')) return this.#createExtension(statement);
     if (head.startsWith('create foreign data wrapper')) return this.#createWrapper(words[4]?.raw ?? '', statement);
     if (head.startsWith('create database')) return this.#createDatabase(statement);
-    if (head.startsWith('create tablespace')) return; // made already, since it is named
+    if (head.startsWith('create tablespace')) return; // Already created as a referenced tablespace.
     if (/^create (?:role|user|group) /u.test(head)) return;
     if (head.startsWith('drop database')) return this.#dropDatabase(statement);
     if (/^create (?:or replace )?(?:function|procedure) /u.test(head)) return this.#createFunction(statement);
@@ -128,14 +128,14 @@ export class StatementRunner {
       this.filled.add(this.#cluster.session.database);
   }
 
-  /** Bytes without a known encoding fit only into a database that has none either. */
+  /** SQL_ASCII data has no known encoding, so it only loads into an SQL_ASCII database. */
   async #fitEncoding(encoding: string): Promise<void> {
     const { session, server } = this.#cluster;
     const isOwnAndEmpty = this.filled.size === 0 && session.database === server.database;
     if (encoding === 'SQL_ASCII' && isOwnAndEmpty) await this.#cluster.recreateOwnDatabase('SQL_ASCII');
   }
 
-  /** In a transaction a refused statement would take all others with it. */
+  /** Uses a savepoint inside a transaction, because a failed statement would otherwise abort it. */
   async #attempt(sql: Buffer): Promise<DatabaseError | null> {
     const { session } = this.#cluster;
     if (!session.isInTransaction) return (await session.run(sql)).fault;
@@ -146,7 +146,10 @@ export class StatementRunner {
     return fault;
   }
 
-  /** Ignores what is harmless, provides what is missing, and judges the rest. @returns whether the statement has run after all */
+  /**
+   * Ignores harmless errors, creates missing prerequisites and classifies all other errors. Returns true if a retry
+   * succeeded.
+   */
   async #handleRefusal(fault: DatabaseError, statement: Statement): Promise<boolean> {
     const { head, at, words } = statement;
     this.programs.noteFault(fault);
@@ -165,7 +168,7 @@ export class StatementRunner {
     throw this.#judge(remaining, head, at, await this.#findLeftOut(remaining, statement));
   }
 
-  /** @returns what is refused still */
+  /** Returns the remaining error, or null if the retry succeeded. */
   async #retry(fault: DatabaseError, statement: Statement): Promise<DatabaseError | null> {
     if (await this.outside.provide(fault, statement)) {
       const next = await this.#attempt(statement.sql);
@@ -178,10 +181,10 @@ export class StatementRunner {
       : fault;
   }
 
-  /** @returns whether something was made that the statement may have lacked */
+  /** Returns true if it created an object that the statement may depend on. */
   async #provideMissing({ code }: DatabaseError, { head, words }: Statement): Promise<boolean> {
     if (code === '3F000' && head.startsWith('create ')) {
-      // a dump of single tables does not make their schema
+      // A dump of individual tables does not create their schema.
       const dot = words.findIndex(({ value, kind }) => kind === 'sign' && value === '.');
       const schema = words[dot - 1];
       return (
@@ -205,7 +208,7 @@ export class StatementRunner {
       throw this.#judge(fault, 'create collation', at, null);
   }
 
-  /** The order of characters stands in its place; rows and rules are the same. */
+  /** Substitutes the C collation. This changes the sort order, but not the rows or constraints. */
   async #copyCollation(name: string, locale: string): Promise<boolean> {
     const { fault } = await this.#cluster.runWithAllRights(
       Buffer.from(`CREATE COLLATION ${name} FROM pg_catalog."C"`, 'latin1'),
@@ -220,7 +223,7 @@ export class StatementRunner {
     if (name === undefined) return;
     if (isWrapperExtension(name.value)) return this.#createWrapper(name.raw, statement);
     if (isLanguageExtension(name.value)) {
-      await this.#attempt(sql); // trusted languages install without special rights, and functions in the others get stand-ins
+      await this.#attempt(sql); // Trusted languages need no privileges. Functions in other languages are stubbed.
       return;
     }
     const { fault } = await this.#cluster.runWithAllRights(sql);
@@ -249,7 +252,7 @@ export class StatementRunner {
     if (fault !== null) throw this.#judge(fault, head, at, null);
   }
 
-  /** Dumps with --clean remove first what they make. What a new server has stays. */
+  /** A dump created with --clean drops its databases first. The databases of a new server are kept. */
   async #dropDatabase({ sql, words }: Statement): Promise<void> {
     const name = words.at(-1)?.value ?? '';
     if (!['postgres', 'template0', 'template1', this.#cluster.session.database].includes(name))
@@ -260,7 +263,7 @@ export class StatementRunner {
     const { words, text, head, at } = statement;
     const place = words.findIndex(({ kind, value }) => kind === 'word' && value === 'authorization');
     const owner = words[place + 1];
-    // its owner is a role that the dump cannot act as here
+    // The dump role cannot act as the schema owner on this server.
     const sql =
       place < 0 || owner === undefined
         ? statement.sql
@@ -286,7 +289,7 @@ export class StatementRunner {
     await this.#handleRefusal(fault, statement);
   }
 
-  /** Languages that can only reach the database itself. */
+  /** A trusted language cannot access anything outside the database. */
   async #isTrusted(language: string): Promise<boolean> {
     if (!this.#languages.has(language)) {
       const trusted = "SELECT lanname FROM pg_catalog.pg_language WHERE lanpltrusted OR lanname = 'internal'";
@@ -296,18 +299,21 @@ export class StatementRunner {
     return this.#languages.has(language);
   }
 
-  /** A thing with its schema before it that the statement needs and the dump never made: left out by a dump of parts. */
+  /**
+   * Returns a schema-qualified object that the statement references but the dump never created, as happens with partial
+   * dumps.
+   */
   async #findLeftOut(fault: DatabaseError, { head, words }: Statement): Promise<string | null> {
     if (!isMissing(fault) || !/^(?:create|alter table) /u.test(head)) return null;
     const names = namesWithSchema(words);
-    // the first is what the statement makes, or changes
+    // The first name is the object that the statement creates or alters.
     for (const name of this.filled.size === 0 && head.startsWith('alter') ? names : names.slice(1)) {
       if (!(await this.#exists(name))) return name;
     }
     return null;
   }
 
-  /** A table, an index, a view, a type or a function. */
+  /** Looks up a table, index, view, type or function. */
   async #exists(name: string): Promise<boolean> {
     const literal = sqlText(name);
     const lookups = ['to_regclass', 'to_regtype', 'to_regproc'].map((find) => `pg_catalog.${find}(${literal}) IS NULL`);
@@ -316,12 +322,12 @@ export class StatementRunner {
   }
 }
 
-/** The rows come through a foreign table, or from a function that a check does not run. */
+/** Returns true if the rows come from a foreign table or from a function that a restore test does not run. */
 function needsOtherServers({ code = '' }: DatabaseError): boolean {
   return ['55000', '42501', STAND_IN_CALLED].includes(code) || code.startsWith('HV');
 }
 
-/** As they are written, `schema.name`; those of PostgreSQL itself are in every server. */
+/** Returns each `schema.name` as written. pg_catalog objects are excluded, because they exist on every server. */
 function namesWithSchema(words: readonly SqlWord[]): string[] {
   return words.flatMap(({ kind, value, raw }, place) => {
     const [dot, name] = words.slice(place + 1, place + 3);

@@ -1,6 +1,7 @@
 /**
- * The scratch server as a dump meets it. What the dump brings runs as an ordinary role named postgres, which can read no files,
- * run no programs and load no code. Only single statements that cannot do so either are run with all rights.
+ * Manages the sessions and privileges on the temporary server. Dump statements run as an unprivileged role named
+ * postgres, which cannot read files, run programs or load code. Only individual statements that cannot do any of these
+ * run as superuser.
  */
 import type { DatabaseError } from 'pg';
 import { sqlName, sqlText } from '../../../../contract/quoting.ts';
@@ -8,13 +9,13 @@ import type { ScratchPostgres } from '../../contents/postgres/scratch-postgres.t
 import { SqlSession, type SqlResult } from '../../contents/postgres/sql-session.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 
-/** As most dumps call the role that owns things. */
+/** Most dumps use this name for the owner role. */
 export const DUMP_ROLE = 'postgres';
 const MOST_RELOAD_POLLS = 2500;
 const THERE_ALREADY = new Set(['42710', '42P04', '42P06']);
 
 export class ScratchCluster {
-  /** The locale that was asked for in vain, where another stands in its place. */
+  /** A requested locale that is not installed and was substituted. */
   missingLocale: string | null = null;
   /** Major version of the server. */
   readonly major: number;
@@ -53,19 +54,19 @@ export class ScratchCluster {
     return cluster;
   }
 
-  /** As the dump sees the server: in its database, with its settings, without special rights. */
+  /** The dump's session: unprivileged, connected to its database, and with its settings applied. */
   get session(): SqlSession {
     return this.#session;
   }
 
-  /** @returns null when there is no such database */
+  /** Throws if the database does not exist. */
   async connect(database: string): Promise<void> {
     await this.#session.close();
     await this.#prepare(database);
     this.#session = await SqlSession.open({ ...this.server, user: DUMP_ROLE, database }, this.#signal);
   }
 
-  /** Further sessions with the settings that the dump has made in its own. */
+  /** Opens additional sessions with the same settings as the dump's session. */
   async openMoreSessions(count: number): Promise<SqlSession[]> {
     const call = "pg_catalog.format('SELECT pg_catalog.set_config(%L, %L, false);', name, setting)";
     const settings = await this.#session.run(
@@ -87,7 +88,10 @@ export class ScratchCluster {
     await Promise.all(this.#more.splice(0).map((session) => session.close()));
   }
 
-  /** One statement that is harmless whatever it says, with all rights. In a transaction it stands for itself. */
+  /**
+   * Runs one statement as superuser, outside any open transaction. The statement must be safe regardless of its
+   * content.
+   */
   async runWithAllRights(sql: Buffer | string): Promise<SqlResult> {
     const isInside = this.#session.isInTransaction;
     if (isInside) await this.#session.run('COMMIT');
@@ -100,31 +104,34 @@ export class ScratchCluster {
     }
   }
 
-  /** For the dump's session and all later ones in its database. @param assignment our own text, such as `name = on` */
+  /**
+   * Applies a setting to the dump's session and to all later sessions in its database.
+   * @param assignment Trusted SQL, such as `name = on`.
+   */
   async setInDatabase(assignment: string): Promise<void> {
     orThrow(await this.runWithAllRights(`SET ${assignment}`));
     orThrow(await this.#admin.run(`ALTER DATABASE ${sqlName(this.#session.database)} SET ${assignment}`));
   }
 
-  /** For all sessions. The dump cannot reset it, and its transaction stays open. */
+  /** Applies a setting to all sessions. The dump cannot reset it, and its transaction stays open. */
   async switchOnServer(name: string, value: 'on' | 'off'): Promise<void> {
     orThrow(await this.#admin.run(`ALTER SYSTEM SET ${name} = ${value}`));
     orThrow(await this.#admin.run('SELECT pg_reload_conf()'));
-    // The reload reaches each session by a signal.
+    // Poll, because the reload reaches each session asynchronously through a signal.
     for (let tries = 0; tries < MOST_RELOAD_POLLS; tries += 1) {
       if ((await this.#session.run(`SHOW ${name}`)).text === value) return;
       await this.#admin.run('SELECT pg_sleep(0.002)');
     }
   }
 
-  /** @param role as the dump writes it, quoted where it must be */
+  /** @param role The name as written in the dump, quoted if necessary. */
   async ensureRole(role: string): Promise<void> {
     if (this.#roles.has(role)) return;
     this.#roles.add(role);
     await this.#ensure(Buffer.from(`CREATE ROLE ${role}`, 'latin1'));
   }
 
-  /** Wherever it lay on its server, here it lies in the scratch folder. */
+  /** Creates the tablespace in the temporary directory, regardless of its original location. */
   async ensureTablespace(name: string): Promise<void> {
     if (this.#tablespaces.has(name)) return;
     this.#tablespaces.add(name);
@@ -135,7 +142,7 @@ export class ScratchCluster {
     await this.#ensure(Buffer.from(`GRANT CREATE ON TABLESPACE ${name} TO PUBLIC`, 'latin1'));
   }
 
-  /** As the dump wants it, else with the plain order of characters. */
+  /** Creates the database as the dump specifies, and falls back to the C locale. */
   async createDatabase(
     sql: Buffer,
     name: string,
@@ -154,7 +161,7 @@ export class ScratchCluster {
     return second.fault;
   }
 
-  /** The database that was made for the dump, again and in another encoding, while nothing is in it. */
+  /** Recreates the dump's database with a different encoding. The database must still be empty. */
   async recreateOwnDatabase(encoding: string): Promise<void> {
     const name = sqlName(this.server.database);
     await this.#session.close();
@@ -168,7 +175,7 @@ export class ScratchCluster {
     await this.connect(this.server.database);
   }
 
-  /** Installed, so that views may name its functions; but nobody calls them. */
+  /** Revokes execute permission on the extension's functions. It stays installed so views can reference them. */
   async forbidExtension(name: string): Promise<void> {
     const admin = await this.#openAdmin(this.#session.database);
     try {
@@ -184,9 +191,9 @@ export class ScratchCluster {
     await Promise.all([this.#session.close(), this.#admin.close(), this.closeMoreSessions()]);
   }
 
-  /** What a query of the check may read: everything, but nothing outside the server. */
+  /** Lets check queries read all data, without any access outside the server. */
   async openForQueries(): Promise<void> {
-    // older servers know only some of these; then the role reads what it owns
+    // Older servers lack some of these roles. The dump role can then only read what it owns.
     for (const role of ['pg_read_all_data', 'pg_read_all_settings', 'pg_read_all_stats'])
       await this.#admin.run(`GRANT ${role} TO ${DUMP_ROLE}`);
   }
@@ -195,12 +202,12 @@ export class ScratchCluster {
     return SqlSession.open({ ...this.server, database, settings: ['search_path=pg_catalog'] }, this.#signal);
   }
 
-  /** What is there already serves as well; other refusals show in the statement that needed it. */
+  /** Ignores errors. An existing object is fine, and other errors surface in the statement that needs the object. */
   async #ensure(sql: Buffer): Promise<void> {
     await this.runWithAllRights(sql);
   }
 
-  /** The dump's role owns its database and the schema public, as the superuser did on its server. */
+  /** The dump role owns its database and the public schema, as the superuser did on the source server. */
   async #prepare(database: string): Promise<void> {
     if (this.#prepared.has(database)) return;
     const admin = await this.#openAdmin(database);

@@ -1,13 +1,18 @@
-/** Several readers go through one archive, and the first that comes to a table takes it. The others pass its bytes without unpacking. */
+/**
+ * Coordinates several readers of one archive. The first reader to reach a table claims it, and the others skip it
+ * without decompressing.
+ */
 import type { ArchiveBlock } from './archive-blocks.ts';
 import type { ArchiveEntry } from './archive-contents.ts';
 
-/** A rule that calls a function of the dump may read other tables, so the order of loading matters. */
+/**
+ * A constraint or generated column that calls a user-defined function may read other tables, so the load order matters.
+ */
 export const CALLS_OWN_FUNCTION = /\b(?:CHECK|GENERATED ALWAYS AS) \(.*[\w"]\.[\w"]+\(/u;
 
 export class SharedTables {
   readonly #ids: ReadonlySet<number>;
-  /** Places of blocks in the archive. */
+  /** Indexes of the claimed blocks. */
   readonly #taken = new Set<number>();
 
   constructor(entries: readonly ArchiveEntry[]) {
@@ -18,14 +23,14 @@ export class SharedTables {
     return oid === null && this.#ids.has(entry.id);
   }
 
-  /** @returns whether no other reader has taken it */
+  /** Claims the block. Returns false if another reader already has. */
   take(place: number): boolean {
     if (this.#taken.has(place)) return false;
     this.#taken.add(place);
     return true;
   }
 
-  /** What a further reader gets of its own pass through the archive. */
+  /** Yields the blocks that an additional reader claims during its own pass over the archive. */
   async *takeFrom(blocks: AsyncIterable<ArchiveBlock>): AsyncGenerator<ArchiveBlock> {
     let place = 0;
     for await (const block of blocks) {
@@ -37,7 +42,10 @@ export class SharedTables {
   }
 }
 
-/** Rows with no statement between them, of tables that the dump makes: those of an extension have their foreign keys already. */
+/**
+ * Returns the consecutive data entries of tables that the dump creates. Extension tables are excluded, because their
+ * foreign keys already exist.
+ */
 function independentData(entries: readonly ArchiveEntry[]): ArchiveEntry[] {
   const first = entries.findIndex(({ type }) => type === 'TABLE DATA');
   const before = entries.slice(0, Math.max(0, first));

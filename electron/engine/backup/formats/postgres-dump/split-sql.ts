@@ -1,8 +1,9 @@
 /**
- * Cuts the SQL text of a dump into what psql would send: statements, rows of COPY, and psql's own commands.
+ * Splits an SQL dump the way psql does: into statements, COPY rows and meta-commands.
  *
- * It knows what psql knows (quotes, dollar quotes, nested comments, parentheses, bodies from BEGIN ATOMIC to END), so that text
- * inside a value is never taken for a statement or a command. Bytes stay bytes: the encoding is the server's affair.
+ * It handles the same syntax as psql (quotes, dollar quotes, nested comments, parentheses and BEGIN ATOMIC … END
+ * bodies), so text inside a value is never mistaken for a statement or command. It operates on bytes and leaves
+ * decoding to the server.
  */
 import { DumpDamaged } from './dump-item.ts';
 import { GrowingBytes } from './growing-bytes.ts';
@@ -10,15 +11,15 @@ import { refuseLongStatement } from './statement.ts';
 
 export type SqlPiece =
   | { type: 'statement'; sql: Buffer; line: number }
-  /** A COPY that takes its rows from the dump; `rows` follow, then `rows-end`. */
+  /** A COPY with inline data, followed by `rows` items and `rows-end`. */
   | { type: 'copy'; sql: Buffer; line: number }
   | { type: 'rows'; bytes: Buffer }
   | { type: 'rows-end' }
-  /** One line that begins with `--` and stands between statements, without its line end. */
+  /** A `--` comment line between statements, without the line terminator. */
   | { type: 'comment'; text: string; line: number }
   | { type: 'command'; text: string; line: number };
 
-/** PostgreSQL takes no message of a gigabyte. */
+/** PostgreSQL limits a protocol message to just under 1 GB. */
 const LONGEST_STATEMENT = 2 ** 30 - 8;
 
 const NEWLINE = 0x0a;
@@ -41,9 +42,9 @@ export class SqlSplitter {
   #bytes: Buffer = Buffer.alloc(0);
   readonly #growing = new GrowingBytes();
   #at = 0;
-  /** Bytes from `#at` on in which the end of a word or a line was looked for in vain. */
+  /** Number of bytes after `#at` that were already searched for the end of the current word or line. */
   #searched = 0;
-  /** Where the statement begins, or -1 between statements. */
+  /** Start offset of the current statement, or -1 between statements. */
   #start = -1;
   #inside: Inside = 'nothing';
   #tag: Buffer = Buffer.alloc(0);
@@ -58,17 +59,17 @@ export class SqlSplitter {
   #escapes: boolean;
   #pieces: SqlPiece[] = [];
 
-  /** @param escapes whether plain texts have escapes, as servers before 9.1 wrote them */
+  /** @param escapes True if ordinary string literals use backslash escapes, as on servers before 9.1. */
   constructor({ escapes = false }: { escapes?: boolean } = {}) {
     this.#escapes = escapes;
   }
 
-  /** @returns what is complete by now @throws DumpDamaged as soon as a statement is longer than PostgreSQL takes */
+  /** Returns the pieces completed so far. Throws DumpDamaged as soon as a statement exceeds PostgreSQL's size limit. */
   push(chunk: Buffer): SqlPiece[] {
     return this.#read(chunk, false);
   }
 
-  /** What stands after the last semicolon is sent by psql too. */
+  /** Also returns any text after the last semicolon, because psql sends it too. */
   end(): SqlPiece[] {
     const pieces = this.#read(Buffer.alloc(0), true);
     if (this.#start >= 0)
@@ -76,7 +77,7 @@ export class SqlSplitter {
     return pieces;
   }
 
-  /** Whether a statement or the rows of a COPY were still open at the end. */
+  /** True if the input ended inside a statement or COPY data. */
   get isOpen(): boolean {
     return (
       this.#mode === 'rows' ||
@@ -92,7 +93,7 @@ export class SqlSplitter {
     this.#refuseLonger(this.#bytes.subarray(from), this.#line);
     this.#bytes = this.#growing.join(this.#bytes.subarray(from), chunk);
     this.#at -= from;
-    this.#counted -= from; // a command inside a statement has counted beyond its start
+    this.#counted -= from; // A meta-command inside a statement advances the count past the statement start.
     if (this.#start >= 0) this.#start = 0;
     this.#pieces = [];
     let goesOn = true;
@@ -114,7 +115,7 @@ export class SqlSplitter {
       );
   }
 
-  /** Lines are counted once each, up to `to`. */
+  /** Advances the line count to offset `to` without counting any line twice. */
   #countLines(to: number): void {
     if (to <= this.#counted) return;
     const bytes = this.#bytes.subarray(this.#counted, to);
@@ -122,7 +123,10 @@ export class SqlSplitter {
     this.#counted = to;
   }
 
-  /** @param end of what begins at `#at`, as far as the bytes go @returns whether it may go on in the next chunk */
+  /**
+   * Returns true if the token at `#at` may continue in the next chunk.
+   * @param end End of the token within the buffered bytes.
+   */
   #mayGoOn(end: number, final: boolean): boolean {
     const mayGoOn = end === this.#bytes.length && !final;
     this.#searched = mayGoOn ? end - this.#at : 0;
@@ -134,7 +138,7 @@ export class SqlSplitter {
     return this.#line;
   }
 
-  /** psql reads the rows from the line after the statement. */
+  /** psql starts reading rows on the line after the statement. */
   #skipLine(final: boolean): boolean {
     const end = this.#bytes.indexOf(NEWLINE, this.#at);
     if (end < 0) {
@@ -158,14 +162,14 @@ export class SqlSplitter {
       if (at + 5 > length && !final) return this.#keepRows(at);
       if (this.#endsRows(at + 1)) return true;
     }
-    // Only what may begin the end mark is held back, because any rest makes a copy of the next chunk.
+    // Hold back only a possible prefix of the terminator, because any remainder forces a copy of the next chunk.
     const held = final
       ? undefined
       : [2, 1].find((count) => this.#bytes.subarray(-count).equals(END_OF_ROWS.subarray(0, count)));
     return this.#keepRows(Math.max(this.#at, length - (held ?? 0)));
   }
 
-  /** Whether the line that begins at `at` is `\.` alone. */
+  /** Returns true if the line at `at` is exactly `\.`. */
   #endsRows(at: number): boolean {
     const bytes = this.#bytes;
     if (bytes[at] !== BACKSLASH || bytes[at + 1] !== 0x2e) return false;
@@ -184,7 +188,7 @@ export class SqlSplitter {
     return false;
   }
 
-  /** @returns false when what is left of the bytes has to wait for more */
+  /** Returns false if more input is needed. */
   #readSql(final: boolean): boolean {
     while (this.#at < this.#bytes.length && this.#mode === 'sql') {
       const goesOn = this.#inside === 'nothing' ? this.#readToken(final) : this.#readInside(final);
@@ -193,7 +197,7 @@ export class SqlSplitter {
     return true;
   }
 
-  /** Up to the end of a text, a name or a comment. */
+  /** Reads to the end of a string, quoted identifier or comment. */
   #readInside(final: boolean): boolean {
     switch (this.#inside) {
       case 'text':
@@ -213,14 +217,14 @@ export class SqlSplitter {
     }
   }
 
-  /** A doubled quote closes and opens at once, which comes to the same. */
+  /** A doubled quote closes and immediately reopens the literal, so it needs no special handling. */
   #closeAt(at: number, length: number): boolean {
     if (at >= 0) {
       this.#at = at + length;
       this.#inside = 'nothing';
       return true;
     }
-    // the closing tag may lie across two chunks
+    // The closing tag may span two chunks.
     this.#at =
       this.#inside === 'dollar' ? Math.max(this.#at, this.#bytes.length - this.#tag.length + 1) : this.#bytes.length;
     return false;
@@ -240,7 +244,7 @@ export class SqlSplitter {
           this.#at = at;
           return false;
         }
-        // the text goes on with its escapes after a doubled quote
+        // After a doubled quote, the string continues in escape mode.
         if (bytes[at + 1] !== QUOTE) return this.#closeAt(at, 1);
         at += 1;
       }
@@ -308,7 +312,7 @@ export class SqlSplitter {
     return true;
   }
 
-  /** Between statements its text counts: dumps say there what they are. */
+  /** Comments between statements are emitted, because they contain the dump's metadata. */
   #readComment(final: boolean): boolean {
     if (this.#start >= 0) return this.#open('comment', 2);
     const line = this.#restOfLine(final);
@@ -333,7 +337,9 @@ export class SqlSplitter {
     return found;
   }
 
-  /** `E'…'` has escapes; in a routine, BEGIN and CASE hold back semicolons up to their END. */
+  /**
+   * `E'…'` enables escapes. In a routine body, semicolons between BEGIN or CASE and END do not terminate the statement.
+   */
   #readWord(final: boolean): boolean {
     const bytes = this.#bytes;
     let end = this.#at + Math.max(1, this.#searched);
@@ -356,7 +362,7 @@ export class SqlSplitter {
     if (word === 'end' && this.#blocks > 0) this.#blocks -= 1;
   }
 
-  /** `$tag$`; a lone `$1` is a parameter. */
+  /** Reads a `$tag$` quote. A bare `$1` is a parameter. */
   #readDollar(final: boolean): boolean {
     const bytes = this.#bytes;
     let end = this.#at + Math.max(1, this.#searched);
@@ -392,7 +398,7 @@ export class SqlSplitter {
     this.#pieces.push({ type: 'statement', sql, line });
   }
 
-  /** Old servers wrote texts with escapes, and said so. */
+  /** Dumps from old servers declare that their string literals use backslash escapes. */
   #noteEscapes(sql: Buffer): void {
     const match =
       sql.length > 100

@@ -1,6 +1,6 @@
 /**
- * A dump in SQL has its tables one after the other, and is read faster than a server takes rows. So the reader goes ahead
- * through a spool, and the next table loads in another session while this one still does.
+ * An SQL dump stores tables sequentially and can be read faster than the server loads rows. The reader therefore spools
+ * ahead, so the next table can load in another session while the current one is still loading.
  */
 import { join } from 'node:path';
 import { freeBytes } from '../../../base/files/file-access.ts';
@@ -15,7 +15,7 @@ import { CALLS_OWN_FUNCTION } from './shared-tables.ts';
 
 const LEAST_SPOOL_BYTES = 1024 * 1024;
 const MOST_SPOOL_BYTES = 1024 * 1024 * 1024;
-/** All spools together take at most this share of the free disk. */
+/** Maximum fraction of the free disk space for all spools combined. */
 const SHARE_OF_DISK = 0.05;
 
 type Copy = Extract<DumpItem, { type: 'copy' }>;
@@ -26,7 +26,7 @@ export class SpooledTables {
   readonly #jobs: number;
   readonly #folder: string;
   readonly #loading = new Map<RowSpool, Promise<void>>();
-  /** Tables since the last `finish`. Two sessions must not load the same one. */
+  /** Tables started since the last `finish`. Two sessions must not load the same table. */
   readonly #taken = new Set<string>();
   #idle: SqlSession[] = [];
   #failure: { thrown: unknown } | null = null;
@@ -45,7 +45,7 @@ export class SpooledTables {
       /^(?:CREATE|ALTER) (?:UNLOGGED )?(?:TABLE|DOMAIN) /iu.test(text) && CALLS_OWN_FUNCTION.test(text);
   }
 
-  /** Waits for a free session. @returns where its rows go; null for a table that must be loaded in its turn */
+  /** Waits for a free session. Returns the spool for the rows, or null if the table must be loaded in order. */
   async begin(copy: Copy): Promise<RowSpool | null> {
     const table = await this.#independentTable(copy.sql);
     if (table === null || this.#taken.has(table)) return null;
@@ -71,7 +71,7 @@ export class SpooledTables {
     });
   }
 
-  /** Waits for every table. Its sessions may be closed then. */
+  /** Waits until all tables are loaded. The sessions can be closed afterwards. */
   async finish(): Promise<void> {
     for (const spool of this.#loading.keys()) spool.end();
     await Promise.all(this.#loading.values());
@@ -83,7 +83,10 @@ export class SpooledTables {
     for (const spool of this.#loading.keys()) spool.close();
   }
 
-  /** A foreign key gives triggers to both its tables. @returns the table's oid */
+  /**
+   * Returns the table's OID, or null if it cannot be loaded independently. A foreign key adds triggers to both of its
+   * tables.
+   */
   async #independentTable(sql: Buffer): Promise<string | null> {
     const [table, { session }] = [copiedTable(sql), this.#cluster];
     if (table === null || this.#needsOrder || session.isInTransaction) return null;

@@ -1,4 +1,7 @@
-/** Whether a text begins as a dump in SQL does. If not, what stands there tells the cause better than "no dump". */
+/**
+ * Checks that a file starts like an SQL dump. If not, its first bytes usually explain the problem better than "not a
+ * dump".
+ */
 import { faultDamaged, faultEmpty, faultQuotingFile, type FoundFault } from '../../core/fault.ts';
 
 const SHOWN = 200;
@@ -6,7 +9,10 @@ const SQL =
   /^(?:--|\/\*|\\|(?:alter|analyze|begin|call|comment|commit|copy|create|delete|do|drop|grant|insert|lock|reset|revoke|select|set|start|table|truncate|update|vacuum|with)\b)/iu;
 const FIRST_LINES_OF_DUMP = /^--\r?\n-- PostgreSQL database (?:cluster )?dump\r?$/mu;
 
-/** @param head the first bytes of the unpacked content @returns what is wrong with them, or null */
+/**
+ * Returns the fault, or null if the start is valid.
+ * @param head The first bytes of the decompressed content.
+ */
 export function faultInBeginning(head: Buffer): FoundFault | null {
   const text = head
     .toString('utf8')
@@ -21,14 +27,14 @@ export function faultInBeginning(head: Buffer): FoundFault | null {
       '. Delete that message, and let pg_dump write the file itself (`--file`)',
     );
   if (SQL.test(text)) return null;
-  // A proof keeps the message of a dump program, and rows can follow it.
+  // A dump tool's message is stored in the test result, so cut it before any rows that follow.
   const beginning = /^(?:pg_|mysql|mariadb-|mongo)dump.*/u.exec(text)?.[0] ?? text;
   return /[\0\ufffd]/u.test(text.slice(0, SHOWN))
     ? faultDamaged('the file is not a dump of pg_dump: it begins neither with PGDMP nor with SQL')
     : faultQuotingFile('the file is not a dump of pg_dump: it begins with', shorten(beginning));
 }
 
-/** What people put before a dump is comments, commands of psql or SQL; only a message lacks the semicolon at its end. */
+/** Users may prepend comments, psql commands or SQL to a dump. Only stray tool output lacks a terminating semicolon. */
 function messageBeforeDump(text: string): string | null {
   const before = text
     .slice(0, Math.max(0, text.search(FIRST_LINES_OF_DUMP)))

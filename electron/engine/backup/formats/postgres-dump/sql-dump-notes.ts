@@ -1,4 +1,7 @@
-/** What the text of a dump says of itself, in comments between its statements: who wrote it, of what, when, and whether to its end. */
+/**
+ * Collects metadata from the comments in an SQL dump: the tool, the source server, the time, and whether the dump
+ * finished.
+ */
 import { AdminerExport } from '../adminer-export.ts';
 import { EncodingCheck } from '../encoding-check.ts';
 import { majorVersion } from './dump-item.ts';
@@ -6,47 +9,58 @@ import type { SqlPiece } from './split-sql.ts';
 
 type Writer = 'pg_dump' | 'pg_dumpall';
 
-/** How both begin a dump; the same line with ` complete` ends it. */
+/** The header line of each tool. The same line followed by ` complete` is the completion marker. */
 const BEGINNINGS: Readonly<Record<string, Writer>> = {
   '-- PostgreSQL database dump': 'pg_dump',
   '-- PostgreSQL database cluster dump': 'pg_dumpall',
 };
 const COMPLETE = ' complete';
-/** The beginning of a dump, as it lies among the rows of a COPY that was cut off: three lines, none of which is a row of several columns. */
+/**
+ * Matches a dump header embedded in the data of a truncated COPY. None of its three lines is a valid multi-column row.
+ */
 const SWALLOWED = /--\r?\n-- PostgreSQL database (?:cluster )?dump\r?\n--\r?\n/u;
 const SWALLOWED_MARK = Buffer.from('\n-- PostgreSQL database ');
-/** Longer than all three lines. */
+/** Must be longer than the three header lines. */
 const SWALLOWED_BYTES = 64;
-/** What pg_dump writes, and what people put around a dump; none of them runs a program. A backslash outside quotes would begin a second command. */
+/**
+ * psql commands that pg_dump writes or that users add around a dump. None of them runs a program. An unquoted backslash
+ * would start a second command.
+ */
 const HARMLESS =
   /^\\(?:c|connect|encoding|echo|qecho|warn|set|unset|timing|pset|x|a|t)\b(?:[^`\\]*|(?:[^`\\"']|"[^`"]*")*)$/u;
 
 export class SqlDumpNotes {
   statements = 0;
-  /** Made with --clean and without --if-exists: psql stops at that in a new database. */
+  /** True if the dump was created with --clean but without --if-exists, so psql fails on a new database. */
   dropsFirst = false;
-  /** Dumps of one database that stand for themselves, and of whole servers, with the line in which each begins. */
+  /** Top-level database and cluster dumps in the file, each with its starting line. */
   readonly dumps: { writer: Writer; line: number }[] = [];
-  /** The first of psql's own commands that could run programs, with its line. */
+  /** The first psql meta-command that could run programs, with its line number. */
   command: { line: number; text: string } | null = null;
-  /** What is cut off, in words. */
+  /** Description of the truncation, or null if there is none. */
   cutOff: string | null = null;
-  /** Whether it holds a database, and not only roles and tablespaces. */
+  /** False if the dump contains only roles and tablespaces. */
   hasDatabase = false;
-  /** Whether the last line of pg_dump holds the key of its first, which tells the end of a dump without comments too. */
+  /**
+   * True if the final `\unrestrict` key matches the initial `\restrict` key. This marks the end even in a dump without
+   * comments.
+   */
   hasLastKey = false;
-  /** The completion marker is there, and only the line `\unrestrict` after it is missing. psql accepts that. */
+  /**
+   * True if the completion marker is present and only the `\unrestrict` line after it is missing. psql accepts such a
+   * dump.
+   */
   lacksLastKey = false;
-  /** Of the server that was dumped. */
+  /** Source server version. */
   writtenBy: number | null = null;
   madeAt: number | null = null;
   readonly adminer = new AdminerExport();
   readonly encoding = new EncodingCheck();
   isOfXorm = false;
-  /** Whether the last statement lacks its semicolon. */
+  /** True if the last statement has no terminating semicolon. */
   endsInside = false;
   readonly #open: { writer: Writer; line: number }[] = [];
-  /** pg_dump forbids psql's commands at its beginning with a key, and allows them with the same key in its last line. */
+  /** pg_dump disables psql commands with a key at the start, and re-enables them with the same key on the last line. */
   #restrictedBy: string | null = null;
   #hasBrokenKey = false;
   #rowsOf: { line: number; hasColumns: boolean } | null = null;
@@ -60,7 +74,7 @@ export class SqlDumpNotes {
         return;
       case 'copy':
         this.statements += 1;
-        // a row of several columns has tabs in it, a line of a dump's head has none
+        // A multi-column row contains tabs, but a dump header line does not.
         this.#rowsOf = { line: piece.line, hasColumns: piece.sql.subarray(0, 100_000).includes(',') };
         return;
       case 'rows':
@@ -106,7 +120,7 @@ export class SqlDumpNotes {
     }
   }
 
-  /** Where a file ends inside the word `\unrestrict`, it is cut off, and holds no other command. */
+  /** A file that ends with a prefix of `\unrestrict` is truncated. The prefix is not a different command. */
   #isEndOfCutFile(text: string): boolean {
     return this.#restrictedBy !== null && '\\unrestrict'.startsWith(text);
   }
@@ -126,7 +140,7 @@ export class SqlDumpNotes {
       this.madeAt = Date.parse(`${time[1]}T${time[2]}${/^(?:UTC|GMT|Z)$/u.test(time[3] ?? '') ? 'Z' : ''}`);
   }
 
-  /** pg_dumpall puts the dumps of pg_dump between its own beginning and end; nothing else may lie in another. */
+  /** pg_dumpall output contains nested pg_dump output. No other nesting is valid. */
   #begin(writer: Writer, line: number): void {
     if (writer === 'pg_dump') this.hasDatabase = true;
     const around = this.#open.at(-1);

@@ -1,9 +1,12 @@
-/** The words of one SQL statement, enough to see what kind it is and whom it names. Not a parser: the server judges the rest. */
+/**
+ * Tokenizes an SQL statement just enough to determine its kind and the names it references. Full parsing is left to the
+ * server.
+ */
 export interface SqlWord {
   kind: 'word' | 'name' | 'text' | 'sign';
-  /** Words in small letters, names and texts without their quotes. */
+  /** The normalised value: keywords are lower-cased, and identifiers and strings are unquoted. */
   value: string;
-  /** As it is written. */
+  /** The original text. */
   raw: string;
   start: number;
   end: number;
@@ -12,7 +15,10 @@ export interface SqlWord {
 const TOKEN =
   /(?<space>\s+|--[^\n]*)|(?<dollar>\$(?:[A-Za-z_\u0080-\u00ff][\w\u0080-\u00ff]*)?\$)|(?<text>[eE]'(?:[^'\\]+|\\[^]|'')*'|(?:[bBxXnN]|[uU]&)?'[^']*(?:''[^']*)*')|(?<name>(?:[uU]&)?"[^"]*(?:""[^"]*)*")|(?<word>[A-Za-z_\u0080-\u00ff][\w$\u0080-\u00ff]*)|(?<sign>[0-9][\w.]*|[^])/uy;
 
-/** @param sql with one character a byte, so that places count bytes @param most words that are wanted */
+/**
+ * @param sql Decoded as Latin-1, so string offsets equal byte offsets.
+ * @param most Maximum number of tokens to return.
+ */
 export function readSqlWords(sql: string, most = 5_000): SqlWord[] {
   const words: SqlWord[] = [];
   for (let at = 0; at < sql.length && words.length < most;) {

@@ -1,13 +1,15 @@
 /**
- * Stand-ins for what a dump needs and a check must not run: code in languages that can do anything, and wrappers that would
- * call on other servers. Everything that only refers to them restores as usual.
+ * Stubs for objects that a dump needs but a restore test must not run: functions in untrusted languages, and foreign
+ * data wrappers that would contact other servers. Objects that only reference them restore normally.
  */
 import type { SqlWord } from './sql-words.ts';
 
-/** SQLSTATE of a stand-in that was called; no class of PostgreSQL begins with it. Its message names what it stands for. */
+/**
+ * SQLSTATE raised when a stub is called. PostgreSQL does not use this class. The message describes the stubbed object.
+ */
 export const STAND_IN_CALLED = 'BS001';
 
-/** Where a clause of a function begins, or -1. A parameter, a column or a type may have the same name. */
+/** Returns the index of a function clause, or -1. A parameter, column or type can have the same name as the keyword. */
 function findClause(words: readonly SqlWord[], keyword: string): number {
   let depth = 0;
   return words.findIndex(({ kind, value }, place) => {
@@ -18,17 +20,17 @@ function findClause(words: readonly SqlWord[], keyword: string): number {
   });
 }
 
-/** The language of a function, or null where it has none of its own (`BEGIN ATOMIC`). */
+/** Returns the function's language, or null if it has no LANGUAGE clause (`BEGIN ATOMIC`). */
 export function languageOf(words: readonly SqlWord[]): SqlWord | null {
   const place = findClause(words, 'language');
   return place < 0 ? null : (words[place + 1] ?? null);
 }
 
-/** The same function, callable from nowhere: its body says that its language is missing. */
+/** Returns the same function with a body that raises an error about the unavailable language. */
 export function standInFunction(sql: string, words: readonly SqlWord[]): string {
   const language = languageOf(words);
   const body = findClause(words, 'as');
-  const last = words[body + 2]?.value === ',' ? words[body + 3] : words[body + 1]; // C names a file and a symbol
+  const last = words[body + 2]?.value === ',' ? words[body + 3] : words[body + 1]; // A C function has a file and a symbol.
   const first = words[body + 1];
   if (language === null || first === undefined || last === undefined || body < 0) return sql;
   const raise = `$blackstart$ BEGIN RAISE EXCEPTION USING ERRCODE = '${STAND_IN_CALLED}', MESSAGE = 'a function in the language ${language.value.replace(/[^\w]/gu, '')}'; END $blackstart$`;
@@ -39,15 +41,18 @@ export function standInFunction(sql: string, words: readonly SqlWord[]): string 
   return changes.reduce((text, { word, by, to }) => text.slice(0, word.start) + by + text.slice(to), sql);
 }
 
-/** A wrapper without a handler takes every server, table and option, and reaches none. */
+/** A wrapper without a handler accepts any server, table and option, but never connects. */
 export const standInWrapper = (name: string): string => `CREATE FOREIGN DATA WRAPPER ${name}`;
 
-/** Extensions that only bring a wrapper for foreign servers or files. */
+/** Matches extensions that only provide a foreign data wrapper. */
 export const isWrapperExtension = (extension: string): boolean => /_fdw$/u.test(extension);
-/** Languages and what belongs to them: their functions get stand-ins. `plpgsql` is part of every server. */
+/** Matches procedural languages and their transforms, whose functions are stubbed. `plpgsql` is built in. */
 export const isLanguageExtension = (extension: string): boolean =>
   /^pl(?!pgsql)|_pl(?:perl|python|lua|tcl|v8)/u.test(extension);
-/** Extensions whose functions reach other machines. They are installed, since views may name them, and nobody may call them. */
+/**
+ * Matches extensions whose functions access the network. They are installed because views may reference them, but they
+ * cannot be called.
+ */
 export const isNetworkExtension = (extension: string): boolean =>
   [
     'dblink',

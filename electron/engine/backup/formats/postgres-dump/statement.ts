@@ -1,21 +1,21 @@
-/** One statement of a dump, read as far as a restore has to know it. */
+/** A dump statement, parsed only as far as the restore requires. */
 import { InconclusiveError } from '../../core/outcome.ts';
 import { DumpDamaged } from './dump-item.ts';
 import { readSqlWords, type SqlWord } from './sql-words.ts';
 
 export interface Statement {
   sql: Buffer;
-  /** With one character a byte, so that places in it are places in `sql`. Of rows, only the beginning. */
+  /** Decoded as Latin-1, so offsets match `sql`. Contains only the start of an INSERT. */
   text: string;
   words: readonly SqlWord[];
-  /** The first words in small letters, names as `"` and texts as `'`: short enough for a pattern. */
+  /** The first tokens in lower case, for pattern matching. Quoted identifiers become `"` and strings become `'`. */
   head: string;
-  /** Where it stands: a line of the text, or an object of the archive. */
+  /** A line number in an SQL dump, or an object description in an archive. */
   at: string | number;
 }
 
 const HEAD_WORDS = 12;
-/** Enough for the name of the table. The values can be longer than any string. */
+/** Enough to include the table name. The values can exceed the maximum string length. */
 const HEAD_OF_ROWS_BYTES = 1000;
 
 export const isInsert = (sql: Buffer): boolean => /^insert\s/iu.test(sql.toString('latin1', 0, 8));
@@ -25,7 +25,7 @@ export const formatDumpPosition = (at: string | number): string => (typeof at ==
 /** Statements other than INSERT are parsed as strings, which takes several times their size in memory. */
 const LONGEST_PARSED_MIB = 64;
 
-/** @param sql a statement or a comment, or as much of it as has been read */
+/** @param sql A statement or comment, which may be incomplete. */
 export function refuseLongStatement(sql: Buffer, at: string | number): void {
   if (sql.length <= LONGEST_PARSED_MIB * 1024 * 1024 || isInsert(sql)) return;
   const place = formatDumpPosition(at);

@@ -1,6 +1,7 @@
 /**
- * TimescaleDB takes a dump only in its restoring mode, and only in the version that made it. The mode is set here directly:
- * timescaledb_pre_restore() and timescaledb_post_restore() need all rights, and a dump could have replaced them.
+ * TimescaleDB can only load a dump in restoring mode, and only with the version that created it. The mode is set
+ * directly, because timescaledb_pre_restore() and timescaledb_post_restore() require a superuser and a dump could have
+ * redefined them.
  */
 import type { DatabaseError } from 'pg';
 import { pluralize } from '../../../../contract/wording.ts';
@@ -17,7 +18,7 @@ export const TIMESCALE_NOTE =
 const OTHER_VERSION = `SELECT value, extversion FROM _timescaledb_catalog.metadata, pg_catalog.pg_extension
   WHERE key = 'timescaledb_version' AND extname = 'timescaledb' AND value <> extversion AND value ~ '^[0-9a-z.-]{1,20}$'`;
 
-/** The columns of the catalog differ between versions, so its rows are read as JSON. A dropped chunk can keep its row. */
+/** The catalog columns differ between versions, so rows are read as JSON. A dropped chunk can keep its catalog row. */
 const MISSING_CHUNKS = `SELECT count(*) FROM _timescaledb_catalog.chunk c, to_jsonb(c) j
   WHERE j ? 'table_name' AND j->>'dropped' IS DISTINCT FROM 'true' AND NOT EXISTS (SELECT FROM pg_class t
     JOIN pg_namespace n ON n.oid = t.relnamespace WHERE n.nspname = (j->>'schema_name')::name AND t.relname = (j->>'table_name')::name)`;
@@ -36,15 +37,15 @@ export class TimescaleRestore {
     return this.#databases.size > 0;
   }
 
-  /** In the database in which the extension was just created. */
+  /** Enables restoring mode in the database in which the extension was just created. */
   async begin(): Promise<void> {
     this.#databases.add(this.#cluster.session.database);
     await this.#cluster.setInDatabase('timescaledb.restoring = on');
   }
 
   /**
-   * In the restoring mode, queries would not see compressed rows.
-   * @param hasAllTables false where this laptop may have left out chunks, because another extension is missing
+   * Disables restoring mode, in which queries would not see compressed rows.
+   * @param hasAllTables False if chunks may have been skipped because another extension is missing.
    */
   async end({ hasAllTables }: { hasAllTables: boolean }): Promise<void> {
     for (const database of this.#databases) {
@@ -59,7 +60,7 @@ export class TimescaleRestore {
     }
   }
 
-  /** A dump of some schemas or tables restores without an error, although its hypertables are broken. */
+  /** A dump of selected schemas or tables restores without errors even though its hypertables are broken. */
   async #requireWholeHypertables(): Promise<void> {
     const { session } = this.#cluster;
     const missing = Number((await session.run(MISSING_CHUNKS)).text);
@@ -74,7 +75,10 @@ export class TimescaleRestore {
       );
   }
 
-  /** Its own tables and functions change between versions. @returns null where that cannot be the cause */
+  /**
+   * TimescaleDB's internal tables and functions change between versions. Returns null if a version mismatch cannot be
+   * the cause.
+   */
   explain(fault: DatabaseError, head: string, place: string): InconclusiveError | null {
     const mayBeCause = isMissing(fault) || /^(?:copy|insert into) "?_timescaledb_(?:catalog|config)\b/u.test(head);
     if (!mayBeCause || !this.#databases.has(this.#cluster.session.database)) return null;

@@ -1,4 +1,4 @@
-/** The data of one table or large object, as pg_dump compressed it. */
+/** Decompresses the data of one table or large object in a pg_dump archive. */
 import { Readable, type Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createInflate, createZstdDecompress } from 'node:zlib';
@@ -10,10 +10,13 @@ import type { BackupContext } from '../../core/context.ts';
 import type { BlockCompression } from './archive-head.ts';
 import { DataLost } from './dump-item.ts';
 
-/** Each piece is a call to another thread; with the usual 16 KiB the calls cost more than the unpacking. */
+/** Each chunk is a thread pool call. With the default 16 KiB, the call overhead exceeds the decompression time. */
 const PIECES = { chunkSize: 512 * 1024 };
 
-/** @param of what the data belong to, for the message @throws DataLost when they cannot be unpacked to their end */
+/**
+ * Throws DataLost if the data cannot be fully decompressed.
+ * @param of Description of the data for error messages.
+ */
 export async function* unpackBlock(
   chunks: AsyncIterable<Buffer>,
   compression: BlockCompression | 'gzip',
@@ -25,7 +28,7 @@ export async function* unpackBlock(
     return;
   }
   const first = await firstOf(chunks);
-  if (first === null) return; // an empty large object is written as nothing at all
+  if (first === null) return; // An empty large object has no data at all.
   try {
     if (compression === 'lz4') yield* unpackByProgram(new ByteSource(first), 'lz4', context);
     else
@@ -55,7 +58,7 @@ async function firstOf(chunks: AsyncIterable<Buffer>): Promise<AsyncIterable<Buf
 
 async function* throughStream(chunks: AsyncIterable<Buffer>, stream: Duplex): AsyncGenerator<Buffer> {
   const fed = pipeline(Readable.from(chunks, { objectMode: false }), stream);
-  fed.catch(() => {}); // the stream itself tells it to its reader
+  fed.catch(() => {}); // The stream reports the error to its reader.
   for await (const chunk of stream) if (Buffer.isBuffer(chunk)) yield chunk;
   await fed;
 }

@@ -1,4 +1,7 @@
-/** Writes a dump with its owners and privileges: one database that loads under any name and touches no other, or all of them for an empty server. */
+/**
+ * Writes a dump with its owners and privileges. The output is either one database that loads under any name without
+ * affecting others, or all databases for an empty server.
+ */
 import { createWriteStream } from 'node:fs';
 import { dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -22,7 +25,10 @@ interface Dump {
   open: DumpOpener;
 }
 
-/** They act on the server or on a database by its name. An older server lacks the one setting, and another machine the tablespaces. */
+/**
+ * These statements affect the server or refer to a database by name. Older servers lack transaction_timeout, and
+ * another host lacks the tablespaces.
+ */
 const NOT_OF_THIS_DATABASE = new RegExp(
   `^(?:${[
     '(?:create|alter|drop|comment on) (?:database|role|user(?! mapping)|group|tablespace)',
@@ -56,7 +62,7 @@ export async function writeOwnedDump(
   return { form: 'sql', database: name === FIRST_SECTION ? null : name, ...roles.describe(logins) };
 }
 
-/** @returns null unless the dump is SQL that connects to its own databases */
+/** Returns null unless the dump is an SQL script that connects to its own databases. */
 export async function writeAllDatabases(
   open: DumpOpener,
   file: string,
@@ -72,7 +78,7 @@ export async function writeAllDatabases(
   return { form: 'sql', database: null, databases, ...text.roles.describe(logins) };
 }
 
-/** A folder cannot go through a pipe, so pg_restore makes SQL of it here. */
+/** A directory cannot be piped, so pg_restore converts it to SQL here. */
 async function writeArchive(archive: Archive, path: string, file: string, context: BackupContext): Promise<OwnedDump> {
   const roles = new DumpRoles();
   for (const { type, owner, sql } of archive.entries) {
@@ -83,7 +89,7 @@ async function writeArchive(archive: Archive, path: string, file: string, contex
   }
   const about = { database: null, ...roles.describe(new Map()) };
   if (archive.format !== 'directory') {
-    await readToEnd(archive.items); // this closes its file
+    await readToEnd(archive.items); // Draining the items closes the file.
     await readCompressed(path, { unpackTo: file }, context);
     return { form: 'archive', ...about };
   }
@@ -95,7 +101,7 @@ async function writeArchive(archive: Archive, path: string, file: string, contex
   throw new InconclusiveError('not-exported', `pg_restore failed on this laptop: ${lastErrorLine(outcome)}.`);
 }
 
-/** By the database that the dump connects to. */
+/** Returns the sections, keyed by the database that the dump connects to. */
 async function readSections(items: DumpItems): Promise<Map<string, DumpRoles>> {
   let roles = new DumpRoles();
   const sections = new Map([[FIRST_SECTION, roles]]);
@@ -137,7 +143,7 @@ class SectionText {
     return [item.bytes];
   }
 
-  /** A new database has nothing that the dump could remove first, but it has the schema public. */
+  /** A new database has nothing to drop, but it already has the public schema. */
   protected statement({ sql, at }: Extract<DumpItem, { type: 'statement' }>): Buffer[] {
     const { head, words } = readStatement(sql, at);
     const isPublic = head.startsWith('create schema ') && words.length === 3 && words[2]?.value === 'public';
@@ -149,11 +155,14 @@ class SectionText {
 }
 
 const OF_EVERY_SERVER = ['postgres', 'template1'];
-/** A new server has nothing to drop, and another machine lacks the tablespaces. Roles are created before the dump is loaded. */
+/**
+ * A new server has nothing to drop, and another host lacks the tablespaces. Roles are created before the dump is
+ * loaded.
+ */
 const NOT_FOR_NEW_SERVER =
   /^(?:drop (?:database|role)|create role|(?:create|alter|drop|comment on) tablespace|(?:grant|revoke) .*on tablespace|set (?:transaction_timeout|default_tablespace)) /u;
 
-/** All sections. A role that exists keeps its password, or the next `\connect` could fail. */
+/** Writes all sections. An existing role keeps its password, because the next `\connect` could otherwise fail. */
 class ServerText extends SectionText {
   readonly roles = new DumpRoles();
   readonly created = new Set<string>();

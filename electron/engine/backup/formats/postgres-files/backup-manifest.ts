@@ -1,6 +1,6 @@
 /**
- * `backup_manifest`, held against the data files as they are read. pg_verifybackup cannot do this for tar archives before
- * PostgreSQL 18. Source: the manual of PostgreSQL, "Backup Manifest Format".
+ * Verifies data files against `backup_manifest` as they are read. Before PostgreSQL 18, pg_verifybackup does not
+ * support tar archives. See "Backup Manifest Format" in the PostgreSQL manual.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -12,24 +12,24 @@ import { Crc32c } from '../../sources/s3/s3-crc.ts';
 import type { DataFileReader } from './data-files.ts';
 
 const Entry = z.object({
-  Path: z.string().optional(), // a name that is not UTF-8 is given in another way, and is no data file
+  Path: z.string().optional(), // Non-UTF-8 names use a different field and are never data files.
   Size: z.int(),
   'Checksum-Algorithm': z.enum(['CRC32C', 'SHA224', 'SHA256', 'SHA384', 'SHA512']).optional(),
   Checksum: z.string().optional(),
 });
 const Manifest = z.object({ Files: z.array(Entry), 'Manifest-Checksum': z.string() });
 
-/** Programs change these after the manifest is written. */
+/** These files can be modified after the manifest is written. */
 const MAY_CHANGE = /^(?:postgresql\.auto\.conf|(?:standby|recovery)\.signal|tablespace_map)$/u;
 
 export class ManifestCheck {
-  /** Whether it has a checksum for each file, and not only a size. */
+  /** True if the manifest has a checksum for each file, not just a size. */
   readonly hasChecksums: boolean;
   readonly count: number;
   readonly #unseen: Map<string, z.infer<typeof Entry>>;
   #changed: string | null = null;
 
-  /** @throws FaultError */
+  /** Throws FaultError if the manifest is corrupt. */
   constructor(path: string) {
     const bytes = readFileSync(path);
     const manifest = Manifest.safeParse(parseJson(bytes.toString('utf8'))).data;
@@ -55,14 +55,14 @@ export class ManifestCheck {
       sum.update(chunk);
       left -= chunk.length;
       if (left > 0 || chunk.length === 0) return;
-      // A CRC is written in the byte order of the server's processor.
+      // The CRC is stored in the source server's native byte order.
       const found = sum instanceof Crc32c ? Buffer.from(sum.base64(), 'base64') : sum.digest();
       const spellings = [found.toString('hex'), ...(sum instanceof Crc32c ? [found.reverse().toString('hex')] : [])];
       if (!spellings.includes(entry.Checksum ?? '')) this.#changed ??= name;
     };
   };
 
-  /** After all files were read. @throws FaultError */
+  /** Call after all files have been read. Throws FaultError if a file differs or is missing. */
   finish(): void {
     if (this.#changed !== null)
       throw new FaultError(`${forPeople(this.#changed)} is damaged: it differs from what backup_manifest says of it`);

@@ -1,4 +1,4 @@
-/** PostgreSQL's data files as backups hold them, in folders or in tar archives, read as one data folder. */
+/** Reads PostgreSQL data files from directories or tar archives as if they were one data directory. */
 import { lstatSync, readlinkSync } from 'node:fs';
 import { basename, join, relative, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -11,18 +11,22 @@ import { InconclusiveError } from '../../core/outcome.ts';
 
 export interface DataPiece {
   path: string;
-  /** Its place in the data folder: '', 'pg_wal/' or 'pg_tblspc/16384/'. */
+  /** Destination within the data directory: '', 'pg_wal/' or 'pg_tblspc/16384/'. */
   into: string;
   isTar: boolean;
 }
 
-/** Is given each file by its path in the data folder. @returns what takes its bytes, or null to pass it over */
+/**
+ * Called for each file with its path in the data directory. Returns a sink for the content, or null to skip the file.
+ */
 export type DataFileReader = (name: string, size: number) => ((chunk: Buffer) => void) | null;
 
-/** pg_basebackup calls the main archive base.tar. barman-cloud calls it data.tar, and numbers the ones that follow. */
+/**
+ * The main archive is base.tar with pg_basebackup. With barman-cloud it is data.tar, and further parts are numbered.
+ */
 const TAR_NAME = /^(?:base|data|(pg_wal)|(\d+))(?:_\d{4})?\.tar(?:\.(.+))?$/u;
 
-/** @throws InconclusiveError for archives that are encrypted, or compressed in a way that is not read */
+/** Throws InconclusiveError if an archive is encrypted or uses an unsupported compression. */
 export function findTarPieces(folder: string): DataPiece[] {
   return namesInFolder(folder)
     .toSorted()
@@ -40,9 +44,9 @@ export function findTarPieces(folder: string): DataPiece[] {
 }
 
 /**
- * The WAL and the tablespaces that a data folder links to. Such a link may lead to the files of a running server, which are no
- * backup.
- * @param mayFollow whether a manifest will show that they are the right files
+ * Returns the WAL and tablespace directories that a data directory symlinks to. Such a link may point to the live files
+ * of a running server, which are not a backup.
+ * @param mayFollow True if a manifest will verify that they are the right files.
  */
 export function findLinkedPieces(folder: string, mayFollow: boolean): DataPiece[] {
   const names = ['pg_wal', ...namesInFolder(join(folder, 'pg_tblspc')).map((oid) => `pg_tblspc/${oid}`)];
@@ -59,7 +63,10 @@ export function findLinkedPieces(folder: string, mayFollow: boolean): DataPiece[
   });
 }
 
-/** Links are never read. @returns whether the checksum of a compression covers every byte @throws FaultError */
+/**
+ * Never follows links. Returns true if every byte is covered by a compression checksum. Throws FaultError on
+ * corruption.
+ */
 export async function readDataFiles(
   pieces: readonly DataPiece[],
   context: BackupContext,
@@ -81,7 +88,7 @@ async function readTarPiece({ path, into }: DataPiece, context: BackupContext, r
     name.split(/[/\\]/u).includes('..') ? null : read(`${into}${name}`, size),
   );
   const fault = 'fault' in reading ? reading : describeTarFault(reading);
-  // A tablespace may be without a table.
+  // A tablespace can be empty.
   if (fault !== null && !(fault.fault === 'empty' && into.startsWith('pg_tblspc/'))) {
     const { detail } = prefixFault(basename(path), fault);
     throw new FaultError(detail, fault.fault);
@@ -89,7 +96,7 @@ async function readTarPiece({ path, into }: DataPiece, context: BackupContext, r
   return !('fault' in reading) && reading.checksummed;
 }
 
-/** After so many bytes, signals and timers get their turn. */
+/** Yield to the event loop after this many bytes to handle signals and timers. */
 const BYTES_AT_ONCE = 8 * 1024 * 1024;
 
 async function readFolderPiece({ path, into }: DataPiece, context: BackupContext, read: DataFileReader): Promise<void> {

@@ -1,4 +1,4 @@
-/** What a copy of data files says of itself without a server, and whether it is whole. */
+/** Reads the metadata of a physical backup and checks its integrity without starting a server. */
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { FaultError } from '../../core/fault.ts';
@@ -10,18 +10,21 @@ import { InconclusiveError } from '../../core/outcome.ts';
 const CONTROL_FILE = 'global/pg_control';
 const TELLING_FILES = new Set(['PG_VERSION', 'backup_label', CONTROL_FILE]);
 const CONTROL_BYTES = 8192;
-/** `DBState` of pg_control.h. */
+/** Values of `DBState` in pg_control.h. */
 const [SHUT_DOWN, SHUT_DOWN_AS_STANDBY, IN_PRODUCTION] = [1, 2, 6];
 
 export interface DataFolderFacts {
   major: number;
-  /** The folder that each tablespace has for this version. */
+  /** Name of the version-specific subdirectory in each tablespace. */
   tablespaceFolder: string;
-  /** The segment at which the recovery of a base backup starts; null for a plain copy of the folder. */
+  /** The WAL segment at which recovery of a base backup starts, or null for a plain copy of the data directory. */
   firstSegment: string | null;
-  /** Copied while the server ran, and without telling it. */
+  /** True if the files were copied from a running server that was not in backup mode. */
   isUnannounced: boolean;
-  /** Of the checkpoint at which the backup began or the server stopped; null where it may be much older than the copy. */
+  /**
+   * Time of the checkpoint at backup start or server shutdown. Null if the checkpoint may be much older than the
+   * backup.
+   */
   madeMs: number | null;
 }
 
@@ -32,11 +35,11 @@ export interface InspectedDataFiles extends DataFolderFacts {
   intact: LevelResult;
 }
 
-/** Keeps the few small files that describe a data folder, while all are read. */
+/** Captures the small metadata files of a data directory while all files are read. */
 export class TellingFiles {
   readonly #chunks = new Map<string, Buffer[]>();
 
-  /** @returns a reader that also gives every file to `next` */
+  /** Returns a reader that also forwards every file to `next`. */
   before(next: DataFileReader): DataFileReader {
     return (name, size) => {
       const take = next(name, size);
@@ -50,7 +53,7 @@ export class TellingFiles {
     };
   }
 
-  /** @throws FaultError; InconclusiveError for an increment */
+  /** Throws FaultError if the metadata is corrupt, or InconclusiveError for an incremental backup. */
   facts(): DataFolderFacts {
     const [version, label, control] = [...TELLING_FILES].map((name) => Buffer.concat(this.#chunks.get(name) ?? []));
     const major = Number(/^(\d{1,2})(?:\.\d)?\s*$/u.exec(version?.toString() ?? '')?.[1]);
@@ -65,7 +68,7 @@ export class TellingFiles {
     const firstSegment = /^START WAL LOCATION: \S+ \(file ([0-9A-F]{24})\)/u.exec(labelText)?.[1] ?? null;
     if (firstSegment === null && this.#chunks.has('backup_label'))
       throw new FaultError('its file backup_label is damaged');
-    // These fields have kept their places in pg_control since PostgreSQL 9.
+    // The offsets of these pg_control fields have not changed since PostgreSQL 9.
     const [catalog, state, seconds] = [control.readUInt32LE(12), control.readUInt32LE(16), control.readUInt32LE(24)];
     const isDated = state === SHUT_DOWN || (state === IN_PRODUCTION && firstSegment !== null);
     return {
@@ -78,7 +81,10 @@ export class TellingFiles {
   }
 }
 
-/** @param manifestPath null when the backup has none @throws FaultError */
+/**
+ * Throws FaultError if the backup is corrupt.
+ * @param manifestPath Null if the backup has no manifest.
+ */
 export async function inspectDataFiles(
   pieces: readonly DataPiece[],
   manifestPath: string | null,

@@ -1,4 +1,4 @@
-/** How stock programs make a data folder of PostgreSQL's files. */
+/** Builds the standard commands that restore a PostgreSQL data directory. */
 import { existsSync } from 'node:fs';
 import { copyFolder, type StockCommand, type StockPlaces } from '../../stock/stock-command.ts';
 import { namesInFolder } from '../../../base/files/file-access.ts';
@@ -8,7 +8,7 @@ export function postgresFilesCommands({ input, folder }: StockPlaces): StockComm
   if (!namesInFolder(input.file).some((name) => name.startsWith('base.tar'))) {
     const advice = { comment: 'If the folder holds base.tar, unpack that in its place, and pg_wal.tar into pg_wal.' };
     const copy = [copyFolder(input.file, folder), { run: ['chmod', '700', folder] }, start];
-    // A folder inside an archive or on another machine cannot be looked at here.
+    // A directory inside an archive or on a remote host cannot be inspected here.
     return existsSync(input.file) ? copy : [advice, ...copy];
   }
   const unpack = (name: string, into: string): StockCommand => {

@@ -1,4 +1,7 @@
-/** `postgres-files`: a backup of pg_basebackup, plain or as tar archives, or a copied data folder. It brings its own WAL. */
+/**
+ * The `postgres-files` format: a pg_basebackup backup (plain or tar) or a copied data directory. It includes its own
+ * WAL.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isFile, namesInFolder } from '../../../base/files/file-access.ts';
@@ -16,7 +19,7 @@ import { restoreDataFiles } from './restore-data-files.ts';
 import { postgresFilesCommands } from './postgres-files-commands.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
-/** Several, so that a backup which has lost one of them is still known, and fails. */
+/** There are several markers, so a backup that is missing one is still detected and then fails the test. */
 const MARK = /\/(?:global\/pg_(?:control|filenode\.map)|backup_manifest|pg_wal\.tar(?:\.\w+)*)$/u;
 
 const UNANNOUNCED =
@@ -72,7 +75,7 @@ function manifestIn(folder: string): string | null {
   return isFile(join(folder, 'backup_manifest')) ? join(folder, 'backup_manifest') : null;
 }
 
-/** @throws FaultError */
+/** Throws FaultError if the main archive is missing. */
 function findPieces(folder: string, { scratchDir }: BackupContext): DataPiece[] {
   if (isFile(folder))
     throw new InconclusiveError(
@@ -80,7 +83,7 @@ function findPieces(folder: string, { scratchDir }: BackupContext): DataPiece[] 
       'Data files of PostgreSQL are proven as a folder. Name the folder around this file.',
     );
   if (['global', 'PG_VERSION'].some((name) => existsSync(join(folder, name)))) {
-    // What came out of an archive cannot own files of this laptop.
+    // Links extracted from an archive must not be followed to local files.
     const mayFollow = manifestIn(folder) !== null && pathBelow(scratchDir, folder) === null;
     return [{ path: folder, into: '', isTar: false }, ...findLinkedPieces(folder, mayFollow)];
   }

@@ -1,4 +1,7 @@
-/** Writes data files into a scratch data folder. No link of the backup is made, so nothing can be written elsewhere. */
+/**
+ * Writes data files into a temporary data directory. Links in the backup are not recreated, so nothing can be written
+ * outside it.
+ */
 import { closeSync, existsSync, openSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { namesInFolder } from '../../../base/files/file-access.ts';
@@ -10,14 +13,16 @@ import { type DataPiece, readDataFiles } from './data-files.ts';
 import { type DataFolderFacts, TellingFiles } from './inspect-data-files.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 
-/** A server needs them although they may be empty, and object stores and zip files do not keep empty folders. */
+/**
+ * The server requires these directories even if they are empty, but object stores and zip files drop empty directories.
+ */
 const FOLDERS = [
   ...['pg_commit_ts', 'pg_dynshmem', 'pg_logical/mappings', 'pg_logical/snapshots', 'pg_multixact/members'],
   ...['pg_multixact/offsets', 'pg_notify', 'pg_replslot', 'pg_serial', 'pg_snapshots', 'pg_stat', 'pg_stat_tmp'],
   ...['pg_subtrans', 'pg_tblspc', 'pg_twophase', 'pg_wal/archive_status', 'pg_xact'],
 ];
 
-/** @throws RestoreFailed */
+/** Throws RestoreFailed if the backup is corrupt. */
 export async function restoreDataFiles(
   pieces: readonly DataPiece[],
   place: ScratchPlace,

@@ -1,4 +1,7 @@
-/** A Redis server of our own loads a snapshot and says what it holds: a private socket, no TCP, gone afterwards. */
+/**
+ * Loads a snapshot into a temporary Redis server and queries its content. The server listens only on a private Unix
+ * socket.
+ */
 import { chmodSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { connect } from 'node:net';
@@ -17,7 +20,7 @@ import { RestoreFailed } from '../../core/restored.ts';
 
 const LOAD_MS = 30 * 60_000;
 const ANSWER_MS = 60_000;
-/** A server has 16 unless it is told otherwise, and refuses a snapshot with more. */
+/** The default is 16, and the server rejects a snapshot with more databases than configured. */
 const DATABASES = 4096;
 
 export async function loadIntoRedis(
@@ -40,7 +43,7 @@ export async function loadIntoRedis(
   const argv = [program, ...Object.entries(options).flatMap(([name, value]) => [`--${name}`, value])];
   try {
     await copyFile(path, copy);
-    chmodSync(copy, 0o444); // its folder is private
+    chmodSync(copy, 0o444); // Safe, because the parent directory is private.
     context.progress('loading the snapshot into a temporary server');
     const server = await startScratchServer({
       clock: context.clock,
@@ -73,7 +76,7 @@ function askInfo(path: string, signal: AbortSignal): Promise<string> {
   return text(socket);
 }
 
-/** The log is never quoted, since it can name a key. */
+/** Never quotes the log, because it can contain key names. */
 function explainRefusal(log: string, program: string): Error {
   if (/Can't handle RDB format version|Wrong signature/u.test(log))
     return new InconclusiveError(

@@ -1,4 +1,4 @@
-/** `redis`: a snapshot (RDB) of Redis or Valkey. It ends with the byte FF and a CRC-64 of all before. */
+/** The `redis` format: a Redis or Valkey RDB snapshot. It ends with 0xFF and a CRC-64 of the preceding bytes. */
 import { createReadStream, openSync, statSync } from 'node:fs';
 import { freemem } from 'node:os';
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
@@ -18,15 +18,15 @@ import { InconclusiveError } from '../../core/outcome.ts';
 const MARK = /^(?:REDIS\d{4}|VALKEY\d{3})/u;
 const HEAD_BYTES = 512;
 const CRC_BYTES = 8;
-/** Jones's, reflected. */
+/** The Jones polynomial, reflected. */
 const CRC_POLYNOMIAL = 0x95ac9329ac4bc9b5n;
-/** `redis-cli --rdb -` leaves the 40 digits with which the server ends a transfer. */
+/** `redis-cli --rdb -` keeps the 40-digit delimiter that the server sends at the end of a transfer. */
 const END = /\xff.{8}([0-9a-f]{40})?$/su;
-/** The server stops reading at the checksum, so it ignores a message that a script appended. */
+/** The server stops reading at the checksum, so it ignores any output that a script appended. */
 const TAIL_BYTES = 4096;
 
 const KEYS = keyContent({ group: 'database', item: 'key' });
-/** A server drops the keys whose time is over as it loads them. They were sound when the snapshot was made. */
+/** The server drops expired keys on load. They still count, because they were valid when the snapshot was taken. */
 const KEYS_AND_EXPIRED: Content = {
   ...KEYS,
   async count(copy, onCounted) {
@@ -83,7 +83,7 @@ export const redis: FileFormat = {
   async restore(path, context) {
     const head = readText(path, 0, HEAD_BYTES);
     const needed = numberIn(head, 'used-mem') ?? statSync(path).size;
-    // Only Linux counts the memory that it can free as free.
+    // Only Linux includes reclaimable memory in `freemem()`.
     if (process.platform === 'linux' && needed > freemem())
       throw new InconclusiveError(
         'no-memory',
@@ -104,14 +104,17 @@ function readText(path: string, position: number, length: number): string {
   return withFile(openSync(path, 'r'), (file) => readAt(file, position, length)).toString('latin1');
 }
 
-/** A field of the header: a number of 32 bits, or a larger one as its digits. */
+/** Reads a header field, which is either a 32-bit integer or a decimal string for larger values. */
 function numberIn(head: string, name: string): number | null {
   const [, bytes, digits] = new RegExp(String.raw`\xfa.${name}(?:\xc2(.{4})|[\x0a-\x14](\d+))`, 'su').exec(head) ?? [];
   if (bytes !== undefined) return Buffer.from(bytes, 'latin1').readUInt32LE();
   return digits === undefined ? null : Number(digits);
 }
 
-/** @param start where `tail` begins in the file @returns null if no end mark in `tail` is followed by the correct checksum */
+/**
+ * Returns null if no end marker in `tail` is followed by the correct checksum.
+ * @param start File offset of `tail`.
+ */
 async function findBytesAfterChecksum(
   path: string,
   start: number,
@@ -130,7 +133,7 @@ async function findBytesAfterChecksum(
   return null;
 }
 
-/** @param end the end mark and what follows it */
+/** @param end The end marker and all bytes after it. */
 function judgeWithoutMatch(end: string): LevelResult {
   return end.slice(1, 1 + CRC_BYTES) === '\0'.repeat(CRC_BYTES)
     ? levelUnprovable('the format', 'not tested: the server writes no checksum (rdbchecksum no)')

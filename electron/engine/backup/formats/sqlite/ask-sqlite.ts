@@ -1,4 +1,4 @@
-/** Puts questions to the database child, and makes a restored backup of a private SQLite file. */
+/** Sends requests to the SQLite child process, and exposes a private SQLite file as a restored backup. */
 import { rmSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
@@ -13,18 +13,21 @@ import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/rest
 
 /** An integrity check reads the whole database. */
 const CHILD_MS = 30 * 60_000;
-/** Source in a checkout, a bundle in the package. */
+/** Resolves to the source file in a checkout and to a bundle in the packaged app. */
 const CHILD = fileURLToPath(new URL('./sqlite-child.ts', import.meta.url));
 
 interface MadeDatabase {
   copy: string;
-  /** What a person should know of it. */
+  /** Notes for the user. */
   notes?: readonly string[];
-  /** What to do if it is damaged. */
+  /** Advice to show if the database is corrupt. */
   advice?: string;
 }
 
-/** @param how it was restored: "as a copy" @param make writes the database into a new folder */
+/**
+ * @param how Describes the restore method, such as "as a copy".
+ * @param make Writes the database into a new directory.
+ */
 export async function restoreSqlite(
   context: BackupContext,
   how: string,
@@ -55,7 +58,7 @@ export async function restoreSqlite(
   }
 }
 
-/** The integrity check has written the log into the copy, so the one file is whole. */
+/** The integrity check has already checkpointed the WAL into the copy, so the main file is complete. */
 async function writeCopy(path: string, into: string, table: string | null, context: BackupContext): Promise<void> {
   if (table === null) return copyFile(path, into);
   const answer = await askSqlite({ ask: 'table', path, table, into }, context);
@@ -70,7 +73,7 @@ function spokenNotes([first = '', ...others]: readonly string[]): string {
   return `${capitalize(first)}${others.length === 0 ? '' : ` (and ${others.length} more of this kind)`}`;
 }
 
-/** QueryFailed with SQLite's words. */
+/** Throws QueryFailed with SQLite's error message. */
 async function rowsOf(path: string, sql: string, context: BackupContext): Promise<string> {
   const answer = await askSqlite({ ask: 'query', path, sql }, context);
   if (answer.said === 'rows') return answer.text;
@@ -82,7 +85,7 @@ async function rowsOf(path: string, sql: string, context: BackupContext): Promis
   throw new QueryFailed(faultText(answer));
 }
 
-/** One child a question: a file that brings the library down takes only its own answer with it. */
+/** Spawns one child process per request, so a file that crashes the library only fails that request. */
 export async function askSqlite(question: SqliteQuestion, context: BackupContext): Promise<SqliteAnswer> {
   const outcome = await runProgram(context, {
     argv: [context.nodePath, '--disable-warning=ExperimentalWarning', CHILD],

@@ -1,20 +1,20 @@
 /**
- * Reads SQL text for SQLite to its end, and hands on the statements that make a database. Nothing else is ever handed on:
- * ATTACH, VACUUM INTO, some pragmas and the commands of the sqlite3 shell can write files or start programs.
+ * Reads an SQLite dump to the end and passes on only the statements that build a database. ATTACH, VACUUM INTO, some
+ * pragmas and sqlite3 shell commands are never passed on, because they can write files or run programs.
  */
 import { FaultError } from '../../core/fault.ts';
 import { splitSqliteText, type TextStatement } from './split-sqlite-text.ts';
 
-/** `.dump` enters virtual tables into the schema by hand, and needs this pragma for it. */
+/** `.dump` needs `writable_schema` to insert virtual tables directly into the schema. */
 const MAKES_DATABASE =
   /^(?:(?:CREATE|INSERT|REPLACE|UPDATE|DELETE|DROP|ALTER)\s|PRAGMA\s+(?:writable_schema|user_version|application_id)\s*=\s*-?\w+\s*;$)/iu;
 const PASSED_OVER = /^(?:;|(?:PRAGMA|ANALYZE|REINDEX|SELECT)\b|VACUUM\s*;$)/iu;
-/** The comments that `.dump` writes where it cannot read the database. */
+/** `.dump` writes these comments when it cannot read part of the database. */
 const DUMP_ERROR = /\/\*{4,} (?:CORRUPTION )?ERROR/u;
 const SOURCE_DAMAGED =
   'sqlite3 could not read all of the database when it wrote this dump, so rows are missing. Check the original with: sqlite3 FILE "PRAGMA integrity_check"';
 
-/** @returns how many tables it creates @throws FaultError */
+/** Returns the number of tables that the dump creates. Throws FaultError if the dump is invalid or truncated. */
 export function readSqliteText(path: string, take: (statement: TextStatement) => void = () => {}): number {
   let [tables, isInTransaction] = [0, false];
   for (const statement of splitSqliteText(path)) {

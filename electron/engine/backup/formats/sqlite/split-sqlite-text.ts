@@ -1,22 +1,25 @@
-/** The statements of SQL text for SQLite, one after the other, in flat memory. Source: SQLite, "Tokenizer Requirements". */
+/**
+ * Splits an SQLite dump into statements using constant memory. See "Tokenizer Requirements" in the SQLite
+ * documentation.
+ */
 import { isUtf8 } from 'node:buffer';
 import { readChunks } from '../../../base/files/file-access.ts';
 
 export interface TextStatement {
-  /** The comments and blanks before it. */
+  /** Leading comments and whitespace. */
   before: string;
-  /** From its first word on. Empty where nothing follows the last comments. */
+  /** The statement from its first token. Empty if only comments remain at the end of the file. */
   sql: string;
-  /** Whether a semicolon ends it. */
+  /** True if the statement ends with a semicolon. */
   isWhole: boolean;
   isUtf8: boolean;
   line: number;
 }
 
-/** A string of JavaScript cannot be much longer. */
+/** Close to the maximum length of a JavaScript string. */
 const LONGEST_BYTES = 500 * 1024 * 1024;
 
-/** `.recover` begins with the one command of the shell that is passed over. */
+/** `.recover` output starts with `.dbconfig`, the only shell command that is skipped. */
 const BLANK = /\s+|--[^\n]*|\/\*.*?\*\/|\.dbconfig defensive off\r?\n/suy;
 const TRIGGER = /^CREATE\s+(?:TEMP(?:ORARY)?\s+)?TRIGGER\b/iu;
 
@@ -27,7 +30,7 @@ export function* splitSqliteText(path: string): Generator<TextStatement> {
     else if (trigger === null) trigger = { ...piece, isWhole: false };
     else {
       trigger.sql += `${piece.before}${piece.sql}`;
-      // The body of a trigger has semicolons of its own.
+      // A trigger body contains semicolons.
       if (!piece.isWhole || !/^END\b/iu.test(piece.sql)) continue;
       yield { ...trigger, isWhole: true };
       trigger = null;
@@ -38,14 +41,14 @@ export function* splitSqliteText(path: string): Generator<TextStatement> {
 
 const codeOf = (character: string): number => character.charCodeAt(0);
 const [NEW_LINE, SEMICOLON, DASH, SLASH, STAR] = [codeOf('\n'), codeOf(';'), codeOf('-'), codeOf('/'), codeOf('*')];
-/** By the byte that opens a quoted text, the byte that closes it. A doubled quote closes it and opens it again. */
+/** Maps each opening quote byte to its closing byte. A doubled quote closes and reopens the literal. */
 const CLOSERS = new Uint8Array(256);
 for (const [opens = '', closes = ''] of ["''", '""', '``', '[]']) CLOSERS[codeOf(opens)] = codeOf(closes);
 
-/** The last piece is what follows the last semicolon. */
+/** The last piece is the text after the final semicolon. */
 function* splitAtSemicolons(path: string): Generator<TextStatement> {
   let held: Buffer[] = [];
-  /** The byte that ends the quoted text or the comment; 0 outside. */
+  /** The byte that closes the current literal or comment, or 0 if none is open. */
   let closer = 0;
   let [heldBytes, previous, line, firstLine] = [0, 0, 1, 1];
   for (const chunk of readChunks(path)) {

@@ -1,6 +1,6 @@
 /**
- * The database child: opens one SQLite file that nobody vouches for, answers one question, ends. It always gets a copy,
- * since opening a database in WAL mode writes beside it. The one file of readiness that imports better-sqlite3.
+ * Child process that opens one untrusted SQLite file, handles one request and exits. It always works on a copy, because
+ * opening a WAL-mode database creates files next to it. No other backup or readiness module imports better-sqlite3.
  */
 import { readFileSync, renameSync, statSync, writeSync } from 'node:fs';
 import Database from 'better-sqlite3';
@@ -12,7 +12,7 @@ import { readSqliteText } from './read-sqlite-text.ts';
 import type { TextStatement } from './split-sqlite-text.ts';
 import { type SqliteAnswer, SqliteQuestion } from './sqlite-protocol.ts';
 
-/** The types that a value of SQLite can have. */
+/** The SQLite storage classes. */
 const Row = z.array(z.union([z.null(), z.bigint(), z.number(), z.string(), z.instanceof(Buffer)]));
 const Lines = z.array(z.string());
 const ANSWER_CHARACTERS = 16 * 1024 * 1024;
@@ -69,7 +69,7 @@ function answerOfText(path: string, into: string | null): SqliteAnswer {
 }
 
 function loadText(path: string, into: string): { tables: number; notes: string[] } {
-  // Without this, the tables behind a virtual table cannot be written.
+  // Unsafe mode is required to write the shadow tables of a virtual table.
   const database = new Database(into).unsafeMode(true);
   try {
     const settings = ['trusted_schema', 'foreign_keys', 'synchronous'].map((name) => `PRAGMA ${name} = OFF;`);
@@ -83,11 +83,14 @@ function loadText(path: string, into: string): { tables: number; notes: string[]
   }
 }
 
-/** SQLite makes these tables itself, and only where it needs them. */
+/** SQLite creates these internal tables on demand. */
 const OF_OWN_TABLES =
   /^(?:DELETE FROM|INSERT INTO|CREATE TABLE(?: IF NOT EXISTS)?) ["']?sqlite_(?:sequence|stat\d)\b/iu;
 
-/** `prepare` refuses a text with a second statement, so only what was checked can run. @returns notes */
+/**
+ * `prepare` rejects input with more than one statement, so only the validated statement can run. Returns notes for the
+ * user.
+ */
 function runStatement(database: Database.Database, statement: TextStatement): string[] {
   const { sql, line } = statement;
   try {
@@ -98,11 +101,11 @@ function runStatement(database: Database.Database, statement: TextStatement): st
     if (/^SQLITE_(?:FULL|IOERR|NOMEM|TOOBIG|CANTOPEN)/u.test(code)) throw thrown;
     if (OF_OWN_TABLES.test(sql)) return [];
     const text = errorMessage(thrown);
-    // The rest of a message can quote a value.
+    // The rest of the message can contain row data.
     const cause = /^SQLITE_CONSTRAINT_(?:UNIQUE|PRIMARYKEY|NOTNULL)$/u.test(code)
       ? text
       : text.replace(/^near .*: (?=syntax error$)/su, '').replace(/\s*["':].*$/su, '');
-    // The sqlite3 shell takes a text in double quotes, and bytes that are no UTF-8. This library does not.
+    // The sqlite3 shell accepts double-quoted strings and invalid UTF-8, but this library does not.
     if (!isMissing(thrown) && statement.isUtf8 && !text.endsWith('string literal in single-quotes?'))
       throw new FaultError(`SQLite refuses the statement in line ${line}: ${cause}`);
     if (!/^CREATE\s+(?:UNIQUE\s+)?INDEX\b/iu.test(sql)) throw new Error(`line ${line}: ${cause}`, { cause: thrown });
@@ -114,7 +117,7 @@ const WAL_HEADER_BYTES = 32;
 const FRAME_HEADER_BYTES = 24;
 const Checkpoint = z.tuple([z.object({ checkpointed: z.int() })]);
 
-/** SQLite ends a log at the first frame with a wrong checksum, and says nothing. So its frames are counted. */
+/** SQLite silently stops at the first WAL frame with a bad checksum, so this compares frame counts. */
 function replayLogs(path: string, logs: readonly string[]): number {
   for (const [index, log] of logs.entries()) {
     const { size } = statSync(log);
@@ -148,8 +151,9 @@ function list(database: Database.Database): SqliteAnswer {
 }
 
 /**
- * What is wrong with the file, and what a person should know of its data. Rules of the data are the application's: SQLite does not enforce
- * foreign keys unless it is asked to, and lets data stand that a later rule forbids. The original has them just the same.
+ * Returns file corruption as `problems` and data inconsistencies as `notes`. Data rules are the application's concern:
+ * SQLite does not enforce foreign keys by default, and it keeps rows that violate a constraint added later. The source
+ * database has the same inconsistencies.
  */
 function examine(database: Database.Database): { problems: string[]; notes: string[] } {
   database.pragma('ignore_check_constraints = ON');
@@ -161,9 +165,12 @@ function examine(database: Database.Database): { problems: string[]; notes: stri
   };
 }
 
-/** Table by table where the whole cannot be checked: an index may be sorted or computed by a function that the application brings along. */
+/**
+ * Falls back to per-table checks if the full check cannot run, because an index can use an application-defined
+ * collation or function.
+ */
 function integrity(database: Database.Database): { lines: string[]; notes: string[] } {
-  // one answer may hold many lines below a heading
+  // One result row can contain a heading followed by many lines.
   const check = (pragma: string): string[] =>
     Lines.parse(database.prepare(`PRAGMA ${pragma}`).pluck().all())
       .flatMap((line) => line.split('\n'))
@@ -197,7 +204,7 @@ function integrity(database: Database.Database): { lines: string[]; notes: strin
   return { lines, notes };
 }
 
-/** Keys that refer to a column which is not unique cannot be followed; SQLite never does. */
+/** Foreign keys that reference a non-unique column cannot be checked. SQLite never enforces them. */
 function orphans(database: Database.Database): string[] {
   return tablesOf(database).flatMap((table) => {
     try {
@@ -213,7 +220,7 @@ function orphans(database: Database.Database): string[] {
   });
 }
 
-/** A collation, a function, a module or a tokenizer. SQLite has a code of its own for the first alone. */
+/** Detects a missing collation, function, module or tokenizer. Only a missing collation has its own error code. */
 function isMissing(thrown: unknown): boolean {
   if (!(thrown instanceof Database.SqliteError)) return false;
   return (
@@ -222,7 +229,7 @@ function isMissing(thrown: unknown): boolean {
   );
 }
 
-/** Rows LF, columns TAB, NULL `\N`, blobs `\x…` as PostgreSQL prints them. */
+/** Uses PostgreSQL's text format: LF between rows, TAB between columns, `\N` for NULL and `\x…` for blobs. */
 function query(database: Database.Database, sql: string): string {
   const statement = database.prepare(sql);
   if (!statement.reader) throw new Error('the query returns no rows');

@@ -1,18 +1,19 @@
 /**
- * A private copy of an SQLite database with the files that belong to it. One that was copied while it was in use is whole only together
- * with its rollback journal (`-journal`) or its write-ahead log (`-wal`); SQLite puts it in order when it opens the copy.
+ * Makes a private copy of an SQLite database and its sidecar files. A database that was copied while in use is only
+ * consistent together with its rollback journal (`-journal`) or WAL (`-wal`). SQLite runs recovery when it opens the
+ * copy.
  */
 import { copyFileSync, existsSync, fstatSync, ftruncateSync, openSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { withFile, readAt } from '../../../base/files/file-access.ts';
 
-/** Ends a journal that names another file (SQLite, pager.c: aJournalMagic). */
+/** Terminates a journal that references a super-journal. See aJournalMagic in SQLite's pager.c. */
 const JOURNAL_MAGIC = 'd9d505f920a163d7';
-/** Page number, length, checksum and magic around the name. */
+/** Combined size of the page number, length, checksum and magic around the super-journal name. */
 const AROUND_NAME = 20;
 const LONGEST_NAME = 64 * 1024;
 
-/** Into a folder of its own; the original is only read. @returns the copy's path */
+/** Returns the path of the copy in `folder`. The original is never modified. */
 export function copySqliteFiles(path: string, folder: string): string {
   const copy = join(folder, 'copy.sqlite');
   copyFileSync(path, copy);
@@ -22,8 +23,8 @@ export function copySqliteFiles(path: string, folder: string): string {
 }
 
 /**
- * A transaction over several databases names a file that is common to them, by its whole path: while that is there, the transaction is
- * not complete. SQLite would look for it there and remove it, so the copy's journal does not name it any more.
+ * A multi-database transaction references a super-journal by its absolute path, and is uncommitted while that file
+ * exists. SQLite would look for that file and delete it, so the reference is removed from the copied journal.
  */
 function copyJournal(path: string, copy: string): void {
   const journal = `${copy}-journal`;
@@ -32,7 +33,7 @@ function copyJournal(path: string, copy: string): void {
   if (common !== null && !existsSync(join(dirname(path), basename(common)))) rmSync(journal);
 }
 
-/** @returns the name that stood at the end, or null */
+/** Removes the super-journal name from the end of the journal. Returns the name, or null if there is none. */
 function takeCommonFile(file: number): string | null {
   const { size } = fstatSync(file);
   if (size < AROUND_NAME) return null;

@@ -1,4 +1,7 @@
-/** What the first page of an SQLite file says before it is opened. Source: SQLite, "Database File Format", 1.3. */
+/**
+ * Validates the first page of an SQLite file before it is opened. See "Database File Format", section 1.3, in the
+ * SQLite documentation.
+ */
 import { existsSync, fstatSync, openSync, readSync } from 'node:fs';
 import { withFile } from '../../../base/files/file-access.ts';
 import { faultCutOff, faultDamaged, type FoundFault } from '../../core/fault.ts';
@@ -6,18 +9,21 @@ import { InconclusiveError } from '../../core/outcome.ts';
 
 const MAGIC = 'SQLite format 3\0';
 const HEADER_BYTES = 100;
-/** What the first page is in a tree; a cipher that leaves the header readable changes it. */
+/**
+ * Valid b-tree page types for the first page. Encryption that leaves the header in plain text still changes this byte.
+ */
 const ROOT_PAGES: ReadonlySet<number> = new Set([2, 5, 10, 13]);
 const ENCRYPTED =
   'The file is encrypted, so it was not checked. If the application encrypts it, for example with SQLCipher, make the backup with "sqlcipher_export". If nobody encrypted it on purpose, this may be the work of an attacker.';
-/** Bytes that are looked at to tell a cipher from damage. */
+/** Number of bytes sampled to distinguish encryption from corruption. */
 const SAMPLE_BYTES = 16 * 1024;
-/** Above 2 the file is written by a branch of SQLite with formats of its own. */
+/** A read version above 2 means that an SQLite fork with its own file format wrote the file. */
 const NEWEST_READ_VERSION = 2;
 
 /**
- * @returns why it is no whole database, or null
- * @throws InconclusiveError `encrypted` or `unsupported` when this laptop cannot read it, whole or not
+ * Returns the fault if the file is not a complete database, or null.
+ * Throws InconclusiveError `encrypted` or `unsupported` if the file cannot be read locally, even though it may be
+ * intact.
  */
 export function checkSqliteHeader(path: string): FoundFault | null {
   const { bytes, size } = firstBytes(path);
@@ -35,10 +41,10 @@ export function checkSqliteHeader(path: string): FoundFault | null {
   return existsSync(`${path}-wal`) || existsSync(`${path}-journal`) ? null : missingPages(bytes, size);
 }
 
-/** In this mode, the newest changes lie in the file `-wal` for as long as a program has the database open. */
+/** In WAL mode, recent changes stay in the `-wal` file while a process has the database open. */
 export const usesWriteAheadLog = (path: string): boolean => firstBytes(path).bytes[18] === 2;
 
-/** The count in the header is valid only if the last writer knew it: then two counters are the same. */
+/** The page count in the header is only valid if the change counter equals the version-valid-for number. */
 function missingPages(header: Buffer, size: number): FoundFault | null {
   const written = header.readUInt16BE(16);
   const pageSize = written === 1 ? 65_536 : written;
@@ -48,7 +54,10 @@ function missingPages(header: Buffer, size: number): FoundFault | null {
     : faultCutOff(`the file is cut off: it has ${Math.floor(size / pageSize)} of ${pages} database pages`);
 }
 
-/** Ciphers leave whole pages in which every byte is equally frequent (chi-squared, 255 degrees of freedom; 400 is beyond chance). */
+/**
+ * Encrypted files consist of full pages with uniformly distributed bytes. In a chi-squared test with 255 degrees of
+ * freedom, random data stays below 400.
+ */
 function looksEncrypted(bytes: Buffer, size: number): boolean {
   if (size % 512 !== 0 || bytes.length < 400) return false;
   const counts = new Array<number>(256).fill(0);
@@ -57,7 +66,7 @@ function looksEncrypted(bytes: Buffer, size: number): boolean {
   return counts.reduce((sum, count) => sum + (count - expected) ** 2 / expected, 0) < 400;
 }
 
-/** Filled up with zeros when the file is shorter. */
+/** Pads with zeros if the file is shorter. */
 function firstBytes(path: string): { bytes: Buffer; size: number } {
   return withFile(openSync(path, 'r'), (file) => {
     const { size } = fstatSync(file);

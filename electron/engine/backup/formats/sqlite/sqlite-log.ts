@@ -1,17 +1,20 @@
-/** SQLite reads a write-ahead log up to its first invalid frame, and drops the rest without a word. Source: "Database File Format", 4.1. */
+/**
+ * SQLite reads a WAL up to the first invalid frame and silently discards the rest. See "Database File Format", section
+ * 4.1.
+ */
 import { open } from 'node:fs/promises';
 
 const HEADER_BYTES = 32;
 const FRAME_HEADER_BYTES = 24;
-/** Its last bit is set if the checksums take the words as big-endian. */
+/** The lowest bit is set if the checksums use big-endian words. */
 const MAGIC = 0x377f0682;
 const FRAMES_PER_READ = 64;
 
 type Checksum = readonly [number, number];
 
 /**
- * A sound log may end with invalid frames too. But those of an earlier round have other salts, and those of a transaction that
- * was rolled back have no commit.
+ * A healthy WAL can also end with invalid frames. However, frames from before a WAL reset have different salts, and
+ * frames from a rolled-back transaction have no commit.
  */
 export async function hasLostCommits(path: string, signal: AbortSignal): Promise<boolean> {
   const file = await open(path, 'r');

@@ -1,17 +1,20 @@
-/** What the engine asks its database child: one question about one SQLite file, as JSON on standard input. */
+/** The protocol between the engine and the SQLite child process: one request about one file, as JSON on stdin. */
 import { z } from 'zod';
 
 export const SqliteQuestion = z.discriminatedUnion('ask', [
-  /** Reads the schema: does the file list what it holds? */
+  /** Reads the schema and counts the tables. */
   z.object({ ask: z.literal('list'), path: z.string() }),
-  /** `PRAGMA integrity_check`, table by table where one needs what only its application has, and foreign keys. */
+  /**
+   * Runs `PRAGMA integrity_check` and checks foreign keys. Falls back to per-table checks if application-defined
+   * functions are missing.
+   */
   z.object({ ask: z.literal('integrity'), path: z.string() }),
   z.object({ ask: z.literal('query'), path: z.string(), sql: z.string() }),
-  /** Writes one table with its indexes into a new database. It is answered with the number of its rows. */
+  /** Copies one table and its indexes into a new database. The response is the row count. */
   z.object({ ask: z.literal('table'), path: z.string(), table: z.string(), into: z.string() }),
-  /** Writes these write-ahead logs into the database, in order, and uses them up. */
+  /** Applies the WAL files to the database in order, and consumes them. */
   z.object({ ask: z.literal('replay'), path: z.string(), logs: z.array(z.string()) }),
-  /** Reads SQL text to its end, and loads it into a new database if one is named. */
+  /** Reads an SQL dump to the end, and loads it into a new database if `into` is set. */
   z.object({ ask: z.literal('text'), path: z.string(), into: z.string().nullable() }),
 ]);
 export type SqliteQuestion = z.infer<typeof SqliteQuestion>;
@@ -22,9 +25,9 @@ export const SqliteAnswer = z.discriminatedUnion('said', [
   z.object({ said: z.literal('rows'), text: z.string() }),
   z.object({ said: z.literal('text'), tables: z.int(), notes: z.array(z.string()) }),
   z.object({ said: z.literal('bad-text'), fault: z.enum(['damaged', 'cut-off']), detail: z.string() }),
-  /** `whole`: how many logs SQLite took to their end, before the first that it did not. */
+  /** `whole` is the number of WAL files that were fully applied before the first failure. */
   z.object({ said: z.literal('replayed'), whole: z.int() }),
-  /** `missing`: what this program has not, and the application that wrote the database has, is to blame. */
+  /** `missing` is true if the error was caused by a feature that only the source application provides. */
   z.object({ said: z.literal('fault'), message: z.string(), missing: z.boolean() }),
 ]);
 export type SqliteAnswer = z.infer<typeof SqliteAnswer>;

@@ -1,4 +1,7 @@
-/** `sqlite-text`: an SQLite database as SQL, as `sqlite3 .dump`, Python's `iterdump` and `gitea dump` write it. */
+/**
+ * The `sqlite-text` format: an SQL dump of an SQLite database from `sqlite3 .dump`, Python's `iterdump` or `gitea
+ * dump`.
+ */
 import { pluralize } from '../../../../contract/wording.ts';
 import type { BackupContext } from '../../core/context.ts';
 import { SQLITE_TABLES } from '../../contents/content.ts';

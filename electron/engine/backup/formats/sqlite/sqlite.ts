@@ -1,4 +1,4 @@
-/** `sqlite`: a database file, examined as a copy in a child process of its own. */
+/** The `sqlite` format: a database file. A copy of it is inspected in a separate child process. */
 import { existsSync } from 'node:fs';
 import { pluralize } from '../../../../contract/wording.ts';
 import { notListed, type FileFormat } from '../format.ts';
@@ -61,7 +61,10 @@ async function describeLog(path: string, signal: AbortSignal): Promise<Pick<Rest
   };
 }
 
-/** A copy by `.backup` looks the same as one that was copied without its log. Only a file `-shm` shows that the database was open. */
+/**
+ * A `.backup` copy looks the same as a file copied without its WAL. Only a `-shm` file shows that the database was
+ * open.
+ */
 function describeMissingLog(path: string): Pick<RestoredBackup, 'warning' | 'note'> {
   if (!usesWriteAheadLog(path)) return {};
   return existsSync(`${path}-shm`)

@@ -1,4 +1,7 @@
-/** tar lists an excluded file exactly like an unchanged one. These rules tell a full archive with exclusions from an increment. */
+/**
+ * tar lists excluded files exactly like unchanged ones. These heuristics distinguish a full archive with exclusions
+ * from an incremental one.
+ */
 import { posix } from 'node:path';
 import { DAY_MS } from '../../../../contract/wording.ts';
 import { levelInName } from '../../names/chain-names.ts';
@@ -11,20 +14,20 @@ const USUAL_NAME = new RegExp(
   'iu',
 );
 const USUAL_FOLDER = new RegExp(String.raw`(?<=^|/)(?:${FOLDERS})/`, 'iu');
-/** Longer than a monthly cycle. */
+/** Longer than a monthly backup cycle. */
 const OLD_MS = 40 * DAY_MS;
 const MOST_EXCLUDE_PATTERNS = 8;
 
-/** `likely-full`: an earlier archive that has the omitted files overrules this. */
+/** `likely-full` is overruled if an earlier archive contains the omitted files. */
 export type ArchiveLevel = 'full' | 'likely-full' | 'doubtful' | 'increment';
 
-/** What a pattern would match: the extension, or else the name without its numbers. */
+/** Returns what an exclude pattern would match: the extension, or the name without digits if there is no extension. */
 export const kindOf = (path: string): string => posix.extname(path) || posix.basename(path).replace(/\d+/gu, '');
 
 const usualPattern = (path: string): string | undefined =>
   (USUAL_NAME.exec(posix.basename(path)) ?? USUAL_FOLDER.exec(path))?.[0];
 
-/** Drops logs, caches and the like, unless the archives pack such files too. */
+/** Filters out commonly excluded files such as logs and caches, unless the archives contain such files. */
 export function withoutUsualExclusions(paths: Iterable<string>, archives: readonly Listings[]): string[] {
   const packed = new Set(archives.flatMap((archive) => [...new Set([...archive.packed].map(usualPattern))]));
   return [...paths].filter((path) => {
@@ -33,7 +36,9 @@ export function withoutUsualExclusions(paths: Iterable<string>, archives: readon
   });
 }
 
-/** Everything that a full archive omits is excluded, so it shows the patterns of the backup job. */
+/**
+ * Infers the backup job's exclude patterns from a full archive, in which every omitted file must have been excluded.
+ */
 export function exclusionsOf({ omitted, packed }: Listings): (path: string) => boolean {
   const onlyOmitted = (keyOf: (path: string) => string): Set<string> => {
     const keys = new Set([...omitted].map(keyOf));
@@ -54,7 +59,7 @@ export function guessLevel(listings: Listings, name: string): ArchiveLevel {
     return unusual.length === 0 && omitted.size * 10 < packed.size ? 'full' : 'likely-full';
   const placeOf = (path: string): string => `${parentOf(path)}/${kindOf(path)}`;
   const places = new Set([...packed].map(placeOf));
-  // No pattern excludes a file and packs a similar one next to it.
+  // An exclude pattern would not omit one file and include a similar one in the same directory.
   const mixed = unusual.filter((path) => places.has(placeOf(path))).length;
   const level = levelInName(name);
   if (unusual.length === 0 || (level === 0 && mixed < packed.size)) return 'likely-full';
@@ -67,7 +72,7 @@ export function guessLevel(listings: Listings, name: string): ArchiveLevel {
   return kinds <= 2 && packed.size >= 3 && !isNamedIncrement ? 'doubtful' : 'increment';
 }
 
-/** An increment omits the files of most directories that have not changed for a long time. */
+/** An incremental archive omits the files of most directories that have not changed for a long time. */
 function packsOldFolders({ folders, packed, omitted }: Listings): boolean {
   const latest = [...folders.values()].reduce((a, b) => Math.max(a, b), 0);
   const oldParents = (paths: ReadonlySet<string>): Set<string> =>

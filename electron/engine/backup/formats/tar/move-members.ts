@@ -1,18 +1,18 @@
 /**
- * Moves files of an earlier archive into the tree of the latest one. Each archive is extracted into its own folder, so a
- * symbolic link in one archive cannot redirect the files of the next.
+ * Moves files from an earlier archive into the tree of the latest one. Each archive is extracted into its own
+ * directory, so a symlink in one archive cannot redirect the files of the next.
  */
 import { chmodSync, lstatSync, renameSync, type Stats, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { RestoreFailed } from '../../core/restored.ts';
 import { foldersAround } from '../../streamed/entry-tree.ts';
 
-/** @param names in `from`, each with its name in `to` */
+/** @param names Maps each name in `from` to its name in `to`. */
 export function moveMembers(from: string, to: string, names: ReadonlyMap<string, string>): void {
   unlockFolders(from, names.keys());
   const folders = unlockFolders(to, names.values());
   for (const [name, latest] of names) {
-    // Sockets, devices and pipes are listed but not extracted.
+    // Sockets, devices and FIFOs are listed but not extracted.
     if (lstatSync(join(from, name), { throwIfNoEntry: false })?.isDirectory() === false)
       renameSync(join(from, name), join(to, latest));
   }
@@ -22,7 +22,7 @@ export function moveMembers(from: string, to: string, names: ReadonlyMap<string,
   }
 }
 
-/** @returns the previous state of each folder, the outermost first */
+/** Returns the previous stats of each directory, outermost first. */
 function unlockFolders(top: string, names: Iterable<string>): [string, Stats][] {
   return [...foldersAround([names])].toSorted().map((name) => {
     const path = join(top, name);

@@ -1,4 +1,4 @@
-/** A pass over the files of a repository whose own program prints them as a tar archive, and checks them as it does so. */
+/** Streams the files of a repository whose tool verifies them and writes them to stdout as a tar archive. */
 import { Readable } from 'node:stream';
 import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
 import { ByteSource } from '../../layers/byte-source.ts';
@@ -7,7 +7,7 @@ import type { FilePass } from '../../core/file-pass.ts';
 import { readMembers } from './tar-members.ts';
 
 interface TarPrinter {
-  /** An absolute path. */
+  /** Absolute path of the executable. */
   program: string;
   words: readonly string[];
   cwd: string;

@@ -1,6 +1,6 @@
 /**
- * The directory listings at the start of an archive made with `tar --listed-incremental`. They name every file that existed,
- * packed or not. Source: GNU tar manual, "Dumpdir".
+ * Parses the directory listings at the start of a `tar --listed-incremental` archive. They include every file that
+ * existed, whether or not it was archived. See "Dumpdir" in the GNU tar manual.
  */
 import type { BackupContext } from '../../core/context.ts';
 import type { FoundFault } from '../../core/fault.ts';
@@ -10,20 +10,23 @@ import { parentOf, plainPath } from '../../streamed/entry-tree.ts';
 import { orTarFault } from './read-tar.ts';
 import { type Member, readMembers } from './tar-members.ts';
 
-/** In the pax format, only a directory shows that the archive is incremental. The search for one ends after this many bytes. */
+/**
+ * In the pax format, only a directory entry shows that the archive is incremental. The search for one stops after this
+ * many bytes.
+ */
 const MOST_SEARCHED_BYTES = 1024 * 1024;
 
 export interface Listings {
-  /** With the ctime of each. It is empty for an ordinary archive. */
+  /** The ctime of each directory. Empty for a non-incremental archive. */
   folders: Map<string, number>;
   packed: Set<string>;
-  /** Unchanged since the previous archive, or excluded. tar marks both in the same way. */
+  /** Files that were excluded or unchanged since the previous archive. tar marks both the same way. */
   omitted: Set<string>;
-  /** Files that were named on the command line. No listing has them, and tar omits unchanged ones without a trace. */
+  /** Files given on the tar command line. They appear in no listing, and tar silently omits unchanged ones. */
   unlisted: Set<string>;
   /** Directories that were renamed since the previous archive, in order. */
   renames: { from: string; to: string }[];
-  /** The listings may be incomplete in this case. */
+  /** If set, the listings may be incomplete. */
   fault: FoundFault | null;
 }
 
@@ -70,10 +73,10 @@ export async function readListings(path: string, context: BackupContext): Promis
   return listings;
 }
 
-/** Each entry is a control code, a name and a zero byte. */
+/** Each entry consists of a control code, a name and a NUL byte. */
 function parseListing(folder: string, { packed, omitted, renames }: Listings): (chunk: Buffer) => void {
   let [rest, from] = [Buffer.alloc(0), ''];
-  // An empty name stands for a temporary directory, which tar uses to swap two names.
+  // An empty name refers to the temporary directory that tar uses to swap two names.
   const renamed = (name: string): string => (name === '' ? '\0' : (plainPath(name) ?? '\0'));
   return (chunk) => {
     rest = Buffer.concat([rest, chunk]);

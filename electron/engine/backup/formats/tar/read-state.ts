@@ -1,4 +1,4 @@
-/** Reads an archive together with the earlier archives of its chain, as if they were one archive with the latest state. */
+/** Reads an archive and its predecessors in the chain as one archive with the latest state. */
 import type { BackupContext } from '../../core/context.ts';
 import type { FoundFault } from '../../core/fault.ts';
 import type { EntryVisitor } from '../../core/file-pass.ts';

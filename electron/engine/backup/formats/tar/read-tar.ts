@@ -1,4 +1,4 @@
-/** Reads a tar archive to its end, through its compression, and notes what only reading shows. */
+/** Decompresses and scans a tar archive to the end, and collects its metadata. */
 import { posix } from 'node:path';
 import type { BackupContext } from '../../core/context.ts';
 import { ByteSource } from '../../layers/byte-source.ts';
@@ -11,24 +11,27 @@ import { type Member, readMembers } from './tar-members.ts';
 
 export interface TarReading extends CompressionFacts {
   members: number;
-  /** Of regular files: paths without a leading slash, and sizes; the last of a name wins, as at a restore. */
+  /** Sizes of regular files, keyed by path without a leading slash. As in a restore, the last duplicate wins. */
   files: Map<string, number>;
-  /** Bytes of sparse files that take no room on a disk. */
+  /** Total size of the holes in sparse files, in bytes. */
   holes: number;
-  /** When the newest file was changed; the archive is not older. */
+  /** The latest mtime of any file, which is a lower bound for the archive's creation time. */
   newestMs: number | null;
-  /** Devices and pipes, which no restore of a check makes. */
+  /** Devices and FIFOs, which a restore test never creates. */
   specials: string[];
-  /** A member that would land outside the folder it is restored into; tar writes none. */
+  /** A member that would be extracted outside the target directory. tar does not write such members. */
   unsafe: string | null;
-  /** Whether the two empty blocks with which an archive ends are there. */
+  /** True if the end-of-archive marker (two zero blocks) is present. */
   ended: boolean;
 }
 
-/** Takes the content of chosen members; @returns null to pass one over */
+/** Returns a sink for a member's content, or null to skip the member. */
 export type MemberReader = (name: string, size: number) => ((chunk: Buffer) => void) | null;
 
-/** @param visit is given every member, in place of `read` @throws TarFault, or ContentFault when its compression is damaged or cut off */
+/**
+ * Throws TarFault, or ContentFault if the compressed stream is corrupt or truncated.
+ * @param visit Called for every member instead of `read`.
+ */
 export async function readTar(
   path: string,
   context: BackupContext,
@@ -96,7 +99,7 @@ export function describeTarFault({ members, files, unsafe, ended }: TarReading):
   return null;
 }
 
-/** @param links those so far that lead out of the archive */
+/** @param links The symlinks seen so far that point outside the archive. */
 function note(reading: TarReading, { name, type, size, stored, target, mtimeMs }: Member, links: Set<string>): void {
   reading.members += 1;
   const plain = plainName(name).replace(/\/+$/u, '');
@@ -107,7 +110,7 @@ function note(reading: TarReading, { name, type, size, stored, target, mtimeMs }
   if (type === 'symlink' && (posix.isAbsolute(target) || posix.join(posix.dirname(plain), target).startsWith('..')))
     links.add(plain);
   else links.delete(plain);
-  reading.files.delete(plain); // the last of a name wins
+  reading.files.delete(plain); // The last duplicate wins.
   if (type === 'special') reading.specials.push(name);
   if (type !== 'file') return;
   reading.files.set(plain, size);
@@ -115,7 +118,7 @@ function note(reading: TarReading, { name, type, size, stored, target, mtimeMs }
   if (Number.isFinite(mtimeMs)) reading.newestMs = Math.max(reading.newestMs ?? 0, mtimeMs);
 }
 
-/** A leading slash is dropped at a restore, by every tar; `..` is not. */
+/** Every tar implementation strips a leading slash on extraction, but not `..`. */
 function isOutside(name: string): boolean {
   return /(?:^|[/\\])\.\.(?:[/\\]|$)|\0/u.test(name);
 }

@@ -1,11 +1,13 @@
-/** Puts the stored bytes of a sparse member at their places. Source: GNU tar manual, "Storing Sparse Files". */
+/** Maps the stored data of a sparse member to its file offsets. See "Storing Sparse Files" in the GNU tar manual. */
 import type { ContentSink } from '../../core/file-pass.ts';
 import { TarFault } from './tar-fault.ts';
 
 const BLOCK = 512;
 const MOST_MAP_BYTES = 64 * 1024 * 1024;
 
-/** @param map offset and length of each stored piece, in turn; null where it stands before the content, as lines of text */
+/**
+ * @param map Alternating offsets and lengths of the stored regions, or null if the map precedes the content as text.
+ */
 export function placeSparseContent(
   map: readonly number[] | null,
   size: number,
@@ -31,13 +33,13 @@ export function placeSparseContent(
 
 const wrongMap = (): TarFault => new TarFault('the map of a sparse file does not fit its content');
 
-/** The number of pieces, then their offsets and lengths, filled up to a whole block. */
+/** Parses the region count followed by the offsets and lengths, padded to a full block. */
 class LeadingMap {
   readonly #numbers: number[] = [];
   #line = '';
   #bytes = 0;
 
-  /** @returns the map once it is whole, and what follows it in the chunk */
+  /** Returns the map once it is complete, and the rest of the chunk. */
   take(chunk: Buffer): [number[] | null, Buffer] {
     for (const [at, byte] of chunk.entries()) {
       if (this.#isWhole && this.#bytes % BLOCK === 0) return [this.#numbers.slice(1), chunk.subarray(at)];

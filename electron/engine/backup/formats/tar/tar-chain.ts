@@ -1,4 +1,7 @@
-/** Finds the earlier archives of a `tar -g` chain. An archive does not name its predecessor, so each omitted file is traced back. */
+/**
+ * Finds the earlier archives of a `tar -g` chain. An archive does not reference its predecessor, so each omitted file
+ * is traced back.
+ */
 import { countOf } from '../../../../contract/wording.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { FoundFault } from '../../core/fault.ts';
@@ -12,12 +15,12 @@ import { type Listings, noListings, readListings } from './read-listings.ts';
 export interface TarLink {
   backup: EarlierBackup;
   path: string;
-  /** The members that belong to the latest state, each with its name there. */
+  /** Maps each member that is part of the latest state to its name in that state. */
   supplies: ReadonlyMap<string, string>;
 }
 
 export interface TarChain {
-  /** The oldest first. */
+  /** Sorted oldest first. */
   links: TarLink[];
   warning?: string | undefined;
   note?: string | undefined;
@@ -31,27 +34,27 @@ interface Archive {
 
 interface Trace {
   links: TarLink[];
-  /** From the tested archive back to the start of its chain, or as far as there are archives. */
+  /** From the tested archive back to the start of its chain, or to the oldest available archive. */
   archives: [Archive, ...Archive[]];
-  /** The omitted files that no archive has. */
+  /** Omitted files that were not found in any archive. */
   unresolved: string[];
 }
 
 const isFull = ({ level }: Archive): boolean => level === 'full' || level === 'likely-full';
 
-/** @returns null if the archive is complete by itself */
+/** Returns null if the archive is self-contained. */
 export async function findTarChain(
   path: string,
   source: ChainSource,
   context: BackupContext,
 ): Promise<TarChain | FoundFault | null> {
   const listings = await readListings(path, context);
-  // The reader reports a fault of the archive itself.
+  // Faults in the tested archive are reported by the reader.
   if (listings.fault !== null) return null;
   const tested = { name: source.name, listings, level: guessLevel(listings, source.name) };
   if (tested.level === 'full') return null;
   const all = await source.listEarlier().catch((thrown: unknown) => {
-    // The credentials of a check may not allow a listing, which a full archive does not need.
+    // The check's credentials may not allow listing, which a full archive does not require.
     if (thrown instanceof InconclusiveError && thrown.reason === 'denied' && isFull(tested)) return [];
     throw thrown;
   });
@@ -69,12 +72,12 @@ async function traceBack(
   const archives: Trace['archives'] = [tested];
   const links: TarLink[] = [];
   const unlisted = new Set(tested.listings.unlisted);
-  // The keys are the names at the time of the archive that is searched next.
+  // The keys are the file names at the time of the next archive to search.
   let wanted = beforeRenames(new Map([...tested.listings.omitted].map((name) => [name, name])), tested.listings);
   let length = 1;
   for (const backup of earlier) {
     const later = archives.at(-1) ?? tested;
-    // Two archives in a row that look full show that the job excludes the rest.
+    // Two consecutive archives that look full indicate that the job excludes the remaining files.
     const isSettled = archives.slice(length - 1).filter(isFull).length >= 2 && isExcludedByJob(later, wanted);
     if (later.level === 'full' || isSettled) break;
     context.progress('finding the earlier archives');
@@ -118,7 +121,7 @@ function beforeRenames(wanted: ReadonlyMap<string, string>, { renames }: Listing
   return new Map([...wanted].map(([name, latest]) => [undo(name), latest]));
 }
 
-/** @param series the names of the tested archive and all earlier ones, the latest first */
+/** @param series The names of the tested archive and all earlier ones, latest first. */
 function judgeTrace(trace: Trace, series: readonly string[], source: ChainSource): TarChain | FoundFault {
   const { links, archives, unresolved } = trace;
   const first = archives.at(-1) ?? archives[0];
@@ -142,7 +145,7 @@ function judgeTrace(trace: Trace, series: readonly string[], source: ChainSource
   return missingLink(source, `it is an increment, and ${what} is missing: ${lost}`);
 }
 
-/** A lost increment that only modified files leaves no trace in the listings. */
+/** A missing incremental archive that only modified files cannot be detected from the listings. */
 function describeGap({ links, archives }: Trace, series: readonly string[]): string | undefined {
   const skipsChanges = links.length === 1 && archives.slice(1, -1).some(({ listings }) => listings.packed.size > 0);
   if (links.length === 0 || skipsChanges || isNamedDifferential(archives[0].name)) return undefined;

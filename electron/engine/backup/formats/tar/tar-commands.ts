@@ -1,4 +1,4 @@
-/** How tar itself unpacks an archive. */
+/** Builds the tar command for a manual extraction. */
 import { feed, type StockInput, type StockProgram } from '../../stock/stock-command.ts';
 
 export const extractTar = (input: StockInput, folder: string, ...options: string[]): StockProgram =>

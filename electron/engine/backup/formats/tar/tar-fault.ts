@@ -1,6 +1,6 @@
 import { FaultError } from '../../core/fault.ts';
 
-/** The archive itself is not as tar writes it. */
+/** The archive is not valid tar. */
 export class TarFault extends FaultError {
   override readonly name = 'TarFault';
 }

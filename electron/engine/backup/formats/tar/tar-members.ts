@@ -1,6 +1,7 @@
 /**
- * The members of a tar archive, of every writer: ustar, pax, GNU with long names and sparse files, and the plain old format.
- * Sources: POSIX.1-2017 "pax Interchange Format", GNU tar manual "Storing Sparse Files" and "Basic Tar Format".
+ * Parses the members of a tar archive in any format: ustar, pax, GNU (with long names and sparse files) and V7.
+ * See "pax Interchange Format" in POSIX.1-2017, and "Storing Sparse Files" and "Basic Tar Format" in the GNU tar
+ * manual.
  */
 import type { ByteSource } from '../../layers/byte-source.ts';
 import type { ContentSink, PassedEntry } from '../../core/file-pass.ts';
@@ -9,7 +10,7 @@ import { TarFault } from './tar-fault.ts';
 
 const BLOCK = 512;
 const EMPTY_BLOCK = Buffer.alloc(BLOCK);
-/** Long names and pax records are kilobytes. */
+/** Long names and pax records are normally only a few kilobytes. */
 const MOST_HEADER = 16 * 1024 * 1024;
 
 const cutOff = (): TarFault => new TarFault('it ends inside a member', 'cut-off');
@@ -17,14 +18,14 @@ const cutOff = (): TarFault => new TarFault('it ends inside a member', 'cut-off'
 export interface Member extends PassedEntry {
   isSparse: boolean;
   isPax: boolean;
-  /** The entries of a directory in an incremental archive. It is empty in the GNU format, which stores them as content. */
+  /** The directory entries in an incremental archive. Empty in the GNU format, which stores them as member content. */
   listing?: string | undefined;
-  /** The ctime. The GNU format has it only in incremental archives. */
+  /** The ctime. The GNU format only includes it in incremental archives. */
   changedMs?: number | undefined;
 }
 
 export interface TarEnd {
-  /** Whether the two empty blocks with which an archive ends are there. */
+  /** True if the end-of-archive marker (two zero blocks) is present. */
   ended: boolean;
 }
 
@@ -32,7 +33,10 @@ type Records = ReadonlyMap<string, string>;
 const NO_RECORDS: Records = new Map();
 const SPARSE_MAP = 'GNU.sparse.map';
 
-/** @param visit is given each member, and may take its bytes as they come @throws TarFault */
+/**
+ * Throws TarFault if the archive is malformed.
+ * @param visit Called for each member. It can return a sink for the content.
+ */
 export async function readMembers(source: ByteSource, visit: (member: Member) => ContentSink | null): Promise<TarEnd> {
   let [empty, global, records] = [0, NO_RECORDS, NO_RECORDS];
   for (let block = await takeBlock(source); block !== null; block = await takeBlock(source)) {
@@ -96,7 +100,7 @@ function describe(header: Header, block: Buffer, records: Records): Member {
   const { flag } = header;
   const name = records.get('GNU.sparse.name') ?? records.get('path') ?? header.name;
   const type = typeOf(flag, name);
-  // what is no file has no content, whatever its size says
+  // Only files have content, regardless of the size field.
   const stored = type === 'file' || type === 'other' || flag === 'D' ? Number(records.get('size') ?? header.size) : 0;
   const real = records.get('GNU.sparse.realsize') ?? records.get('GNU.sparse.size');
   const isSparse = flag === 'S' || real !== undefined;
@@ -154,7 +158,10 @@ function typeOf(flag: string, name: string): Member['type'] {
   }
 }
 
-/** GNU's old sparse files have the rest of their map in blocks of their own, each of which says whether another follows. */
+/**
+ * The old GNU sparse format continues its map in extension blocks. Each block has a flag that indicates whether another
+ * follows.
+ */
 async function takeOldMap(source: ByteSource, header: Buffer): Promise<number[]> {
   const numbersIn = (block: Buffer, at: number, count: number): number[] =>
     Array.from({ length: count }, (_, index) => numberIn(block, at + 12 * index, 12));
@@ -200,7 +207,7 @@ async function takeBlock(source: ByteSource): Promise<Buffer | null> {
   return block;
 }
 
-/** Octal digits, or bytes of a large number where the first bit is set. */
+/** Parses an octal field, or a base-256 field if the high bit is set. */
 function numberIn(block: Buffer, at: number, length: number): number {
   if (((block[at] ?? 0) & 0x80) === 0) return Number.parseInt(untilZero(block, at, at + length).trim() || '0', 8);
   const field = block.subarray(at, at + length);
@@ -215,7 +222,7 @@ function untilZero(bytes: Buffer, from = 0, to = bytes.length): string {
   return bytes.toString('utf8', from, end);
 }
 
-/** `LENGTH KEY=VALUE\n`, where the length counts the whole record in bytes. */
+/** Each record is `LENGTH KEY=VALUE\n`, where LENGTH is the size of the whole record in bytes. */
 function paxRecords(bytes: Buffer): Map<string, string> {
   const records = new Map<string, string>();
   for (let at = 0; at < bytes.length && bytes[at] !== 0;) {
@@ -228,7 +235,7 @@ function paxRecords(bytes: Buffer): Map<string, string> {
       bytes.toString('utf8', space + 1, equals),
       bytes.toString('utf8', equals + 1, at + length - 1),
     ];
-    // The first version of sparse files repeats two keys, where the next has one list.
+    // Sparse format 0.0 repeats two keys, whereas 0.1 uses a single list.
     if (key === 'GNU.sparse.offset' || key === 'GNU.sparse.numbytes')
       records.set(SPARSE_MAP, records.has(SPARSE_MAP) ? `${records.get(SPARSE_MAP)},${value}` : value);
     else records.set(key, value);

@@ -1,4 +1,7 @@
-/** `tar`: an archive of files, as it is or compressed. It is read as a stream, or restored with tar itself into a folder of its own. */
+/**
+ * The `tar` format: a plain or compressed archive. It is either streamed or extracted with tar into a temporary
+ * directory.
+ */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
@@ -36,7 +39,7 @@ export const tar: FileFormat = {
   marks: { bytes: /^[^\0].{256}ustar[\0 ]/su },
   content: FILES,
   stockCommands({ input, earlier, folder }) {
-    // With this option, tar also deletes and renames what an increment says.
+    // With this option, tar also applies the deletions and renames in an incremental archive.
     const incremental = earlier.length === 0 ? [] : ['--listed-incremental=/dev/null'];
     return [...earlier, input].map((one) => extractTar(one, folder, '--preserve-permissions', ...incremental));
   },
@@ -49,7 +52,7 @@ export const tar: FileFormat = {
   },
 };
 
-/** @param links the earlier archives of an increment */
+/** @param links The earlier archives in the chain of an incremental archive. */
 function readerOf(links: readonly TarLink[]): BackupReader {
   return {
     inspect: async (path, context) => inspect(await readState(path, links, context)),
@@ -62,7 +65,7 @@ function readerOf(links: readonly TarLink[]): BackupReader {
   };
 }
 
-/** Owners and modes are not taken over, devices and pipes are left out; links stay links and are never followed. */
+/** Does not preserve owners or modes, and skips devices and FIFOs. Symlinks are restored but never followed. */
 async function restore(path: string, links: readonly TarLink[], context: BackupContext): Promise<RestoredBackup> {
   const folder = createTemporaryFolder(context.scratchDir);
   const stop = (): Promise<void> => removeRestoredFolder(folder);
@@ -105,7 +108,7 @@ function inspect(state: TarState | FoundFault): BackupInspection {
     ),
     intact: intactByCompression(state, 'tar has checksums for its headers only'),
     restoredSize: size,
-    // data that nobody changes may be older than its backup, so that this is no more than a hint
+    // `newest_file` is only a hint, because unchanged data can be much older than its backup.
     facts: {
       files: state.files.size,
       ...(state.newestMs === null ? {} : { newest_file: new Date(state.newestMs).toISOString() }),
@@ -142,7 +145,7 @@ async function unpack(
   const { content } = await openContent(path, context);
   const words = ['-x', '-f', '-', '-C', toSlashes(target), ...careful];
   if (context.keepsFiles !== true) words.push('--no-same-owner');
-  // The tar of Windows would read names in the code page of the console.
+  // On Windows, tar would decode names with the console code page.
   if (!gnu && process.platform === 'win32') words.push('--options', 'hdrcharset=UTF-8');
   if (specials.length > 0) words.push('-X', without);
   const end = await feedProgram(new ByteSource(content), program, words, {
@@ -155,7 +158,7 @@ async function unpack(
   throw new RestoreFailed(mostTellingLine(end.words) ?? `tar ended with exit code ${end.exitCode ?? 'unknown'}`);
 }
 
-/** What lies there is what the archive lists: a tar that ends with 0 is not asked for more than that. */
+/** Verifies that the extracted files match the archive listing. Beyond that, an exit code of 0 from tar is trusted. */
 function compare({ list }: RestoredFiles, { files }: TarReading): void {
   const found = new Map(list.map((file) => [file.name, file.size]));
   const missing = [...files].find(([name, size]) => found.get(name) !== size);

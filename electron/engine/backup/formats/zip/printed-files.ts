@@ -1,4 +1,4 @@
-/** 7-Zip checks the files of an archive and prints them one after the other. Its list says where each of them ends. */
+/** 7-Zip verifies the files of an archive and concatenates them on stdout. Its listing provides the file boundaries. */
 import { Readable } from 'node:stream';
 import { pipeThroughProgram } from '../../../base/tool/pipe-through.ts';
 import type { BackupContext } from '../../core/context.ts';

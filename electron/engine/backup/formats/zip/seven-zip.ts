@@ -1,4 +1,4 @@
-/** Asks 7-Zip about an archive. The password goes to its standard input, never into its arguments. */
+/** Runs 7-Zip on an archive. The password is passed on stdin, never on the command line. */
 import { toSlashes } from '../../../base/platform/paths.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
@@ -9,14 +9,14 @@ import { faultCutOff, faultDamaged, type FoundFault } from '../../core/fault.ts'
 import type { PassedEntry } from '../../core/file-pass.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
-/** On Windows, 7-Zip would read the passphrase and print names in the code page of the console. */
+/** On Windows, 7-Zip would use the console code page for the passphrase and file names. */
 const IN_UTF8 = process.platform === 'win32' ? ['-sccUTF-8'] : [];
 const PROGRAMS = ['7zz', '7z', '7za'];
 const HOW_TO_INSTALL =
   process.platform === 'win32'
     ? 'Install 7-Zip, and add its folder to the PATH.'
     : "Install the package 7zip, or put 7zz into the kit's toolbox.";
-/** The list of a million files. */
+/** Large enough for a listing of a million files. */
 const MOST_LISTED_BYTES = 400 * 1024 * 1024;
 
 export interface Archive {
@@ -28,13 +28,16 @@ export interface Archive {
 export interface ArchiveListing {
   files: number;
   bytes: number;
-  /** The first file that has a password and any content. */
+  /** The first non-empty encrypted file. */
   firstLocked: string | null;
-  /** In the order of the archive. */
+  /** In archive order. */
   entries: PassedEntry[];
 }
 
-/** @param command with its switches @param members all, if none are named */
+/**
+ * @param command The command and its switches.
+ * @param members The members to process. Defaults to all.
+ */
 export function runSevenZip(
   archive: Archive,
   command: readonly string[],
@@ -50,7 +53,7 @@ export function runSevenZip(
   }).finally(() => line.fill(0));
 }
 
-/** `line` is its standard input, and holds the password. */
+/** `line` contains the password and must be written to stdin. */
 export function sevenZipCall(
   { type, path, password }: Archive,
   command: readonly string[],
@@ -64,7 +67,7 @@ export function sevenZipCall(
     );
   return {
     program,
-    // -spd: no name is a pattern
+    // -spd disables wildcard matching in file names.
     words: [...command, `-t${type}`, '-y', '-bd', '-spd', ...IN_UTF8, '--', path],
     cwd: context.dataDir,
     env: { LC_ALL: 'C.UTF-8' },
@@ -82,7 +85,7 @@ export async function listArchive(archive: Archive, context: BackupContext): Pro
     );
   const text = outcome.stdout.text.replaceAll('\r\n', '\n');
   const listing: ArchiveListing = { files: 0, bytes: 0, firstLocked: null, entries: [] };
-  // A name may hold other signs that end a line, such as a carriage return.
+  // A name can contain other line terminators, such as a carriage return.
   for (const [member] of text.slice(text.indexOf('\n----------\n')).matchAll(/(?<=\n)Path = [^\n]*(?:\n[^\n]+)*/gu)) {
     const entry = readEntry(member);
     const { type, size, name } = entry;
@@ -95,10 +98,10 @@ export async function listArchive(archive: Archive, context: BackupContext): Pro
   return listing;
 }
 
-/** Links count as devices do: a restore leaves them out. */
+/** Symlinks are treated like devices, so a restore skips them. */
 function readEntry(member: string): PassedEntry {
   const isFolder = /\n(?:Folder = \+|Attributes = [A-Z]*D)/u.test(member);
-  // Some writers, such as Python's, give a file permissions and no type.
+  // Some writers, such as Python's zipfile, store permissions without a file type.
   const isSpecial = /\nAttributes = .* [lbcps][-r][-w].{7}$/mu.test(member);
   const size = Number(/\nSize = (\d+)/u.exec(member)?.[1] ?? 0);
   const [, day, time] = /\nModified = (\S+) (\S+)/u.exec(member) ?? [];
@@ -108,12 +111,12 @@ function readEntry(member: string): PassedEntry {
     target: '',
     size,
     stored: size,
-    // 7-Zip prints every time with the offset that this laptop has today.
+    // 7-Zip prints all times with the current local UTC offset.
     mtimeMs: Date.parse(`${day}T${time}Z`) + new Date().getTimezoneOffset() * 60_000,
   };
 }
 
-/** It names no file: the names of files may be data. @throws InconclusiveError when this laptop is to blame */
+/** The fault never includes file names, because they may be sensitive. Throws InconclusiveError for a local problem. */
 export function faultOfSevenZip({ stdout, stderr, stages, how }: ToolOutcome): FoundFault {
   const text = `${stderr.text}\n${/^ERRORS:\s+.*/mu.exec(stdout.text)?.[0] ?? ''}`;
   if (saysDiskFull(text)) throw diskFull();

@@ -1,4 +1,4 @@
-/** `zip` and `7z`: archives of files, with or without a password, read or restored by 7-Zip. Links are left out. */
+/** The `zip` and `7z` formats: optionally encrypted archives, read or extracted by 7-Zip. Symlinks are skipped. */
 import { countOf, formatBytes } from '../../../../contract/wording.ts';
 import { type BackupContext, requireSecret } from '../../core/context.ts';
 import { FILES } from '../../contents/content.ts';
@@ -13,7 +13,7 @@ import { type Archive, type ArchiveListing, faultOfSevenZip, listArchive, runSev
 import { withPlainFile } from '../../stock/stock-command.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 
-/** A wrong password shows in the first bytes of a file. A large file need not be read to its end for that. */
+/** A wrong password fails within the first bytes, so a large file does not have to be read in full. */
 const PASSWORD_TRY_MS = 3000;
 
 export const zip = archiveFormat('zip', /^PK(?:\x03\x04|\x05\x06)/u);
@@ -65,7 +65,7 @@ function archiveFormat(type: Archive['type'], bytes: RegExp): FileFormat {
   };
 }
 
-/** What holds if 7-Zip then reads every file without an error. */
+/** Returns the inspection result that applies if 7-Zip then reads all files without errors. */
 async function inspectList(archive: Archive, context: BackupContext): Promise<BackupInspection> {
   const listing = await listArchive(archive, context);
   const isLocked = 'fault' in listing ? listing.fault === 'wrong-key' : listing.firstLocked !== null;

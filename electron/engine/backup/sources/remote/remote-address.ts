@@ -1,4 +1,7 @@
-/** Addresses that rclone reads: `sftp://USER@HOST:PORT/PATH`, and `rclone://NAME/PATH` for a remote of the user's rclone. */
+/**
+ * Parses the addresses that are read through rclone: `sftp://USER@HOST:PORT/PATH`, and `rclone://NAME/PATH` for a
+ * user-configured remote.
+ */
 import { join } from 'node:path';
 import { isFile } from '../../../base/files/file-access.ts';
 import type { BackupContext } from '../../core/context.ts';
@@ -6,7 +9,7 @@ import { InconclusiveError } from '../../core/outcome.ts';
 
 const SFTP = /^sftp:\/\/(?:(?<user>[^:/]+)@)?(?<host>\w[\w.-]*)(?::(?<port>\d{1,5}))?(?<path>\/.*)?$/su;
 const NAMED = /^rclone:\/\/(?<name>\w[\w. -]*)(?:\/(?<path>.*))?$/su;
-/** It exists only in the environment of our rclone. */
+/** This remote is only defined in the environment of the rclone child process. */
 const OWN_REMOTE = 'blackstartsftp';
 const LIMITS = {
   RCLONE_CONTIMEOUT: '10s',
@@ -17,7 +20,7 @@ const LIMITS = {
 };
 
 export interface RemoteTarget {
-  /** As rclone takes it: NAME:PATH. */
+  /** In rclone syntax: NAME:PATH. */
   target: string;
   env: Record<string, string>;
 }
@@ -26,7 +29,10 @@ export const isRemoteVariable = (name: string): boolean =>
   /^(?:RCLONE_CONFIG(?:_.+)?|XDG_CONFIG_HOME|SSH_AUTH_SOCK)$/u.test(name);
 export const isRemoteAddress = (at: string): boolean => /^(?:sftp|rclone):\/\//u.test(at);
 
-/** @param credentials the file of a private SSH key @throws InconclusiveError `refused` */
+/**
+ * Throws InconclusiveError `refused` if the address is invalid.
+ * @param credentials Path of a private SSH key.
+ */
 export function readRemoteAddress(at: string, credentials: string | undefined, context: BackupContext): RemoteTarget {
   const own = Object.entries(context.credentialsEnv ?? context.env).filter(
     (entry): entry is [string, string] => entry[1] !== undefined && isRemoteVariable(entry[0]),
@@ -48,9 +54,9 @@ export function readRemoteAddress(at: string, credentials: string | undefined, c
     PORT: port,
     USER: user,
     KEY_FILE: credentials === undefined ? usualKeys.find((file) => isFile(file)) : context.resolve(credentials),
-    // Without this file, rclone trusts any server.
+    // Without this file, rclone does not verify host keys.
     KNOWN_HOSTS_FILE: join(ssh, 'known_hosts'),
-    // With these two, it runs no command on the server.
+    // These two options stop rclone from running commands on the server.
     SHELL_TYPE: 'none',
     DISABLE_HASHCHECK: 'true',
   };

@@ -1,4 +1,4 @@
-/** Backups on an SFTP server or another remote. rclone lists and fetches them, and is never told to write there. */
+/** Read-only access to backups on an SFTP server or another remote, through rclone. */
 import { createWriteStream } from 'node:fs';
 import { posix } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -15,7 +15,7 @@ import { InconclusiveError } from '../../core/outcome.ts';
 
 const Entry = z.object({ Path: z.string(), Size: z.int(), ModTime: z.string(), IsDir: z.boolean() });
 const LISTING_BYTES = 256 * 1024 * 1024;
-/** The exit statuses of rclone for a folder and a file that are not there. */
+/** rclone exit codes for "directory not found" and "file not found". */
 const NOT_THERE = [3, 4];
 
 export class RemotePlace implements Place {
@@ -64,12 +64,15 @@ export class RemotePlace implements Place {
       if (end.exitCode !== 0) throw explain(end.words);
     }
     const copied = pipeline(read, createWriteStream(to, { mode: 0o600 }));
-    // A cancelled proof does not wait for a server that is silent; rclone ends at its own limit.
+    // A cancelled test does not wait for an unresponsive server. rclone exits on its own timeout.
     await Promise.race([copied, aborted(context.signal, copied)]);
     context.signal.throwIfAborted();
   }
 
-  /** With the times of the files. @param names only these files of the folder; default all that is below it */
+  /**
+   * Preserves modification times.
+   * @param names The files to copy. Defaults to everything in the directory.
+   */
   async copyFolder(at: string, to: string, names?: readonly string[]): Promise<void> {
     const only = names === undefined ? ['--create-empty-src-dirs'] : ['--files-from-raw=-'];
     if ((await this.#run('copy', at, [to, ...only], names?.join('\n'))) === null)
@@ -85,7 +88,7 @@ export class RemotePlace implements Place {
       .map((entry) => toPlaced(`${folder}/${entry.Path}`, entry));
   }
 
-  /** @returns what it prints; null when the path is not there */
+  /** Returns stdout, or null if the path does not exist. */
   async #run(command: string, at: string, words: readonly string[], input = ''): Promise<string | null> {
     const { target, env } = readRemoteAddress(at, this.#credentials, this.#context);
     const outcome = await runProgram(this.#context, {
@@ -107,7 +110,7 @@ function toPlaced(at: string, { Size, ModTime }: z.infer<typeof Entry>): PlacedF
   return { at, size: Size, mtimeMs: Date.parse(ModTime) || 0 };
 }
 
-/** Whatever rclone cannot do says nothing of the backup. */
+/** An rclone error does not indicate a bad backup, so it is always inconclusive. */
 function explain(log: string): InconclusiveError {
   if (/knownhosts|known_hosts/u.test(log))
     return new InconclusiveError(

@@ -1,4 +1,4 @@
-/** A pair of keys to an object store, in whatever way it was saved: settings, JSON, the table that the console of AWS gives, or `ID:SECRET`. */
+/** Parses an object store key pair from a settings file, JSON, an AWS console CSV export or `ID:SECRET`. */
 import { parseSettings } from '../../../base/files/read-settings.ts';
 
 export interface KeyPair {
@@ -11,7 +11,7 @@ const ID = /access_?key(?:_?id)?$/u;
 const SECRET = /secret(?:_?access)?_?key$/u;
 const TOKEN = /(?:session|security)_?token$/u;
 
-/** Null when no whole pair is in the text. Comments are not read: a key that was replaced may still stand in one. */
+/** Returns null if the text has no complete pair. Comments are ignored, because they may contain a rotated key. */
 export function findKeyPair(text: string): KeyPair | null {
   const values = namedValues(text);
   const valueOf = (name: RegExp, not?: RegExp): string | undefined =>
@@ -24,7 +24,7 @@ export function findKeyPair(text: string): KeyPair | null {
   return id === undefined || secret === undefined ? null : { accessKeyId: id, secretAccessKey: secret };
 }
 
-/** Names in lower case, with "_" for what divides their words. */
+/** Normalises names to lower case, with "_" between words. */
 function namedValues(text: string): [name: string, value: string][] {
   const found = /^\s*[{[]/u.test(text) ? jsonValues(text) : (tableValues(text) ?? [...parseSettings(text)]);
   return found.map(([name, value]) => [
@@ -36,7 +36,7 @@ function namedValues(text: string): [name: string, value: string][] {
   ]);
 }
 
-/** Strings at any depth: the tools of AWS and MinIO wrap the pair in objects of their own. */
+/** Collects strings at any depth, because the AWS and MinIO tools nest the pair in their own objects. */
 function jsonValues(text: string): [string, string][] {
   const found: [string, string][] = [];
   try {
@@ -45,13 +45,13 @@ function jsonValues(text: string): [string, string][] {
       return value;
     });
   } catch {
-    // A torn file still says its pairs.
+    // Truncated JSON can still contain usable pairs.
     for (const [, name = '', value = ''] of text.matchAll(/"([^"]+)"\s*:\s*"([^"]*)"/gu)) found.push([name, value]);
   }
   return found;
 }
 
-/** `Access key ID,Secret access key` and the keys in the line below. */
+/** Parses a CSV with the header `Access key ID,Secret access key` and the keys on the next line. */
 function tableValues(text: string): [string, string][] | null {
   const [head = '', row = ''] = text.split('\n').filter((line) => line.trim() !== '');
   const divider = head.includes(',') ? ',' : ';';

@@ -1,10 +1,10 @@
-/** `s3://BUCKET/KEY`: where an object lies, or several with the same beginning. */
+/** Parses `s3://BUCKET/KEY`, which addresses one object or a key prefix. */
 import { posix } from 'node:path';
 import { InconclusiveError } from '../../core/outcome.ts';
 
 export interface S3Address {
   bucket: string;
-  /** As written: a key, the beginning of keys, or a pattern; empty for the whole bucket. */
+  /** The key, prefix or glob pattern as written. Empty for the whole bucket. */
   key: string;
 }
 
@@ -14,7 +14,7 @@ export function isS3Address(text: string): boolean {
   return /^s3:\/\//iu.test(text);
 }
 
-/** @throws InconclusiveError `refused` when it is no address of a bucket */
+/** Throws InconclusiveError `refused` if the text is not a valid S3 address. */
 export function readS3Address(text: string): S3Address {
   const match = /^s3:\/\/([^/?#]+)(?:\/(.*))?$/isu.exec(text);
   const bucket = match?.[1] ?? '';
@@ -27,14 +27,14 @@ export function writeS3Address({ bucket, key }: S3Address): string {
   return `s3://${bucket}/${key}`;
 }
 
-/** What to ask the store for: the part before the first sign of a pattern. */
+/** Returns the prefix to list, which is the part before the first glob character. */
 export function listedPrefix(key: string): string {
   const at = key.search(GLOB);
   return at < 0 ? key : key.slice(0, at);
 }
 
-/** Whether a listed key is one that the address means. Without a pattern every key with that beginning is. */
+/** Returns true if a listed key matches the address. Without a glob pattern, every key with the prefix matches. */
 export function matchesAddress(address: S3Address, key: string): boolean {
-  if (key.endsWith('/')) return false; // a marker that a console makes for a folder
+  if (key.endsWith('/')) return false; // A folder marker created by a web console.
   return !GLOB.test(address.key) || key === address.key || posix.matchesGlob(key, address.key);
 }

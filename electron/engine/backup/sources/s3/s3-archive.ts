@@ -1,7 +1,10 @@
-/** Objects that a store keeps where they cannot be read at once: they have to be asked for, and come back hours later for some days. */
+/**
+ * Handles objects in archive storage classes. They must be retrieved first, which takes hours, and then stay readable
+ * for some days.
+ */
 import type { ObjectHead, S3Store, StoredObject } from './s3-store.ts';
 
-/** Classes of AWS, and of others that follow its protocol. GLACIER_IR is none: it is read at once. */
+/** Archive classes of AWS and S3-compatible stores. GLACIER_IR is excluded, because it can be read immediately. */
 const ARCHIVES: ReadonlySet<string> = new Set([
   'GLACIER',
   'DEEP_ARCHIVE',
@@ -9,17 +12,17 @@ const ARCHIVES: ReadonlySet<string> = new Set([
   'COLD_ARCHIVE',
   'DEEP_COLD_ARCHIVE',
 ]);
-/** Of many objects, those that are asked for one by one. */
+/** Maximum number of objects to query individually. */
 const MOST_ASKED = 50;
 
 export interface ArchivedObject {
-  /** The class, or the tier of Intelligent-Tiering: ARCHIVE_ACCESS, DEEP_ARCHIVE_ACCESS. */
+  /** The storage class, or the Intelligent-Tiering tier (ARCHIVE_ACCESS or DEEP_ARCHIVE_ACCESS). */
   tier: string;
-  /** It was asked for, and is on its way. */
+  /** True if a retrieval is in progress. */
   isComing: boolean;
 }
 
-/** Null for an object that can be read now, also for as long as a copy of an archived one lies ready. */
+/** Returns null if the object is readable now, which includes an archived object with a retrieved copy. */
 export function archiveStateNow(
   { storageClass, archiveStatus, retrieved }: ObjectHead,
   now: number,
@@ -31,13 +34,16 @@ export function archiveStateNow(
   return !isComing && until !== null && until > now ? null : { tier, isComing };
 }
 
-/** When the copy goes that was brought back; milliseconds since 1970. */
+/** Returns the expiry time of the retrieved copy, in epoch milliseconds. */
 export function restoredUntil(retrieved: string | null): number | null {
   const until = Date.parse(/expiry-date="([^"]+)"/u.exec(retrieved ?? '')?.[1] ?? '');
   return Number.isNaN(until) ? null : until;
 }
 
-/** What is wrong, and what to do. @param name of the object, or of the backup that it belongs to */
+/**
+ * Describes the problem and the next step.
+ * @param name Name of the object, or of the backup that it belongs to.
+ */
 export function describeArchived(
   name: string,
   { tier, isComing }: ArchivedObject,
@@ -49,10 +55,13 @@ export function describeArchived(
   return `${name} cannot be restored now: it is in an archive (${tier}), and retrieving it takes hours. Request it with: aws s3api restore-object --bucket ${bucket} --key ${quoted(key)} --restore-request ${request}`;
 }
 
-/** As one word of a shell. */
+/** Quotes a shell argument. */
 const quoted = (word: string): string => (/^[\w./=-]+$/u.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 
-/** The first of many objects that cannot be read now. Their list names the class, but not whether they were brought back. */
+/**
+ * Returns the first object that is not currently readable. A listing includes the storage class, but not the retrieval
+ * status.
+ */
 export async function findArchived(
   store: S3Store,
   objects: readonly StoredObject[],

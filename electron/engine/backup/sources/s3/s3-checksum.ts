@@ -1,4 +1,4 @@
-/** Whether a fetched file is what the object store recorded of its object. */
+/** Verifies a downloaded file against the checksums stored with its object. */
 import { Worker } from 'node:worker_threads';
 import { awaitDigest } from '../../../base/files/hash-file.ts';
 import { levelFailed, levelProven, levelUnprovable, type LevelResult } from '../../core/ladder.ts';
@@ -9,12 +9,12 @@ import type { ObjectHead, S3Store } from './s3-store.ts';
 import { faultDamaged } from '../../core/fault.ts';
 
 const MIB = 1024 * 1024;
-/** Below this, starting a thread takes longer than reading. */
+/** Below this size, starting a worker thread takes longer than hashing inline. */
 const IN_PLACE_BYTES = MIB;
-/** In which tools store parts when they are not told otherwise, in MiB. */
+/** Default multipart sizes of common tools, in MiB. */
 const USUAL_PARTS = [5, 6, 8, 10, 15, 16, 20, 25, 32, 50, 64, 100, 128, 200, 256, 512, 1024];
 
-/** @returns what the store's record proves of the file, and its SHA-256 in hex */
+/** Returns the verification result and the file's SHA-256 in hex. */
 export async function compareWithStore(
   path: string,
   head: ObjectHead,
@@ -50,7 +50,7 @@ function judge(head: ObjectHead, digests: Digests, certain: boolean): LevelResul
   return judgeEtag(head, digests, certain);
 }
 
-/** An etag is the MD5 of the content only where the store does not encrypt with keys of its own. */
+/** An ETag is only the MD5 of the content if the object is unencrypted or uses SSE-S3. */
 function judgeEtag(head: ObjectHead, digests: Digests, certain: boolean): LevelResult {
   const etag = head.etag.toLowerCase();
   const mismatch = (why: string): LevelResult => levelUnprovable('S3 etag', why);
@@ -77,7 +77,10 @@ function judgeEtag(head: ObjectHead, digests: Digests, certain: boolean): LevelR
     : mismatch('the etag is not the MD5 of the content, which is normal with encryption');
 }
 
-/** `certain` when the store itself told the sizes; else those that tools use and that give so many parts. */
+/**
+ * `certain` is true if the store reported the sizes. Otherwise, they are the common part sizes that result in `count`
+ * parts.
+ */
 async function partSizes(
   head: ObjectHead,
   count: number,

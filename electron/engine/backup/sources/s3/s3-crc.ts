@@ -1,6 +1,10 @@
-/** Cyclic checksums that neither Node nor the S3 client computes over a file: CRC-32C, CRC-64/NVME and CRC-64/XZ. */
+/**
+ * Implements the CRCs that neither Node nor the S3 client can compute for a file: CRC-32C, CRC-64/NVME and CRC-64/XZ.
+ */
 
-/** 64 bits as two halves, since numbers hold 53; a step per byte costs two lookups. */
+/**
+ * Stores 64 bits as two 32-bit halves, because JavaScript numbers have only 53 bits. Each byte costs two table lookups.
+ */
 export class Crc64 {
   readonly #high: Uint32Array;
   readonly #low: Uint32Array;
@@ -8,7 +12,10 @@ export class Crc64 {
   #h: number;
   #l: number;
 
-  /** @param polynomial reflected @param isInverted at its start and its end, as most are */
+  /**
+   * @param polynomial The polynomial in reflected form.
+   * @param isInverted True if the initial and final values are inverted, as in most CRCs.
+   */
   constructor(polynomial: bigint, { isInverted = true } = {}) {
     this.#mask = this.#h = this.#l = isInverted ? 0xffffffff : 0;
     [this.#high, this.#low] = table64(polynomial);
@@ -29,7 +36,7 @@ export class Crc64 {
     return (BigInt((this.#h ^ this.#mask) >>> 0) << 32n) | BigInt((this.#l ^ this.#mask) >>> 0);
   }
 
-  /** Big-endian, as S3 writes it. */
+  /** Big-endian, as in S3. */
   base64(): string {
     const bytes = Buffer.alloc(8);
     bytes.writeBigUInt64BE(this.value());
@@ -37,9 +44,9 @@ export class Crc64 {
   }
 }
 
-/** As S3 has it. Source: AWS, "Checking object integrity"; NVM Express specification. */
+/** Used by S3. See "Checking object integrity" in the AWS documentation, and the NVM Express specification. */
 export const CRC64_NVME_POLYNOMIAL = 0x9a6c9329ac4bc9b5n;
-/** ECMA-182, reflected: as xz and mongodump have it. */
+/** ECMA-182, reflected. Used by xz and mongodump. */
 export const CRC64_XZ_POLYNOMIAL = 0xc96c5795d7870f42n;
 
 const TABLES = new Map<bigint, [Uint32Array, Uint32Array]>();
@@ -80,7 +87,7 @@ export class Crc32c {
   }
 }
 
-/** Big-endian, as S3 writes a checksum of 32 bits. */
+/** Encodes a 32-bit checksum in big-endian order, as S3 does. */
 export function checksumToBase64(value: number): string {
   const bytes = Buffer.alloc(4);
   bytes.writeUInt32BE(value >>> 0);

@@ -1,8 +1,10 @@
 /**
- * Where the keys to an object store come from. What a check names as `credentials` is asked alone: a secret of the runbook
- * (which has sources of its own), `keychain:SERVICE/ACCOUNT`, a file as the AWS tools write it, or a profile in theirs. Where it
- * names nothing: the environment, then the keyring and the credential file (`blackstart-s3/BUCKET`, `blackstart-s3/default`), then the
- * profile, which may name a login, a helper program or a role instead. Values go to the S3 client and nowhere else.
+ * Resolves object store credentials. If a check sets `credentials`, only that source is used: a runbook secret (which
+ * has its own sources), `keychain:SERVICE/ACCOUNT`, an AWS credentials file or an AWS profile.
+ *
+ * Otherwise, the order is the environment, the keyring and the credential file (`blackstart-s3/BUCKET`,
+ * `blackstart-s3/default`), and then the profile, which can specify a login, a helper program or a role. The values are
+ * only passed to the S3 client.
  */
 import { join } from 'node:path';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
@@ -17,14 +19,14 @@ import { parseKeychainEntry } from './stored-credentials.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
 export interface S3Access {
-  /** Null: requests are not signed, unless `login` gives the keys. */
+  /** If null, requests are unsigned unless `login` provides the keys. */
   credentials: KeyPair | null;
   login?: S3Login;
-  /** Where they came from, for the record: "profile drill". */
+  /** The credential source for the audit log, such as "profile backup". */
   source: string;
   region: string | null;
   endpoint: string | null;
-  /** Where a profile says whether the bucket stands in the host's name or in the path. */
+  /** Set if the profile specifies path-style or virtual-hosted-style addressing. */
   addressing?: 'path' | 'virtual';
 }
 
@@ -32,9 +34,9 @@ type Env = Readonly<Record<string, string | undefined>>;
 type AsksStore = Pick<BackupContext, 'env' | 'credentialsEnv' | 'stored' | 'secrets' | 'resolve'>;
 
 /**
- * @param named `credentials` of the check: `env` (the default), `none`, a secret's name, `keychain:SERVICE/ACCOUNT`, the path of
- *   a file, or a profile
- * @throws InconclusiveError `credentials-missing` when nothing is there, `unsupported` for a form that is not known
+ * @param named The check's `credentials`: `env` (default), `none`, a secret name, `keychain:SERVICE/ACCOUNT`, a file
+ * path or a profile.
+ * @throws InconclusiveError `credentials-missing` if none are found, or `unsupported` for an unknown scheme.
  */
 export function findS3Access(named: string | undefined, context: AsksStore): S3Access {
   const env: Env = context.credentialsEnv ?? context.env;
@@ -56,7 +58,7 @@ export function findS3Access(named: string | undefined, context: AsksStore): S3A
   return fromProfile(named, env);
 }
 
-/** @throws InconclusiveError `credentials-missing` with the reason that the keyring or the credential file gave */
+/** Throws InconclusiveError `credentials-missing` with the reason from the keyring or the credential file. */
 function fromStored({ stored = [], secrets }: AsksStore, env: Env): S3Access {
   for (const answer of stored) {
     const secret = 'handle' in answer ? secrets.get(answer.handle) : null;
@@ -98,7 +100,7 @@ function fromEnvironment(env: Env, context: AsksStore): S3Access {
   );
 }
 
-/** `[default]`, or the profile that AWS_PROFILE names, or a pair without any section. */
+/** Reads `[default]`, the profile in AWS_PROFILE, or a key pair outside any section. */
 function fromFile(path: string, env: Env): S3Access {
   const text = readText(path);
   if (text === null)
@@ -125,7 +127,10 @@ function fromProfile(profile: string, env: Env): S3Access {
   };
 }
 
-/** Both files of the AWS tools; keys stand in the one, region and endpoint in the other. Null when neither knows the profile. */
+/**
+ * Merges the AWS credentials file (keys) and config file (region and endpoint). Returns null if neither defines the
+ * profile.
+ */
 function profileValues(profile: string, env: Env): Map<string, string> | null {
   const found = profileFiles(env).flatMap((file) => parseIniSection(readText(file) ?? '', profile) ?? []);
   if (found.length === 0) return null;
@@ -140,7 +145,6 @@ function profileValues(profile: string, env: Env): Map<string, string> | null {
   return own === undefined ? values : values.set('s3.endpoint_url', own);
 }
 
-/** Configuration, then credentials. */
 function profileFiles(env: Env): [config: string, credentials: string] {
   const home = env['HOME'] ?? env['USERPROFILE'] ?? '/';
   return [
@@ -149,7 +153,7 @@ function profileFiles(env: Env): [config: string, credentials: string] {
   ];
 }
 
-/** A pair that stands in the profile, or how to get one. */
+/** Returns the profile's static key pair, or the login that provides one. */
 function keysOf(
   values: ReadonlyMap<string, string>,
   whose: string,
@@ -174,7 +178,7 @@ function withKeys(credentials: KeyPair | null, source: string, env: Env): S3Acce
   return { credentials, source, ...ofEnvironment(env) };
 }
 
-/** A secret that is no text has no pair in it. */
+/** A binary secret cannot contain a key pair. */
 function textOfSecret(bytes: Uint8Array): string {
   const decoded = decodeText(bytes);
   return decoded.ok ? decoded.text : '';
@@ -209,7 +213,7 @@ function ofSection(
   };
 }
 
-/** Keys are ASCII, so that a comment in an old encoding does no harm. */
+/** Keys are ASCII, so a comment in a legacy encoding is harmless. */
 function readText(path: string): string | null {
   try {
     const bytes = readNamedFile(path, SIZE_LIMITS.text);

@@ -1,19 +1,19 @@
-/** What the digest thread is asked, and what it answers. */
+/** The request and response messages of the digest worker thread. */
 import { z } from 'zod';
 
 export const DigestQuestion = z.object({
   path: z.string(),
   algorithms: z.array(z.enum(['SHA256', 'SHA1', 'MD5', 'CRC32', 'CRC32C', 'CRC64NVME'])),
-  /** Sizes of parts, in bytes: for each, the etag that an object stored in such parts has. */
+  /** Part sizes in bytes. A multipart ETag is computed for each size. */
   parts: z.array(z.int().min(1)),
 });
 export type DigestQuestion = z.infer<typeof DigestQuestion>;
 
 export const Digests = z.object({
   size: z.int(),
-  /** Hex for MD5 and SHA256 of the file, base64 for the rest, as S3 writes them. */
+  /** MD5 and SHA256 are in hex. All others are in base64, as in S3. */
   whole: z.record(z.string(), z.string()),
-  /** `MD5-COUNT` by size of the parts. */
+  /** The multipart ETag (`MD5-COUNT`) for each part size. */
   etags: z.array(z.object({ size: z.int(), etag: z.string() })),
 });
 export type Digests = z.infer<typeof Digests>;

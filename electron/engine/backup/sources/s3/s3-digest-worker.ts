@@ -1,4 +1,4 @@
-/** Digests of a large file, in a thread of its own. */
+/** Worker thread that computes the digests of a large file. */
 import { parentPort, workerData } from 'node:worker_threads';
 import { computeS3Digests } from './s3-digest.ts';
 import { DigestQuestion } from './s3-digest-protocol.ts';

@@ -1,4 +1,4 @@
-/** Computes every digest that a store may have recorded of a file, in one reading. */
+/** Computes all digests that a store may have recorded for a file in a single pass. */
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { readChunks } from '../../../base/files/file-access.ts';
@@ -40,7 +40,7 @@ function ofCrc32(): Digest {
   };
 }
 
-/** MD5 of the MD5s of the parts, and how many there were. */
+/** Computes a multipart ETag: the MD5 of the part MD5s, followed by the part count. */
 function ofParts(size: number): Digest {
   const parts: Buffer[] = [];
   let [hash, filled] = [createHash('md5'), 0];
@@ -64,7 +64,10 @@ function ofParts(size: number): Digest {
   };
 }
 
-/** Blocks its thread. @param tell bytes read so far */
+/**
+ * Blocks the calling thread.
+ * @param tell Progress callback that receives the number of bytes read.
+ */
 export function computeS3Digests(question: DigestQuestion, tell: (done: number) => void): Digests {
   const whole = question.algorithms.map((algorithm) => ({ algorithm, digest: DIGESTS[algorithm]() }));
   const parts = question.parts.map((size) => ({ size, digest: ofParts(size) }));

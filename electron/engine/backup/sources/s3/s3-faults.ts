@@ -1,8 +1,8 @@
-/** What an object store's refusals mean, in words. Only what the object itself is to blame for is left to the spec. */
+/** Maps object store errors to messages. Only faults of the object itself are left to the check. */
 import { z } from 'zod';
 import { InconclusiveError } from '../../core/outcome.ts';
 
-/** As the S3 client throws them; network faults have a `code` instead of `$metadata`. */
+/** The shape of S3 client errors. Network errors have a `code` instead of `$metadata`. */
 const Fault = z.looseObject({
   name: z.string().default('Error'),
   message: z.string().default(''),
@@ -16,12 +16,12 @@ export const UNTRUSTED = /CERT|SSL|TLS|SELF_SIGNED|UNABLE_TO|ALTNAME|DEPTH_ZERO/
 const CREDENTIALS =
   /^(?:InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|TokenRefreshRequired|AuthFailure|InvalidSecurity|ExpiredTokenException)$/u;
 
-/** "No such bucket" is an answer about the backup. */
+/** A missing bucket is a result about the backup, not an access error. */
 export class NoSuchBucket extends Error {
   override readonly name = 'NoSuchBucket';
 }
 
-/** @returns the store's own word for the fault and its HTTP status, where it gave any */
+/** Extracts the store's error name and HTTP status, if present. */
 export function toS3Fault(thrown: unknown): { name: string; status: number | null; code: string; message: string } {
   const inner: unknown = thrown instanceof AggregateError ? thrown.errors[0] : thrown;
   const parsed = Fault.safeParse(inner);
@@ -37,12 +37,12 @@ export function toS3Fault(thrown: unknown): { name: string; status: number | nul
   };
 }
 
-/** The connection was not made, or it broke off: nothing is known of the service. */
+/** Returns true if the connection failed or was dropped, so the state of the service is unknown. */
 export function isUnreachable(code: string): boolean {
   return UNREACHABLE.test(code);
 }
 
-/** Whether nothing came back, so that another try may. */
+/** Returns true if there was no response, so a retry may succeed. */
 export function isBrokenConnection(thrown: unknown): boolean {
   const { name, code, status } = toS3Fault(thrown);
   return (
@@ -56,7 +56,11 @@ export function isBrokenConnection(thrown: unknown): boolean {
   );
 }
 
-/** Throws what the fault means. @param where the store as people know it @param what was asked of it, for the message */
+/**
+ * Rethrows an S3 error with a user-facing message.
+ * @param where Display name of the store.
+ * @param what Description of the request.
+ */
 export function throwS3Fault(thrown: unknown, where: string, what: string): never {
   if (thrown instanceof InconclusiveError || thrown instanceof NoSuchBucket) throw thrown;
   const { name, status, code, message } = toS3Fault(thrown);

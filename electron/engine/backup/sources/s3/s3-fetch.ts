@@ -1,6 +1,6 @@
 /**
- * Brings an object from the store into a file: as a stream, going on where a broken connection left it. What a cancelled
- * or failed check has fetched is kept for a day, so that the next one does not begin again.
+ * Streams an object to a file and resumes after dropped connections. The partial download of a cancelled or failed
+ * check is kept for a day, so the next check can resume it.
  */
 import { createHash } from 'node:crypto';
 import { createWriteStream, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -17,22 +17,25 @@ import { InconclusiveError } from '../../core/outcome.ts';
 
 const PARKED = 'fetched-in-part';
 const KEEP_MS = DAY_MS;
-/** Below this, fetching again is quicker than keeping. */
+/** Smaller partial downloads are not kept, because downloading them again is faster. */
 const WORTH_KEEPING = 1024 * 1024;
-/** Tries in a row without a single byte. */
+/** Maximum number of consecutive attempts without progress. */
 const TRIES = 4;
 const FIRST_WAIT_MS = 500;
-/** A stream that says nothing for so long is dead. */
+/** A stream that is idle for this long is considered dead. */
 const SILENT_MS = 60_000;
 
 export interface FetchResult {
   bytes: number;
-  /** Bytes that an earlier check had fetched already. */
+  /** Number of bytes that an earlier check had already downloaded. */
   resumedAt: number;
   milliseconds: number;
 }
 
-/** @param to does not exist yet; InconclusiveError `unreachable`, `denied`, `changed`, … when it cannot be brought */
+/**
+ * Throws InconclusiveError (`unreachable`, `denied`, `changed`, …) if the download fails.
+ * @param to A path that does not exist yet.
+ */
 export async function fetchObject(
   store: S3Store,
   head: ObjectHead,
@@ -52,7 +55,7 @@ export async function fetchObject(
   return { bytes: head.size, resumedAt, milliseconds: Math.max(1, Math.round(context.clock.uptime() - start)) };
 }
 
-/** Each broken connection is followed by another try from the byte that was reached. */
+/** Resumes from the current offset after each dropped connection. */
 async function fetchOn(store: S3Store, head: ObjectHead, to: string, context: BackupContext): Promise<void> {
   const what = `s3://${store.bucket}/${head.key}`;
   if (head.size === 0) return writeFileSync(to, '', { mode: 0o600 });
@@ -88,7 +91,7 @@ function canRetry(thrown: unknown): boolean {
   );
 }
 
-/** Told apart from a cancelled check, which aborts as well. */
+/** Distinguishes an idle timeout from a cancelled check, which also aborts the stream. */
 class Silent extends Error {
   readonly code = 'ETIMEDOUT';
 }
@@ -123,7 +126,7 @@ async function stream(
   }
 }
 
-/** Another version of the object has another name. */
+/** Each version of an object gets a different file name. */
 function nameOf(store: S3Store, head: ObjectHead): string {
   return createHash('sha256')
     .update(
@@ -132,12 +135,14 @@ function nameOf(store: S3Store, head: ObjectHead): string {
     .digest('hex');
 }
 
-/** Renaming is atomic: of two checks that want the same, one gets it. @returns bytes that are there already */
+/**
+ * Claims a partial download and returns its size. The rename is atomic, so only one of two concurrent checks gets it.
+ */
 function claim(parked: string, to: string, size: number): number {
   try {
     renamePatiently(parked, to);
   } catch {
-    return 0; // nothing was kept, or another check took it
+    return 0; // There is no partial download, or another check claimed it.
   }
   if (sizeOf(to) <= size) return sizeOf(to);
   rmSync(to);
@@ -150,7 +155,7 @@ function park(from: string, parked: string): void {
   renamePatiently(from, parked);
 }
 
-/** @returns how many were older than a day */
+/** Removes partial downloads that are older than a day, and returns their count. */
 export function removeOldPartialDownloads(folder: string, now: number): number {
   const old = namesInFolder(folder)
     .map((name) => join(folder, name))

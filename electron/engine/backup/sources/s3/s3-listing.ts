@@ -1,15 +1,18 @@
-/** The objects that an address means: how many, when they were written, and which is the newest. */
+/** Lists the objects that match an address: their count, their modification times and the latest object. */
 import type { BackupContext } from '../../core/context.ts';
 import { type S3Address, matchesAddress, listedPrefix } from './s3-address.ts';
 import type { S3Store, StoredObject } from './s3-store.ts';
 
 export interface ObjectListing {
   newest: StoredObject | null;
-  /** Milliseconds since 1970, of all of them. */
+  /** Modification times of all objects, in epoch milliseconds. */
   times: number[];
 }
 
-/** A key that is exactly the address stands alone; otherwise every key that it means counts. Of two of the same second the later name wins. */
+/**
+ * An exact key match excludes all other keys. Otherwise, every matching key counts. Within the same second, the name
+ * that sorts last wins.
+ */
 export async function listMatchingObjects(
   store: S3Store,
   address: S3Address,
@@ -30,13 +33,13 @@ export async function listMatchingObjects(
 }
 
 export interface DeletedObjects {
-  /** Keys that a delete marker hides now. */
+  /** Number of keys that are currently hidden by a delete marker. */
   deleted: number;
-  /** Of these the one whose hidden content is the newest: it can be brought back. */
+  /** The deleted key with the latest hidden version, which can still be recovered. */
   newest: { key: string; writtenMs: number; deletedMs: number } | null;
 }
 
-/** Null when the store does not permit or know it. */
+/** Returns null if the store denies or does not support version listing. */
 export async function listDeletedObjects(
   store: S3Store,
   address: S3Address,

@@ -1,6 +1,6 @@
 /**
- * Keys to an object store that are given only when they are asked for: by a login (SSO, OpenID Connect), a helper program, a role, or
- * the container that we run in. A machine's own address for keys is asked only where a profile says so (`credential_source`).
+ * Obtains object store credentials on demand from a login (SSO, OpenID Connect), a helper program, a role or the
+ * current container. The instance metadata service is only queried if a profile requests it (`credential_source`).
  */
 import type { S3ClientConfig } from '@aws-sdk/client-s3';
 import type { KeyPair } from './key-pair.ts';
@@ -15,7 +15,10 @@ export type S3Login = { whose: string; advice: string } & (
 
 type Keys = KeyPair & { expiration?: Date };
 
-/** Asks once, so that a login that has ended is told before anything is sent to the store. @throws InconclusiveError `login` or `unreachable` */
+/**
+ * Fetches the credentials once up front, so an expired login is reported before any request to the store. Throws
+ * InconclusiveError `login` or `unreachable`.
+ */
 export async function logInToAws(
   login: S3Login,
   region: string,
@@ -42,7 +45,7 @@ export async function logInToAws(
   };
 }
 
-/** Each is loaded only when it is needed. */
+/** Providers are loaded lazily. */
 async function providerOf(
   login: S3Login,
   shared: { clientConfig: object; parentClientConfig: { region: string } },
@@ -80,7 +83,9 @@ async function providerOf(
   }
 }
 
-/** The last line; the first one of a helper program's fault is the whole command, which may hold a secret. */
+/**
+ * Uses only the last line. The first line of a helper program error is the full command, which may contain a secret.
+ */
 function reasonIn(message: string): string {
   const last = message.trim().split('\n').at(-1)?.trim() ?? '';
   return last === '' || last.startsWith('Command failed') ? '' : ` (${last.replace(/\.$/u, '').slice(0, 200)})`;

@@ -1,4 +1,4 @@
-/** Everything below an address of an object store, as a folder: for backups that are many files. */
+/** Mirrors all objects under a prefix into a directory, for backups that consist of many files. */
 import { chmodSync, mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { levelFailed, levelProven, levelUnprovable, type LevelResult } from '../../core/ladder.ts';
@@ -10,17 +10,17 @@ import { requireStorableName } from '../../core/system-limits.ts';
 import { prefixFault } from '../../core/fault.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
-/** Small files spend their time waiting for the store. */
+/** Downloads run concurrently, because latency dominates for small files. */
 const AT_ONCE = 8;
 
 export interface MirrorOptions {
-  /** `name`: only an empty file of that name is made. */
+  /** `name` creates an empty placeholder file instead of downloading the object. */
   choose(key: string): 'fetch' | 'name';
-  /** Readable by every account of this laptop: for a server's programs that do not run as root. */
+  /** Makes the files world-readable, for server tools that do not run as root. */
   open: boolean;
 }
 
-/** Keys below a prefix, which counts as a folder whether or not it is written with a slash. */
+/** Lists the keys under a prefix. The prefix is treated as a directory, with or without a trailing slash. */
 export async function listObjectsBelow(
   store: S3Store,
   prefix: string,
@@ -36,8 +36,9 @@ export async function listObjectsBelow(
 }
 
 /**
- * Files get the times of their objects. @param to an empty folder
- * @returns what the store's checksums prove, or what is wrong with the first object that is not as it was stored
+ * Sets each file's mtime from its object. Returns the result of the checksum verification, or the fault of the first
+ * mismatching object.
+ * @param to An empty directory.
  */
 export async function mirrorObjects(
   store: S3Store,
@@ -88,7 +89,7 @@ async function fetchOne(
   return (await compareWithStore(path, head, store, { ...context, progress: () => {} })).proof;
 }
 
-/** A key may hold what no file name may. */
+/** A key can contain sequences that are unsafe in a file path. */
 function safeName(name: string): string {
   const parts = name.split('/');
   if (name === '' || /[\\\0]/u.test(name) || parts.some((part) => part === '' || part === '.' || part === '..'))

@@ -1,4 +1,4 @@
-/** How the S3 client reaches a store: through which proxy, trusting which authorities, and how long it waits. */
+/** Network settings for the S3 client: proxy, trusted certificate authorities and timeouts. */
 import type { S3ClientConfig } from '@aws-sdk/client-s3';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import { networkVariablesOf } from '../../../../contract/network-environment.ts';
@@ -9,7 +9,7 @@ import { readTrustedAuthorities } from '../../core/trusted-authorities.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 
 const CONNECT_MS = 10_000;
-/** Without a byte in either direction. A limit for the whole request would end a long transfer too. */
+/** This is an idle timeout. A timeout for the whole request would also abort long transfers. */
 const SILENT_MS = 30_000;
 
 export async function makeRequestHandler(
@@ -20,7 +20,7 @@ export async function makeRequestHandler(
   const [http, https] = await Promise.all([import('node:http'), import('node:https')]);
   const options = { keepAlive: true, proxyEnv: networkVariablesOf(env) };
   const trusted = needsTls ? { ca: await readAuthorities(env) } : {};
-  // Node's own message would quote the address of the proxy, with its password.
+  // Node's own error message would include the proxy URL with its password.
   const agents = attempt(() => ({
     httpAgent: new http.Agent(options),
     httpsAgent: new https.Agent({ ...options, ...trusted }),
@@ -33,7 +33,7 @@ export async function makeRequestHandler(
   return { connectionTimeout: CONNECT_MS, socketTimeout: SILENT_MS, ...agents };
 }
 
-/** AWS_CA_BUNDLE alone counts where it is set, as in AWS's own tools. */
+/** If AWS_CA_BUNDLE is set, it replaces all other certificate authorities, as in the AWS tools. */
 async function readAuthorities(env: Readonly<Record<string, string | undefined>>): Promise<Buffer | string[]> {
   const named = env['AWS_CA_BUNDLE'] ?? '';
   if (named === '') return readTrustedAuthorities(env);

@@ -1,4 +1,4 @@
-/** A bucket as a place in which backups are found. */
+/** Exposes a bucket as a backup location. */
 import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { EngineError } from '../../../../contract/errors.ts';
@@ -8,7 +8,7 @@ import { listedPrefix, matchesAddress, readS3Address, writeS3Address } from './s
 import type { S3Store } from './s3-store.ts';
 
 export function placeInStore(store: S3Store, context: BackupContext): Place {
-  /** @param alone a key with which the listing ends, since only it is meant */
+  /** @param alone Stops the listing at this key, because an exact match excludes all others. */
   const below = async (prefix: string, alone?: string): Promise<(PlacedFile & { key: string })[]> => {
     const files = [];
     for await (const { key, size, modifiedMs } of store.list(prefix)) {

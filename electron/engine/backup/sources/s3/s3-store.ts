@@ -1,4 +1,4 @@
-/** One bucket of an object store: any endpoint that speaks S3. The one place that knows the S3 client. */
+/** Wraps one bucket on any S3-compatible endpoint. This is the only module that creates an S3 client. */
 import { Readable } from 'node:stream';
 import type * as s3Module from '@aws-sdk/client-s3';
 import type { HeadObjectCommandOutput, S3Client, S3ClientConfig } from '@aws-sdk/client-s3';
@@ -15,8 +15,8 @@ const PAGE = 1_000;
 export interface StoredObject {
   key: string;
   size: number;
-  modifiedMs: number; // milliseconds since 1970
-  etag: string; // without quotes
+  modifiedMs: number; // Epoch milliseconds.
+  etag: string; // Without quotes.
   storageClass: string;
 }
 
@@ -25,7 +25,7 @@ export interface StoredVersion {
   versionId: string;
   modifiedMs: number;
   latest: boolean;
-  /** A delete marker: the key has no content, and older versions are hidden. */
+  /** True for a delete marker, which has no content and hides older versions. */
   marker: boolean;
 }
 
@@ -36,7 +36,7 @@ export interface ObjectLock {
   untilMs: number;
 }
 
-/** A digest that the store keeps of the whole object; `value` in base64. */
+/** A full-object checksum recorded by the store. `value` is in base64. */
 export interface StoredChecksum {
   algorithm: 'SHA256' | 'SHA1' | 'CRC32' | 'CRC32C' | 'CRC64NVME';
   value: string;
@@ -45,13 +45,13 @@ export interface StoredChecksum {
 export interface ObjectHead extends StoredObject {
   versionId: string | null;
   checksums: StoredChecksum[];
-  /** `AES256`, `aws:kms`, …; null when the store does not say. */
+  /** For example, `AES256` or `aws:kms`. Null if the store does not report it. */
   encryption: string | null;
-  /** The tier of Intelligent-Tiering, where that is an archive. */
+  /** The Intelligent-Tiering archive tier, if any. */
   archiveStatus: string | null;
   lock: ObjectLock | null;
   legalHold: boolean;
-  /** Of an archived object that is being or was retrieved. */
+  /** The retrieval status of an archived object, if a retrieval is in progress or complete. */
   retrieved: string | null;
 }
 
@@ -62,23 +62,26 @@ export interface S3Location {
   credentials: string | undefined;
 }
 
-/** What is needed of a spec's context to reach a store. */
+/** The parts of a check's context that are needed to connect to a store. */
 export type S3Context = Pick<BackupContext, 'env' | 'credentialsEnv' | 'stored' | 'secrets' | 'resolve' | 'signal'>;
 
-/** The client with what it was told to speak to. */
+/** An S3 client and its connection details. */
 export interface S3Connection {
   sdk: typeof s3Module;
   client: S3Client;
   facts: Pick<S3Store, 'bucket' | 'where' | 'source' | 'access' | 'endpoint' | 'region'>;
 }
 
-/** @throws InconclusiveError `credentials-missing` or `refused` before anything is sent */
+/** Throws InconclusiveError `credentials-missing` or `refused` before any request is sent. */
 export async function openS3(place: S3Location, context: S3Context): Promise<S3Store> {
   const { sdk, client, facts } = await connectS3(place, context);
   return new S3Store(sdk, client, facts, context.signal);
 }
 
-/** @param more of the client's configuration @throws InconclusiveError as `openS3` */
+/**
+ * Throws the same errors as `openS3`.
+ * @param more Additional client configuration.
+ */
 export async function connectS3(
   place: S3Location,
   context: S3Context,
@@ -88,10 +91,10 @@ export async function connectS3(
   const endpoint = place.endpoint ?? access.endpoint;
   const url = endpoint === null ? null : readEndpoint(endpoint);
   const region = place.region ?? regionOf(url) ?? access.region ?? 'us-east-1';
-  // The client loads a good deal, which no start of the console should wait for.
+  // Import the SDK lazily, because it is large and would slow down start-up.
   const sdk = await import('@aws-sdk/client-s3');
   const client = new sdk.S3Client({ ...(await configuration(access, url, region, context)), ...more });
-  // programs with a client of their own, such as restic, get the same keys
+  // Tools with their own S3 client, such as restic, get the same credentials.
   const credentials = access.login === undefined ? access.credentials : await client.config.credentials();
   return {
     sdk,
@@ -124,7 +127,7 @@ async function configuration(
     ...(keys === null
       ? { signer: { sign: async (request) => request }, credentials: { accessKeyId: '', secretAccessKey: '' } }
       : { credentials: keys }),
-    // Ranges have no checksum; the whole object is compared with what the store recorded, after it was fetched.
+    // Range responses have no checksum. The whole object is verified against the stored checksum after the download.
     responseChecksumValidation: 'WHEN_REQUIRED',
     requestChecksumCalculation: 'WHEN_REQUIRED',
     requestHandler,
@@ -133,9 +136,9 @@ async function configuration(
 
 export class S3Store {
   readonly bucket: string;
-  /** As people know it: "the object store 127.0.0.1:17480". */
+  /** Display name, such as "The object store 127.0.0.1:17480". */
   readonly where: string;
-  /** Where the credentials came from. */
+  /** The source of the credentials. */
   readonly source: string;
   readonly access: S3Access;
   readonly endpoint: string | null;
@@ -175,7 +178,7 @@ export class S3Store {
     }
   }
 
-  /** Every version and delete marker; null when the credentials do not permit to list them. */
+  /** Returns all versions and delete markers, or null if the credentials do not allow listing them. */
   async versions(prefix: string): Promise<StoredVersion[] | null> {
     const found: StoredVersion[] = [];
     for (let next: { KeyMarker?: string; VersionIdMarker?: string | undefined } = {}; ;) {
@@ -205,7 +208,7 @@ export class S3Store {
     }
   }
 
-  /** Null when there is no such object. */
+  /** Returns null if the object does not exist. */
   async head(key: string): Promise<ObjectHead | null> {
     try {
       const head = await this.#client.send(
@@ -220,7 +223,7 @@ export class S3Store {
     }
   }
 
-  /** `denied` when the credentials do not permit to ask; null when the object is not locked. */
+  /** Returns `denied` if the credentials do not allow the request, or null if the object is not locked. */
   async lock(key: string): Promise<ObjectLock | 'denied' | null> {
     try {
       const { Retention } = await this.#client.send(
@@ -232,14 +235,14 @@ export class S3Store {
       this.#signal.throwIfAborted();
       const { name, status } = toS3Fault(thrown);
       if (status === 403) return 'denied';
-      // a bucket or a store without Object Lock: nothing is locked there
+      // The bucket or store has no Object Lock, so the object is not locked.
       if (/ObjectLock|NotImplemented|InvalidRequest|NoSuchKey/u.test(name) || status === 404 || status === 501)
         return null;
       return throwS3Fault(thrown, this.where, `read the lock of s3://${this.bucket}/${key}`);
     }
   }
 
-  /** Sizes of the first and the last part of an object that was stored in parts, or null where the store does not tell. */
+  /** Returns the sizes of the first and last part of a multipart object, or null if the store does not report them. */
   async parts(key: string, count: number): Promise<{ first: number; last: number } | null> {
     try {
       const [first, last] = await Promise.all(
@@ -249,7 +252,7 @@ export class S3Store {
           }),
         ),
       );
-      // a store that does not know parts answers with the whole
+      // A store without part support returns the whole object.
       return first?.PartsCount !== count || first.ContentLength === undefined || last?.ContentLength === undefined
         ? null
         : { first: first.ContentLength, last: last.ContentLength };
@@ -259,7 +262,7 @@ export class S3Store {
     }
   }
 
-  /** From a byte on; fails when the object is no longer the one with that etag. */
+  /** Reads from the given offset. Fails if the object's ETag has changed. */
   async read({ key, etag }: { key: string; etag: string }, from: number, signal: AbortSignal): Promise<Readable> {
     const { Body } = await this.#client.send(
       new this.#sdk.GetObjectCommand({
@@ -287,7 +290,7 @@ export class S3Store {
     }
   }
 
-  /** `denied` also where the store does not know the request at all. */
+  /** Also returns `denied` if the store does not implement the request. */
   async #permitted<T>(what: string, work: () => Promise<T>): Promise<T | 'denied'> {
     try {
       return await work();
@@ -304,7 +307,7 @@ export class S3Store {
 const CHECKSUMS = ['SHA256', 'SHA1', 'CRC64NVME', 'CRC32C', 'CRC32'] as const;
 
 export function toObjectHead(key: string, head: HeadObjectCommandOutput): ObjectHead {
-  // of parts: "VALUE-3", or the type says so
+  // A multipart checksum has a suffix, as in "VALUE-3", or the type COMPOSITE.
   const whole = head.ChecksumType !== 'COMPOSITE';
   return {
     key,
@@ -354,8 +357,8 @@ function isAws(url: URL): boolean {
 }
 
 /**
- * AWS itself wants the bucket in the name of the host, and the client makes that name. A self-hosted store seldom has such
- * names; a private endpoint (`bucket.vpce-….vpce.amazonaws.com`) is reached under its own name alone.
+ * AWS expects virtual-hosted-style addressing, and the client builds that host name. Self-hosted stores rarely support
+ * it, and a private endpoint (`bucket.vpce-….vpce.amazonaws.com`) is only reachable under its own name.
  */
 function hostOf(url: URL): Pick<S3ClientConfig, 'endpoint' | 'forcePathStyle'> {
   if (!isAws(url) || url.hostname.includes('.vpce.')) return { endpoint: url.href, forcePathStyle: true };
@@ -363,7 +366,10 @@ function hostOf(url: URL): Pick<S3ClientConfig, 'endpoint' | 'forcePathStyle'> {
   return special === undefined ? {} : { endpoint: `${url.protocol}//${special}`, forcePathStyle: false };
 }
 
-/** `s3.eu-west-1.amazonaws.com`, also `s3-…`, `s3-fips.dualstack.…` and private endpoints. */
+/**
+ * Extracts the region from hosts such as `s3.eu-west-1.amazonaws.com`, `s3-…`, `s3-fips.dualstack.…` and private
+ * endpoints.
+ */
 function regionOf(url: URL | null): string | null {
   if (url === null || !isAws(url)) return null;
   return /(?:^|\.)s3[.-](?:dualstack\.|fips\.)*([a-z]{2}(?:-[a-z]+)+-\d)\./u.exec(url.hostname)?.[1] ?? null;

@@ -1,6 +1,6 @@
 /**
- * Keys to an object store that this laptop keeps in its keyring or its vault. They are fetched before a spec begins, so that
- * everything which the spec prints is masked with them, and forgotten when it ends.
+ * Loads object store credentials from the local keyring or credential file. They are loaded before a check starts, so
+ * they can be masked in all of its output, and are discarded when it ends.
  */
 import { createHash } from 'node:crypto';
 import type { Probe } from '../../../../contract/check.ts';
@@ -14,18 +14,18 @@ import { findKeyPair } from './key-pair.ts';
 import { isS3Address, readS3Address } from './s3-address.ts';
 import type { StoredCredentials } from '../../core/credential-lookup.ts';
 
-/** Entries that are looked for where a check names no credentials: of the bucket, then of any. */
+/** If a check specifies no credentials, the bucket's entry is tried first and then the default entry. */
 const SERVICE = 'blackstart-s3';
 const ANY_BUCKET = 'default';
 
-/** `keychain:SERVICE/ACCOUNT`, also written `keyring:`; null for anything else. */
+/** Parses `keychain:SERVICE/ACCOUNT` or its alias `keyring:`. Returns null for anything else. */
 export function parseKeychainEntry(credentials: string | undefined): string | null {
   return /^(?:keychain|keyring):(.+)$/u.exec(credentials ?? '')?.[1] ?? null;
 }
 
 type AsksKeyring = Pick<BackupContext, 'secrets' | 'keychain' | 'env' | 'credentialsEnv' | 'redactor' | 'stored'>;
 
-/** @param work gets the context with what was found; what it says is masked with it */
+/** @param work Receives a context with the loaded credentials, which are masked in its output. */
 export async function withStoredCredentials<T, C extends AsksKeyring>(
   spec: Probe,
   context: C,
@@ -52,7 +52,7 @@ export async function withStoredCredentials<T, C extends AsksKeyring>(
   }
 }
 
-/** Nothing is asked of a keyring that the check has no use for: it may put up a window. */
+/** Only queries the keyring if the check needs it, because a query can open a dialog. */
 function entriesFor(spec: Probe, context: AsksKeyring): string[] {
   if (spec.kind !== 'backup' && spec.kind !== 's3-object') return [];
   const address = spec.kind === 'backup' ? spec.at : spec.url;
@@ -62,7 +62,7 @@ function entriesFor(spec: Probe, context: AsksKeyring): string[] {
   if (spec.credentials !== undefined && spec.credentials !== 'env') return [];
   const env = context.credentialsEnv ?? context.env;
   if ((env['AWS_ACCESS_KEY_ID'] ?? '') !== '' && (env['AWS_SECRET_ACCESS_KEY'] ?? '') !== '') return [];
-  // the spec itself says what is wrong with the address
+  // An invalid address is reported by the check itself.
   return attempt(() => [`${SERVICE}/${readS3Address(address).bucket}`, `${SERVICE}/${ANY_BUCKET}`]) ?? [];
 }
 
@@ -88,7 +88,10 @@ function keep(entry: string, answer: KeychainResult, { secrets }: AsksKeyring, k
   }
 }
 
-/** The whole entry for who reads the pair, and the secret half once more by itself, since that is what a tool would print. */
+/**
+ * Registers the full entry for the key pair parser. Also registers the secret key separately, because that is what a
+ * tool would print.
+ */
 function keepFound(
   entry: string,
   { bytes, where }: Extract<KeychainResult, { kind: 'found' }>,

@@ -1,4 +1,4 @@
-/** A store that is open while something is judged in it, and closed whatever comes of that. */
+/** Opens an object store for the duration of a callback, and always closes it afterwards. */
 import type { ProbeOf } from '../../../../contract/check.ts';
 import type { BackupContext } from '../../core/context.ts';
 import type { S3Address } from './s3-address.ts';
@@ -10,7 +10,10 @@ import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 
 type OpensStore = Pick<ProbeOf<'backup' | 's3-object'>, 'endpoint' | 'region' | 'credentials'>;
 
-/** @param evidence is told which store and whose keys; a fault of the store keeps what is known by then */
+/**
+ * @param evidence Receives the endpoint and the credential source. On a store error, the facts collected so far are
+ * kept.
+ */
 export async function withS3<T>(
   { endpoint, region, credentials }: OpensStore,
   { bucket }: S3Address,
