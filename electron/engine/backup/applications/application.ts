@@ -1,62 +1,70 @@
-/** What is known of an application's backup. It is data only: `find-layouts.ts` and `../together/` hold a backup against it. */
+/**
+ * Declarative description of an application's backup. `find-layouts.ts` and `../together/` check backups against it.
+ */
 
-/** One way in which its files show. The folder in which `file` is found is its root, and other names are relative to that. */
+/**
+ * One file layout that identifies the application. The folder that contains `file` is the root, and all other paths are
+ * relative to it.
+ */
 export interface Layout {
-  /** Is tried at the start of a name, and after each slash. */
+  /** Matched at the start of a path and after each slash. */
   file: RegExp;
-  /** Some file of the root must fit this too. */
+  /** At least one file under the root must also match this pattern. */
   beside?: RegExp;
-  /** The beginning of `file` must fit this. */
+  /** The start of the content of `file` must match this pattern. */
   says?: RegExp;
-  /** The name of the archive must fit this. */
+  /** The archive name must match this pattern. */
   copy?: RegExp;
-  /** What it means if no database is there. Without it, the database is usually a backup of its own. */
+  /** Outcome if the database is missing. If unset, the database is usually backed up separately. */
   withoutDatabase?: 'fail' | 'warn';
-  /** Of a layout that fits only where one before it should have. */
+  /** Warning for a fallback layout, which only matches when an earlier layout should have matched. */
   warning?: string;
 }
 
-/** A file in JSON or YAML in which the backup describes itself. A field is a path with dots, which passes through lists. */
+/** A JSON or YAML file that describes the backup. Fields are dotted paths that also traverse arrays. */
 export interface Manifest {
   file: string;
-  /** One of `files` must be there for each value, which takes the place of `{}`. */
+  /** For each value of `field`, one of `files` must exist, with `{}` replaced by the value. */
   names?: readonly { field: string; files: readonly string[] }[];
   admits?: readonly { field: string; is: RegExp; text: string }[];
-  /** If this field is true, the application has encrypted the parts in its own way. */
+  /** Field that is true if the application encrypted the parts with its own scheme. */
   locksParts?: string;
 }
 
-/** Rows that each stand for a file. `%` in front of a table is the prefix that the tables have in this database. */
+/** Selects rows that each refer to a file. A `%` before a table name is replaced by the database's table prefix. */
 export interface FileRows {
   called: readonly [one: string, many: string];
   from: string;
   where?: string;
-  /** A further condition, on columns that not every version has. */
+  /** Extra condition on columns that only some versions have. */
   onlyIf?: string;
-  /** How the name of the file ends. `{column}` is a value, and `{column:4}` is one without its first four characters. */
+  /** Suffix of the file path. `{column}` inserts the column value, and `{column:4}` drops its first four characters. */
   path: string;
-  /** Only so many last levels of the path are the same in the backup. */
+  /** Number of trailing path segments that are preserved in the backup. */
   levels?: number;
 }
 
 export interface Application {
   name: string;
-  /** `seen`: tried with a backup that the application made. `read`: taken from its manual, its source or reports. */
+  /** `seen`: tested against a real backup from the application. `read`: based on its manual, source code or reports. */
   source: 'seen' | 'read';
-  /** The first that fits is taken. */
+  /** The first matching layout wins. */
   layouts: readonly Layout[];
-  /** Its own dumps, databases and archives, however deep the root lies. */
+  /** Matches the application's own dumps, databases and archives, regardless of how deep the root is. */
   parts?: RegExp;
-  /** It builds these again by itself, so they are no parts. */
+  /** Files that the application regenerates. They are not treated as parts. */
   rebuilds?: RegExp;
   manifest?: Manifest;
   database?: {
-    /** It has all tables of one of these lists, with the same prefix. */
+    /** A database matches if it has every table in one of these lists, all with the same prefix. */
     tables: readonly (readonly string[])[];
-    /** The name that the application gives its dump. If that has one of the tables `early`, it ends with a row of `last`. */
+    /**
+     * File name of the application's own dump. If the dump has one of the `early` tables, it must end with a row in
+     * `last`.
+     */
     dump?: { name: RegExp; early: readonly string[]; last: string };
     files: readonly FileRows[];
   };
-  /** Where its key is, and what a person must know if no such file came back. */
+  /** Location of the application's key file, and what to tell the user if the backup does not contain it. */
   key?: { file: RegExp; called: string; ifAbsent: string };
 }

@@ -1,4 +1,6 @@
-/** The applications whose backups Blackstart knows. A new one is one entry here, and one line in docs/backup-kinds.md. */
+/**
+ * Applications whose backups Blackstart recognises. To add one, add an entry here and a line in docs/backup-kinds.md.
+ */
 import type { Application } from './application.ts';
 
 export const APPLICATIONS: readonly Application[] = [

@@ -1,4 +1,6 @@
-/** Which applications the restored files belong to, and what their layouts and manifests hold against them. */
+/**
+ * Detects which applications the restored files belong to, and checks the files against their layouts and manifests.
+ */
 import { openSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BackupFault } from '../../../contract/readiness.ts';
@@ -10,38 +12,38 @@ import { APPLICATIONS } from './applications.ts';
 import { readManifest, valuesOf } from './read-manifest.ts';
 import { FOREIGN_FOLDERS } from '../names/folders.ts';
 
-/** In whole sentences, without a value of the backup. */
+/** The texts are full sentences and never quote data from the backup. */
 export type Finding = { text: string; advice?: string; isOfLayout?: boolean } & (
   { outcome: 'pass' | 'warn' } | { outcome: 'fail'; fault: BackupFault }
 );
 
 export interface FoundLayout {
   application: Application;
-  /** With its final slash, or nothing. */
+  /** Root folder with a trailing slash, or an empty string for the top level. */
   root: string;
   withoutDatabase: Layout['withoutDatabase'];
   findings: Finding[];
-  /** The application has encrypted its parts in its own way. */
+  /** True if the application encrypted its parts with its own scheme. */
   isLocked: boolean;
 }
 
-/** Of one layout. */
+/** Maximum number of roots per layout. */
 const MOST_ROOTS = 20;
 const BEGINNING_BYTES = 1024 * 1024;
 
 export const atAnyLevel = ({ source }: RegExp): RegExp => new RegExp(`(?<=^|/)(?:${source})`, 'u');
-/** Most names fit no layout, and one pattern tells that sooner than all of them. */
+/** Prefilter: most paths match no layout, and one combined pattern is faster than testing each. */
 const TELLING = new RegExp(
   `(?:^|/)(?:${APPLICATIONS.flatMap(({ layouts }) => layouts.map(({ file }) => file.source)).join('|')})`,
   'u',
 );
 
-/** Names are compared as the file systems of macOS and Windows would. */
+/** Normalises a path so that comparisons behave like the macOS and Windows file systems. */
 export const comparable = (name: string): string => name.normalize().toLowerCase().replaceAll('\\', '/');
 
-/** @param copy the name of the archive that the files came from */
+/** @param copy name of the archive that the files came from */
 export async function findLayouts(files: RestoredFiles, copy: string, signal: AbortSignal): Promise<FoundLayout[]> {
-  // A folder that has lost all its files still shows whose it is.
+  // Include folders, because an empty folder can still identify the application.
   const names = [...files.list.map(({ name }) => name), ...Array.from(files.folders(), (name) => `${name}/`)];
   const telling = names.filter((name) => TELLING.test(name));
   const common = commonFolder(files.list);
@@ -60,7 +62,7 @@ export async function findLayouts(files: RestoredFiles, copy: string, signal: Ab
   return found;
 }
 
-/** @returns the layout that names this file or folder as one of its parts */
+/** Returns the layout that declares this file or folder as a part, if any. */
 export function layoutOfPart(layouts: readonly FoundLayout[], name: string): FoundLayout | undefined {
   return layouts.find(
     ({ application, root }) => name.startsWith(root) && application.parts?.test(name.slice(root.length)),
@@ -73,7 +75,7 @@ export function isRebuilt(layouts: readonly FoundLayout[], name: string): boolea
   );
 }
 
-/** A backup that somebody has uploaded is not this backup's. @returns each root with its telling file */
+/** Maps each root to the file that identified it. Backups found among user uploads are ignored. */
 function findRoots({ file }: Layout, telling: readonly string[], common: string): Map<string, string> {
   const pattern = atAnyLevel(file);
   const roots = new Map<string, string>();
@@ -108,7 +110,7 @@ async function holdManifest(
   if (!inRoot.some(({ name }) => name === root + file))
     return { findings: [failed('missing', `Its ${file} is missing, and the restore needs it.`)], isLocked: false };
   const present = new Set(inRoot.flatMap(({ name, size }) => (size === 0 ? [] : comparable(name.slice(root.length)))));
-  // A folder that is packed into a file of its own gives that its name, with underscores for slashes.
+  // A folder that is archived separately is named after its path, with slashes replaced by underscores.
   const isPresent = (pattern: string, value: string): boolean =>
     [value, value.replaceAll('/', '_')].some((one) => present.has(comparable(pattern.split('{}').join(one))));
   const seen = { named: 0, absent: 0, isLocked: false, admitted: new Set<string>() };

@@ -1,4 +1,4 @@
-/** The fields of a manifest. A list in JSON is read one entry at a time, since it can be a whole database. */
+/** Parses manifests. JSON arrays are streamed entry by entry, because a manifest can contain an entire database. */
 import { createReadStream, readFileSync, statSync } from 'node:fs';
 import { parse as parseYaml } from 'yaml';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -8,7 +8,7 @@ const MOST_ENTRY_CHARACTERS = 64 * 1024 * 1024;
 
 const BLANKS = ' \t\r\n\ufeff';
 type Place = 'start' | 'before-entry' | 'after-entry' | 'end';
-/** What may stand outside the entries. Anything else may be what damage has left of one. */
+/** Tokens allowed between entries. Any other character may be the remainder of a corrupt entry. */
 const NEXT_PLACE: Record<Place, Partial<Record<string, Place>>> = {
   start: { '{': 'end', '[': 'before-entry' },
   'before-entry': { '{': 'after-entry' },
@@ -16,7 +16,7 @@ const NEXT_PLACE: Record<Place, Partial<Record<string, Place>>> = {
   end: {},
 };
 
-/** @returns whether it could be read to its end */
+/** Returns false if the manifest could not be parsed to the end. */
 export async function readManifest(
   path: string,
   onEntry: (entry: unknown) => void,
@@ -29,7 +29,7 @@ export async function readManifest(
   return typeof entry === 'object' && entry !== null;
 }
 
-/** The entries are one object, or the objects of a list. */
+/** Accepts a single object or an array of objects. */
 async function readJsonEntries(path: string, onEntry: (entry: unknown) => void, signal: AbortSignal): Promise<boolean> {
   let [entry, objects] = ['', 0];
   let place: Place | undefined = 'start';
@@ -59,7 +59,7 @@ async function readJsonEntries(path: string, onEntry: (entry: unknown) => void, 
   return place === 'end' && objects === 0;
 }
 
-/** @param field a path with dots, which passes through lists */
+/** @param field dotted path that also traverses arrays */
 export function valuesOf(entry: unknown, field: string): string[] {
   const step = (values: unknown[], key: string): unknown[] =>
     values.flatMap((value): unknown => (typeof value === 'object' && value !== null ? Reflect.get(value, key) : []));

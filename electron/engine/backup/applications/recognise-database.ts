@@ -1,4 +1,4 @@
-/** Which application a restored database belongs to, by the names of its tables. */
+/** Identifies the application behind a restored database from its table names. */
 import type { CountedTable } from '../../../contract/prove.ts';
 import { faultCutOff, type FoundFault } from '../core/fault.ts';
 import type { Application } from './application.ts';
@@ -6,13 +6,13 @@ import { APPLICATIONS } from './applications.ts';
 
 export interface RecognisedDatabase {
   application: Application;
-  /** Of its tables, such as `wp_`. It is safe in SQL without quotes. */
+  /** Table prefix, such as `wp_`. Safe to use unquoted in SQL. */
   prefix: string;
 }
 
 const PREFIX = /^(?:\w+\.)?(?:\w*_)?$/u;
 
-/** @param copy the name of the dump */
+/** @param copy file name of the dump */
 export function recogniseDatabase(tables: readonly string[], copy: string): RecognisedDatabase | null {
   for (const application of APPLICATIONS) {
     for (const [first = '', ...others] of application.database?.tables ?? []) {
@@ -27,7 +27,7 @@ export function recogniseDatabase(tables: readonly string[], copy: string): Reco
   return null;
 }
 
-/** Of a dump that has no last line: the table that its application writes last shows whether it is whole. */
+/** Detects truncation in a dump without an end marker by checking the table that the application writes last. */
 export function findCutInDump(tables: readonly CountedTable[], copy: string): FoundFault | null {
   const rowsOf = (table: string): number | undefined =>
     tables.find(({ name }) => name.split('.').at(-1) === table)?.rows;

@@ -1,11 +1,11 @@
-/** One change between two copies, and how large a loss must be to be one. */
+/** A change between two backups, and the threshold above which a loss is reported. */
 import type { ComparedCount, CopyChange } from '../../../contract/comparison.ts';
 
 export interface FoundChange extends Omit<CopyChange, 'path'> {
   count?: Omit<ComparedCount, 'is_warning'>;
 }
 
-/** Of fewer, the loss of a quarter is an ordinary day. */
+/** Smaller losses are normal day-to-day variation, even if they amount to a quarter of the items. */
 const FEWEST_LOST = 10;
 
 export const hasLostMuch = (before: number, now: number): boolean => before - now >= Math.max(FEWEST_LOST, before / 4);

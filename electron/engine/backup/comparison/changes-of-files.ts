@@ -1,13 +1,13 @@
-/** Folders that vanished or lost much, files that became empty or zeros, and settings that are gone or changed. */
+/** Detects missing or shrunken folders, empty or zero-filled files, and missing or modified config files. */
 import { countOf, formatBytes } from '../../../contract/wording.ts';
 import { forPeople } from '../contents/count-tables.ts';
 import { seriesPattern } from '../names/series.ts';
 import { formatCount, type FoundChange, hasLostMuch } from './change.ts';
 import type { FileCounts, FolderCount } from './counts.ts';
 
-/** More folders at the top are named after customers or uploads, and one of them may go. */
+/** Above this count, top-level folders are probably per customer or per upload, so deleting one is normal. */
 const MOST_MAIN_FOLDERS = 40;
-/** Of all files: any other folder counts if it has so many. */
+/** Any other folder is compared only if it has at least this fraction of all files. */
 const LARGE_SHARE = 0.1;
 const FEWEST_LOST_BYTES = 100_000;
 const FEWEST_SAMPLED = 4;
@@ -16,11 +16,14 @@ const NOTHING = { files: 0, bytes: 0, empty: 0 };
 const levelOf = (folder: string): number => folder.split('/').length - 1;
 const filesOf = (count: number): string => countOf(count, 'file', 'files');
 
-/** A script may pack a folder that has another name each night. @returns what a name of the earlier copy is in the later one */
+/**
+ * Returns a function that maps paths in the earlier backup to paths in the later one. A script may archive a folder
+ * whose name changes every night.
+ */
 export function renamerOf(before: FileCounts, now: FileCounts): (name: string) => string {
   const [from, to] = [before.common.split('/'), now.common.split('/')];
   const renamed = from.slice(0, -1).findLastIndex((step, level) => level < to.length - 1 && step !== to[level]) + 1;
-  // Of a copy that has only one of its folders left, the common folder is deeper, and no other name.
+  // If only one folder is left, the common prefix gets longer. That is not a rename.
   return (name) => [...to.slice(0, renamed), ...name.split('/').slice(renamed)].join('/');
 }
 
@@ -52,7 +55,7 @@ function changesOfFolders(before: FileCounts, now: FileCounts): FoundChange[] {
     const change = changeOfFolder(folder, counted(name), level === top ? null : forPeople(name.slice(0, -1)));
     return change === null ? [] : [{ name, change, isTop: level === top }];
   });
-  // A loss is named once: at the highest folder that shows it, and for the whole only if no folder does.
+  // Report each loss once, at the highest affected folder. Report the total only if no single folder is affected.
   const named = found.filter(({ isTop }) => !isTop);
   const highest = named.filter(
     ({ name }) => !named.some((above) => above.name !== name && name.startsWith(above.name)),
@@ -60,7 +63,7 @@ function changesOfFolders(before: FileCounts, now: FileCounts): FoundChange[] {
   return (named.length === 0 ? found : highest).map(({ change }) => change);
 }
 
-/** @param name null for all files */
+/** @param name folder name, or null for the whole backup */
 function changeOfFolder(had: FolderCount, has: Omit<FolderCount, 'name'>, name: string | null): FoundChange | null {
   const [subject, within] = name === null ? ['It', ''] : [`The folder ${name}`, ` in ${name}`];
   const compared = (title: string, what: keyof typeof has): NonNullable<FoundChange['count']> => ({

@@ -1,4 +1,4 @@
-/** Tables that vanished, or lost a large part of their rows. */
+/** Detects tables that are missing or have lost many rows. */
 import { capitalize, countOf } from '../../../contract/wording.ts';
 import type { LeftOutTable } from '../../../contract/comparison.ts';
 import { seriesPattern } from '../names/series.ts';
@@ -6,7 +6,7 @@ import { formatCount, type FoundChange, hasLostMuch } from './change.ts';
 import { isPassingTable } from '../names/comes-and-goes.ts';
 import type { DatabaseCounts } from './counts.ts';
 
-/** A table with fewer rows may well be empty on the next day. */
+/** It is normal for a table with fewer rows than this to be empty the next day. */
 const FEWEST_OF_EMPTIED = 3;
 const LOOSE_LEFT = 0.1;
 
@@ -15,12 +15,12 @@ export const totalRows = ({ tables }: DatabaseCounts): number => tables.reduce((
 export function findChangesOfTables(before: DatabaseCounts, now: DatabaseCounts): FoundChange[] {
   const changes = now.isLoose ? [] : compareTables(before, now);
   const [had, has] = [totalRows(before), totalRows(now)];
-  // The total includes the tables that are not judged one by one.
+  // The total includes tables that are not compared individually.
   if (changes.length > 0 || !hasLostMuch(had, has) || has >= had * LOOSE_LEFT) return changes;
   return [{ kind: 'fewer', text: `It has ${amountOf(now, has)} in total, and had ${formatCount(had)}.` }];
 }
 
-/** Sessions, caches, queues and logs fill and empty on ordinary days, so a loss in them is reported but is no warning. */
+/** Session, cache, queue and log tables fluctuate in normal operation, so their losses are listed without a warning. */
 export function listLeftOutTables(before: DatabaseCounts, now: DatabaseCounts): LeftOutTable[] {
   if (now.isLoose) return [];
   return pairTables(before, now, isPassingTable).map(({ name, had, has = 0 }) => ({ name, before: had, now: has }));
@@ -43,9 +43,9 @@ function compareTables(before: DatabaseCounts, now: DatabaseCounts): FoundChange
   });
 }
 
-/** @returns the tables of the earlier backup, the largest first */
+/** Returns the tables of the earlier backup, largest first. */
 function pairTables(before: DatabaseCounts, now: DatabaseCounts, isWanted: (name: string) => boolean) {
-  // A dump that names no database has another name for it than one that does.
+  // The database name differs between dumps that include one and dumps that do not.
   const isNamed = [before, now].some(({ tables }) => tables.some(({ database }) => database !== tables[0]?.database));
   const rowsOf = ({ tables }: DatabaseCounts) =>
     rowsByName(
@@ -58,7 +58,7 @@ function pairTables(before: DatabaseCounts, now: DatabaseCounts, isWanted: (name
     .map(([name, had]) => ({ name, had, has: present.get(name) }));
 }
 
-/** Partitions whose names differ only in a date count as one table, since the oldest is dropped in its time. */
+/** Partitions whose names differ only by date count as one table, because retention drops the oldest. */
 function rowsByName(tables: DatabaseCounts['tables'], withDatabase: boolean): Map<string, number> {
   const sums = new Map<string, number>();
   for (const { database, name, rows } of tables) {

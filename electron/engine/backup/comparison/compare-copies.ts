@@ -1,4 +1,4 @@
-/** Two copies held against each other, part by part. */
+/** Compares two backups part by part. */
 import type { ComparedCount, Comparison, CopyChange, LeftOutTable } from '../../../contract/comparison.ts';
 import { capitalize, countOf } from '../../../contract/wording.ts';
 import { untaggedPattern } from '../names/series.ts';
@@ -35,7 +35,7 @@ export function compareCopies(before: CountedCopy, now: CountedCopy): Difference
   };
 }
 
-/** @returns null unless a backup without an earlier one is suspicious by itself */
+/** Checks a backup that has no baseline. Returns null unless it is suspicious on its own. */
 export function examineFirstCopy({ counts }: CountedCopy): Differences | null {
   const examine = ({ files, parts }: Counts, path: string[]): CopyChange[] => [
     ...(files === undefined ? [] : findSignsInFirstBackup(files)).map(({ kind, text }) => ({ kind, path, text })),
@@ -50,7 +50,10 @@ function signsFirst<Change extends CopyChange>(changes: readonly Change[]): Chan
   return changes.toSorted((a, b) => rank(a) - rank(b)).slice(0, MOST_CHANGES);
 }
 
-/** A zip that holds only a database is proven as that database. Beside a copy that holds more, it is an archive with one part. */
+/**
+ * A zip with a single database is tested as that database. To compare it with a multi-file backup, treat it as an
+ * archive with one part.
+ */
 function inShapeOf({ files, parts }: Counts, copy: Counts): Counts {
   const { database } = copy;
   const part = parts.find((one) => one.database !== undefined && one.database.units.item === database?.units.item);
@@ -62,7 +65,7 @@ function inShapeOf({ files, parts }: Counts, copy: Counts): Counts {
   };
 }
 
-/** What was not opened in one of the two is not compared. */
+/** Parts that were opened in only one of the backups are not compared. */
 function compareParts(before: Counts, now: Counts, path: string[], found: Found): void {
   const add = (changes: FoundChange[]): void => void found.changes.push(...changes.map((one) => ({ ...one, path })));
   const total = (things: string, had: number, has: number): void => {
@@ -94,7 +97,7 @@ function compareParts(before: Counts, now: Counts, path: string[], found: Found)
     else if (same === undefined) gone.push(part);
     else compareParts(part, same, [...path, same.name], found);
   }
-  // Of many git repositories, one is deleted now and then.
+  // With many git repositories, an occasional deletion is normal.
   const isLoose = ({ database }: Counts): boolean => database?.isLoose === true;
   const isOrdinary = gone.filter(isLoose).length < before.parts.filter(isLoose).length / 4;
   add(gone.filter((part) => !isOrdinary || !isLoose(part)).map(describeGone));
@@ -106,7 +109,7 @@ function describeLeftOutPart({ name, database }: Counts, now: Counts | undefined
   return [{ name, before: totalRows(database), now: now?.database === undefined ? 0 : totalRows(now.database) }];
 }
 
-/** Of the dated dumps in one archive, the last by name stands for all. */
+/** If an archive contains several dated dumps, the last one by name represents the series. */
 function bySeries(parts: readonly Counts[], rename: (name: string) => string): Map<string, Counts> {
   const sorted = parts.toSorted((a, b) => (a.name < b.name ? -1 : 1));
   return new Map(sorted.map((part) => [untaggedPattern(rename(part.name)), part]));

@@ -1,46 +1,51 @@
-/** What is kept of a proven copy, so that the next one can be held against it. It is a tree, as the proof is. */
+/** Counts stored for a tested backup as the baseline for the next one. They form the same tree as the test result. */
 import { z } from 'zod';
 import { Units } from '../../../contract/prove.ts';
 
-/** With all that lies below it, except parts and what comes and goes. */
+/** Counts are recursive and exclude parts and transient files. */
 const FolderCount = z.object({ name: z.string(), files: z.number(), bytes: z.number(), empty: z.number() });
 export type FolderCount = z.infer<typeof FolderCount>;
 
-/** What the search for ransomware needs. Files that come and go are left out. */
+/** Input for ransomware detection. Transient files are excluded. */
 const ContentCounts = z.object({
-  /** For each type of file, the bounds of how many consist of random bytes. They are equal if every file was sampled. */
+  /**
+   * Lower and upper bounds on the number of high-entropy files per file type. They are equal if every file was sampled.
+   */
   groups: z.array(z.object({ name: z.string(), files: z.number(), leastNoise: z.number(), mostNoise: z.number() })),
-  /** Files whose last suffix says that they are encrypted. */
+  /** Number of files whose last extension indicates encryption. */
   renamed: z.number(),
-  /** The remaining fields count sampled files only. These are random bytes with a suffix that only ransomware uses. */
+  /**
+   * Number of high-entropy files with a ransomware-specific extension. This and the following fields cover sampled
+   * files only.
+   */
   locked: z.number(),
   notes: z.number(),
-  /** Files that are named like a document or a picture, and those of them that are random bytes. */
+  /** Number of files named like a document or image. `unreadable` counts those that contain random data. */
   documents: z.number(),
   unreadable: z.number(),
 });
 export type ContentCounts = z.infer<typeof ContentCounts>;
 
 const FileCounts = z.object({
-  /** The folder that all files have in common. Like every folder here it ends in a slash, and the top one has no name. */
+  /** Common prefix of all files. Folder names here end in a slash, and the top-level folder is the empty string. */
   common: z.string(),
-  /** `folders` has every folder down to so many levels below `common`. */
+  /** Number of levels below `common` that `folders` covers. */
   levels: z.number(),
   folders: z.array(FolderCount),
   settings: z.array(z.object({ name: z.string(), size: z.number(), fingerprint: z.string() })),
   sampled: z.number(),
-  /** Of the sampled files, those that look like random bytes. */
+  /** Number of sampled files that look like random data. */
   noise: z.number(),
-  /** And those that begin with nothing but zeros. */
+  /** Number of sampled files that start with all zeros. */
   blank: z.number(),
-  /** Absent in counts that an earlier version stored. */
+  /** Absent in counts stored by earlier versions. */
   content: ContentCounts.optional(),
 });
 export type FileCounts = z.infer<typeof FileCounts>;
 
 const DatabaseCounts = z.object({
   units: Units,
-  /** Its items come and go, so only a loss of nearly all counts. */
+  /** True if items are volatile, so that only a near-total loss is reported. */
   isLoose: z.boolean(),
   tables: z.array(z.object({ database: z.string(), name: z.string(), rows: z.number() })),
 });

@@ -1,4 +1,4 @@
-/** Every proven copy is held against the last one before it that raised no doubt, and its own counts are kept. */
+/** Compares each tested backup with the last trusted one before it, and stores its counts. */
 import { posix } from 'node:path';
 import {
   CHANGES_SHOWN,
@@ -16,10 +16,13 @@ import type { CountedCopy } from './counts.ts';
 import { isTrusted, type KeptCounts } from './kept-counts.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
-/** A check knows the time of a snapshot only to the second. */
+/** Checks only know snapshot times to the second. */
 const SAME_TIME_MS = 1000;
 
-/** The same for all copies of a backup, whether `prove` or a check finds them. @param at its pattern or its repository */
+/**
+ * Returns a key that is the same for every backup in a series, whether `prove` or a check found it.
+ * @param at file pattern or repository
+ */
 export function identifyBackup(at: string, stanza: string | undefined, evidence: BackupFacts): string {
   const { host, paths } = evidence;
   if (Array.isArray(paths)) return JSON.stringify([at, host, seriesPattern(JSON.stringify(paths))]);
@@ -34,13 +37,16 @@ export function nameOfCopy({ snapshot, label, path }: BackupFacts): string {
 }
 
 export interface Comparing {
-  /** The time of the file. */
+  /** Modification time of the file. */
   stamp: unknown;
-  /** Default: the last earlier backup that raised no doubt. With any other value, only signs of ransomware are stored. */
+  /**
+   * Baseline. Defaults to the last earlier backup without suspicious changes. With any other value, only signs of
+   * ransomware are stored.
+   */
   against?: CountedCopy | 'nothing' | undefined;
 }
 
-/** @returns null if there is no earlier backup and nothing is suspicious */
+/** Returns null if there is no earlier backup and nothing is suspicious. */
 export function holdAgainstBefore(
   kept: KeptCounts,
   backup: string,
@@ -54,17 +60,17 @@ export function holdAgainstBefore(
   const before = earlier.findLast(isTrusted);
   const usual = before === undefined ? examineFirstCopy(copy) : compareCopies(before, copy);
   const requested = typeof against === 'object' ? compareCopies(against, copy) : null;
-  // However a backup was chosen, it must not pass as verified while it shows signs of ransomware.
+  // A backup with signs of ransomware must never pass as verified, regardless of how it was selected.
   const compared = against === undefined ? usual : [requested, usual].find((one) => one !== null && hasRansomware(one));
   if (compared === undefined) return requested && { ...requested, id: null, is_accepted: false };
   const isAccepted = all[place]?.standing === 'accepted';
   const standing = isAccepted ? 'accepted' : (compared?.changes.length ?? 0) > 0 ? 'doubted' : 'ordinary';
-  // If the disk is full, the next copy is held against an older one.
+  // If the disk is full, the next backup is compared with an older baseline.
   attempt(() => kept.keep(backup, { ...copy, madeMs: all[place]?.madeMs ?? copy.madeMs, id, standing }));
   return compared === null ? null : { ...compared, id, is_accepted: isAccepted };
 }
 
-/** @returns sentences on the first few changes */
+/** Describes the first few changes in full sentences. */
 export function describeChanges(changes: readonly CopyChange[]): string {
   const shown = changes.slice(0, CHANGES_SHOWN).map(describeChange);
   const more = changes.length - shown.length;
@@ -74,7 +80,7 @@ export function describeChanges(changes: readonly CopyChange[]): string {
   ].join(' ');
 }
 
-/** A change is said at its own part, and no part above it stays green. */
+/** Attaches each change to the part it affects and propagates the status to all parent parts. */
 export function markChangedParts(parts: readonly ProofNode[], changes: readonly CopyChange[], depth = 0): ProofNode[] {
   return parts.map((node) => {
     const inside = changes.filter(({ path }) => path[depth] === node.name);

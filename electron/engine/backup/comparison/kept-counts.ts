@@ -1,6 +1,6 @@
 /**
- * The counts of the last copies of each backup, in `counts/` of the data folder. They are no part of the record, which
- * is copied and handed over: the fingerprints of settings and their key never leave this laptop.
+ * Stores the counts of recent backups of each series in `counts/` in the data folder. They are kept out of the audit
+ * log, which is copied and shared, because the config file fingerprints and their key must never leave this laptop.
  */
 import { createHmac, hash, randomBytes } from 'node:crypto';
 import { linkSync, readFileSync, rmSync } from 'node:fs';
@@ -11,12 +11,12 @@ import { isFile, namesInFolder, tryReadText } from '../../base/files/file-access
 import { attempt, parseJson } from '../../base/platform/attempt.ts';
 import { CountedCopy } from './counts.ts';
 
-/** The page of a system draws the rows of 30 nights. */
+/** The system page charts row counts for the last 30 nights. */
 const MOST_COPIES = 30;
 
 const KeptCopy = CountedCopy.extend({
   id: z.string(),
-  /** A copy that is `doubted` had changes that nobody has accepted, so no later copy is held against it. */
+  /** A `doubted` backup has changes that were not accepted, so it is never used as a baseline. */
   standing: z.enum(['ordinary', 'doubted', 'accepted']),
 });
 export type KeptCopy = z.infer<typeof KeptCopy>;
@@ -34,7 +34,7 @@ export class KeptCounts {
     this.#folder = join(dataDir, 'counts');
   }
 
-  /** Of the fingerprints. It is made at the first use; of two proofs that begin together, the first one's stays. */
+  /** Returns the HMAC key for fingerprints, creating it on first use. If two tests race, the first key wins. */
   key(): Buffer {
     const path = join(this.#folder, 'key');
     if (!isFile(path)) {
@@ -42,14 +42,17 @@ export class KeptCounts {
       createPrivateFolder(this.#folder);
       writeFileDurably(own, randomBytes(32));
       attempt(() => linkSync(own, path));
-      // Not every file system has links.
+      // Fallback for file systems without hard links.
       if (!isFile(path)) writeFileDurably(path, readFileSync(own));
       rmSync(own);
     }
     return (this.#key ??= readFileSync(path));
   }
 
-  /** The same for every proof of one copy. @param stamp tells apart the files that have one name, night after night */
+  /**
+   * Returns an ID that is stable across tests of the same backup.
+   * @param stamp distinguishes files that reuse the same name every night
+   */
   idOf(backup: string, { name, counts }: CountedCopy, stamp: unknown): string {
     return createHmac('sha256', this.key())
       .update(JSON.stringify([backup, name, stamp, counts]))
@@ -57,7 +60,7 @@ export class KeptCounts {
       .slice(0, 8);
   }
 
-  /** @returns the oldest first */
+  /** Returns the stored backups, oldest first. */
   copiesOf(backup: string): KeptCopy[] {
     return this.#read(this.#fileOf(backup))?.copies ?? [];
   }
@@ -66,7 +69,7 @@ export class KeptCounts {
     return this.list().find(({ copy }) => copy.id === id) ?? null;
   }
 
-  /** The copies of all backups. */
+  /** Returns the stored backups of all series. */
   list(): { backup: string; copy: KeptCopy }[] {
     return namesInFolder(this.#folder)
       .filter((name) => name.endsWith('.json'))
@@ -74,7 +77,7 @@ export class KeptCounts {
       .flatMap(({ backup, copies }) => copies.map((copy) => ({ backup, copy })));
   }
 
-  /** However long a warning lasts, the last copy from before it stays. */
+  /** The last trusted backup is never evicted, however long a warning persists. */
   keep(backup: string, copy: KeptCopy): void {
     const others = this.copiesOf(backup);
     const place = others.findIndex(({ id }) => id === copy.id);

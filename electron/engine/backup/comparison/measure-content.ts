@@ -1,4 +1,4 @@
-/** Estimates from a sample of the files how many are encrypted, and counts ransom notes. */
+/** Estimates the number of encrypted files from a sample, and counts ransom notes. */
 import { type SampledFile, SMALLEST_SAMPLED } from '../core/file-sample.ts';
 import { isBlank, looksLikeNoise } from '../core/looks-like-noise.ts';
 import type { RestoredFile } from '../core/restored-files.ts';
@@ -12,7 +12,7 @@ import {
 } from '../names/file-groups.ts';
 import type { ContentCounts, FileCounts } from './counts.ts';
 
-/** The bounds are three standard errors wide, so that a different sample of the same files raises no alarm. */
+/** Three standard errors, so that a different sample of the same files does not cause a false alarm. */
 const STANDARD_ERRORS = 3;
 
 const THREAT =
@@ -20,11 +20,11 @@ const THREAT =
 const DEMAND = /bitcoin|\bbtc\b|monero|\.onion\b|\btor browser|\bdecryptor\b|\bpay\b/iu;
 const CONTACT = /\w@[\w-]+\.\w|\bransom\b/iu;
 
-/** A manual on decrypting backups has such a name too, so the text decides. */
+/** A guide to decrypting backups can have a similar file name, so the content is checked too. */
 function isRansomNote({ name, head }: SampledFile): boolean {
   const group = groupOfFile(name);
   if (group !== RANSOM_NOTES && group !== READMES) return false;
-  // Dropping the zero bytes makes UTF-16 readable.
+  // Stripping NUL bytes makes UTF-16 text searchable.
   const text = head.toString('latin1').replaceAll('\0', '');
   const [hasThreat, hasDemand] = [THREAT.test(text), DEMAND.test(text)];
   if (group === READMES || /ransomware/iu.test(name + text)) return hasThreat && hasDemand;

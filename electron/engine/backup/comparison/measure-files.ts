@@ -1,4 +1,4 @@
-/** From the files that came back to the counts that are kept of them. */
+/** Computes the stored counts from the restored files. */
 import { createHmac } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,10 @@ import { measureContent } from './measure-content.ts';
 const MOST_FOLDERS = 1000;
 const MOST_LEVELS = 4;
 
-/** @param parts names of the files and folders that are counted by themselves @param key of the fingerprints */
+/**
+ * @param parts files and folders that are counted separately
+ * @param key HMAC key for fingerprints
+ */
 export async function measureFiles(files: RestoredFiles, parts: readonly string[], key: Buffer): Promise<FileCounts> {
   const common = commonFolder(files.list);
   const isInPart = insideOneOf(parts);
@@ -45,7 +48,7 @@ function insideOneOf(parts: readonly string[]): (name: string) => boolean {
   return (name) => names.has(name) || [...name.matchAll(/\//gu)].some(({ index }) => names.has(name.slice(0, index)));
 }
 
-/** Folders whose names differ only in a date count as one. */
+/** Folders whose names differ only by date count as one. */
 function countFolders(
   files: readonly [folder: string, files: RestoredFile[]][],
   common: string,

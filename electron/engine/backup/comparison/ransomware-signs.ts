@@ -1,16 +1,17 @@
 /**
- * Signs of ransomware among the files of a backup. Random bytes alone are no sign, because new videos and files that were always
- * encrypted look the same. The sign is that readable files disappear while as many encrypted ones appear.
+ * Detects signs of ransomware in the files of a backup. High entropy alone is not enough, because new videos and files
+ * that were always encrypted look the same. The signal is readable files disappearing while a similar number of
+ * encrypted files appear.
  */
 import { countOf } from '../../../contract/wording.ts';
 import { NO_EXTENSION, OTHER_FILES } from '../names/file-groups.ts';
 import { formatCount, type FoundChange } from './change.ts';
 import type { ContentCounts, FileCounts } from './counts.ts';
 
-/** Fewer files are a sign only if they are most of the backup. */
+/** Below this count, affected files are only reported if they make up most of the backup. */
 const FEWEST_FILES = 5;
 const FEWEST_OF_SMALL_BACKUP = 3;
-/** So many files are a sign in a backup of any size. */
+/** This many affected files are reported regardless of backup size. */
 const MANY_FILES = 20;
 const LARGE_SHARE = 0.2;
 
@@ -28,7 +29,7 @@ const describeNotes = (count: number): string => `It contains ${countOf(count, '
 const describeLocked = (count: number): string =>
   `At least ${countOf(count, 'file is', 'files are')} encrypted and named with a suffix that ransomware uses.`;
 
-/** @param hasLostPart whether a dump or an archive of the earlier backup is gone */
+/** @param hasLostPart whether a dump or archive from the earlier backup is missing */
 export function findSignsSince(before: FileCounts, now: FileCounts, hasLostPart: boolean): FoundChange[] {
   const [had, has] = [before.content, now.content];
   if (has === undefined) return [];
@@ -57,7 +58,7 @@ function countEncrypted(had: ContentCounts, has: ContentCounts): number {
       name,
       readable,
       lost: Math.max(0, readable - (now.files - now.leastNoise)),
-      // Where encrypted files are usual, new ones arrive every day.
+      // If a group normally contains encrypted files, new ones are expected every day.
       gained: gained > before.mostNoise || now.leastNoise === now.files ? Math.max(0, gained) : 0,
     };
   });
@@ -72,7 +73,7 @@ function countEncrypted(had: ContentCounts, has: ContentCounts): number {
   return Math.max(sum(inPlace), isLargePart(moved, sum(changes.map(({ readable }) => readable))) ? moved : 0);
 }
 
-/** Earlier versions stored only the share of random files. */
+/** Fallback for counts from earlier versions, which stored only the fraction of high-entropy files. */
 function compareShareOfNoise(before: FileCounts, now: FileCounts): FoundChange[] {
   if (Math.min(before.sampled, now.sampled) < FEWEST_FILES) return [];
   const [had = 0, has = 0] = [before, now].map(({ noise, sampled }) => Math.round((100 * noise) / sampled));
@@ -87,7 +88,10 @@ function findSignsWithoutHistory({ locked, notes, unreadable, renamed }: Content
   return asSigns([isLocked && describeLocked(locked), notes > 0 && hasEncrypted && describeNotes(notes)]);
 }
 
-/** Without an earlier backup, unreadable documents are only a warning: some applications encrypt uploads under their own names. */
+/**
+ * Without a baseline, unreadable documents only cause a warning, because some applications encrypt uploads and keep the
+ * file names.
+ */
 export function findSignsInFirstBackup({ content }: FileCounts): FoundChange[] {
   if (content === undefined) return [];
   const signs = findSignsWithoutHistory(content);

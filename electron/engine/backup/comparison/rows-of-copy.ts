@@ -1,4 +1,4 @@
-/** How many rows a proven copy had, from the counts that were kept of it. Pure. */
+/** Looks up the row count of a tested backup in the stored counts. Pure. */
 import { totalRows } from './changes-of-tables.ts';
 import type { CountedCopy, Counts, DatabaseCounts } from './counts.ts';
 import { nameOfCopy } from './hold-against-before.ts';
@@ -9,7 +9,7 @@ const databasesIn = ({ database, parts }: Counts): DatabaseCounts[] => [
   ...parts.flatMap(databasesIn),
 ];
 
-/** @returns null where the copy has no database, or where the kept counts do not say which copy it is */
+/** Returns null if the backup has no database or cannot be identified in the stored counts. */
 export function findRowsOfCopy(
   kept: readonly CountedCopy[],
   evidence: BackupFacts,
@@ -27,7 +27,7 @@ export function findRowsOfCopy(
   return totals.every((one) => one?.count === first?.count) ? first : null;
 }
 
-/** Documents are not added to rows: the first database says what is counted. */
+/** The first database determines the unit, so that documents are never added to rows. */
 function sumRows(databases: readonly DatabaseCounts[]): { count: number; item: string } | null {
   const item = databases[0]?.units.item;
   if (item === undefined) return null;

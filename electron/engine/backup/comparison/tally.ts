@@ -1,4 +1,4 @@
-/** Collects the counts of one copy, or of one of its parts, while it is proven. */
+/** Collects the counts of a backup, or of one of its parts, during a restore test. */
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
 import type { Content } from '../contents/content.ts';
@@ -10,20 +10,20 @@ export class Tally {
   readonly counts: Counts;
   readonly #key: Buffer;
 
-  /** @param key of the fingerprints */
+  /** @param key HMAC key for fingerprints */
   constructor(key: Buffer, name = '') {
     this.#key = key;
     this.counts = { name, parts: [] };
   }
 
-  /** @param name as in the proof's tree */
+  /** @param name name of the part in the result tree */
   part(name: string): Tally {
     const tally = new Tally(this.#key, name);
     this.counts.parts.push(tally.counts);
     return tally;
   }
 
-  /** @param database of the tables that name none */
+  /** @param database default for tables without a database name */
   noteTables({ units, isLoose = false }: Content, counted: readonly CountedTable[], database = ''): void {
     const tables = counted
       .map(({ part = forPeople(database), name, rows }) => ({ database: part, name, rows }))
@@ -31,7 +31,7 @@ export class Tally {
     this.counts.database = { units, isLoose, tables };
   }
 
-  /** @param parts the names of all its parts, also of those that were not opened */
+  /** @param parts names of all parts, including unopened ones */
   async noteFiles(files: RestoredFiles, parts: readonly string[]): Promise<void> {
     const opened = new Map(this.counts.parts.map((part) => [part.name, part]));
     this.counts.parts = parts.map((name) => opened.get(name) ?? { name, parts: [] });

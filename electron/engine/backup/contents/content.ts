@@ -1,4 +1,4 @@
-/** What a restored backup holds: tables with rows, collections with documents, or folders with files. */
+/** Content types of a restored backup: tables with rows, collections with documents, or folders with files. */
 import type { CountedTable, Units } from '../../../contract/prove.ts';
 import { countOf, formatBytes } from '../../../contract/wording.ts';
 import { countCollections } from './count-collections.ts';
@@ -16,19 +16,28 @@ export interface RestoredCopy {
 
 export interface Content {
   units: Units;
-  /** It is no database: it may be empty beside others, and its items do not show that the backup has data. */
+  /**
+   * True for plain files. They may be empty next to other content, and do not count as evidence that the backup has
+   * data.
+   */
   isFiles?: boolean;
-  /** One backup can hold hundreds of it. It starts no server and holds no further parts, so their number is not limited. */
+  /**
+   * True if a backup can contain hundreds of these. They need no server and have no nested parts, so the part limit
+   * does not apply.
+   */
   isNumerous?: boolean;
-  /** Of a content that takes SQL. */
+  /** Set if the content can be queried with SQL. */
   dialect?: SqlDialect;
-  /** Its items come and go on ordinary days, so only a loss of nearly all is a change against the copy before. */
+  /** True if items are volatile, so that only a near-total loss since the previous backup is reported. */
   isLoose?: boolean;
-  /** @returns `amount` as "3 tables with 1,204 rows" @throws QueryFailed */
+  /**
+   * @returns `amount` in the form "3 tables with 1,204 rows"
+   * @throws QueryFailed
+   */
   count(copy: RestoredCopy, onCounted: (table: CountedTable) => void): Promise<{ amount: string; isEmpty: boolean }>;
 }
 
-/** A framework fills these in a database that nobody has used. */
+/** Frameworks populate these tables even in an unused database. */
 const BOOKKEEPING =
   /(?:^|[._])(?:migrations?(?:_lock|_versions)?|schema_(?:version|history)|alembic_version|ar_internal_metadata|databasechangelog(?:lock)?|goose_db_version|sequelizemeta|efmigrationshistory|django_content_type|auth_permission|litestream_seq)$/iu;
 
@@ -42,7 +51,7 @@ export function summarizeTables(
   return { isEmpty, amount: `${countOf(tables.length, group, `${group}s`)} with ${items}` };
 }
 
-/** A content whose groups `list` counts one by one. */
+/** Creates a content type that uses `list` to count each table or collection. */
 export function databaseContent(
   units: Units,
   list: (copy: RestoredCopy, onCounted: (table: CountedTable) => void) => Promise<void>,

@@ -1,11 +1,13 @@
-/** Copies regular files with their times. Links, devices and pipes are left out, and owners and modes are not taken over. */
+/**
+ * Copies regular files and preserves their timestamps, but not owners or modes. Links, devices and pipes are skipped.
+ */
 import { mkdirSync } from 'node:fs';
 import { chmod, copyFile, utimes } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { listFiles } from '../../base/files/file-access.ts';
 import { toSlashes } from '../../base/platform/paths.ts';
 
-/** @param only on the path below `from`, with slashes */
+/** @param only filter on the slash-separated path relative to `from` */
 export async function copyFiles(from: string, to: string, signal: AbortSignal, only = /./su): Promise<void> {
   for (const { path, mtimeMs } of listFiles(from)) {
     signal.throwIfAborted();

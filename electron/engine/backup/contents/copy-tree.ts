@@ -1,4 +1,4 @@
-/** Copies and moves files as they are: with their modes, times and links, and as root with their owners. */
+/** Copies and moves files, preserving modes, timestamps and links, and also owners when running as root. */
 import {
   chmodSync,
   lchownSync,
@@ -14,7 +14,10 @@ import {
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Devices and pipes are left out. @param to an empty folder */
+/**
+ * Devices and pipes are skipped.
+ * @param to an empty folder
+ */
 export async function copyTree(from: string, to: string, signal: AbortSignal): Promise<void> {
   for (const name of readdirSync(from)) {
     signal.throwIfAborted();
@@ -31,15 +34,16 @@ export async function copyTree(from: string, to: string, signal: AbortSignal): P
 }
 
 /**
- * Moves what is wanted, with all that is below it, and makes the folders on the way as they were.
- * @param isWanted gets the path below `from`, with slashes @returns those paths
+ * Moves the selected paths recursively and recreates their parent folders with the original attributes.
+ * @param isWanted called with the slash-separated path relative to `from`
+ * @returns the moved paths
  */
 export function moveTree(from: string, to: string, isWanted: (path: string) => boolean, above = ''): string[] {
   return readdirSync(from).flatMap((name) => {
     const [source, target, path] = [join(from, name), join(to, name), `${above}${name}`];
     const state = lstatSync(source);
     if (!state.isDirectory() && !isWanted(path)) return [];
-    // Nothing can be moved into or out of a folder that may not be written, nor can the folder itself.
+    // A read-only folder cannot be moved, and entries cannot be moved into or out of it.
     if (state.isDirectory()) chmodSync(source, state.mode | 0o700);
     const moved = isWanted(path) ? [move(source, to, name, path)] : moveTree(source, target, isWanted, `${path}/`);
     if (state.isDirectory() && moved.length > 0) applyState(target, state);

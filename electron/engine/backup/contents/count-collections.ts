@@ -1,9 +1,9 @@
-/** The collections of a restored MongoDB, with their documents and their newest date. */
+/** Lists the collections of a restored MongoDB with their document counts and latest timestamps. */
 import { z } from 'zod';
 import type { CountedTable } from '../../../contract/prove.ts';
 import { DATES_PER_TABLE, forPeople, WRITTEN, type RestoredQuery } from './count-tables.ts';
 
-/** Other dates may be appointments, which look fresh however old the backup is. */
+/** Other date fields may hold appointments, which look recent regardless of the backup's age. */
 const isWritingTime = (field: string): boolean =>
   /^\w+$/u.test(field) && (WRITTEN.test(field) || /^(?:_id|at|ts|timestamp)$/iu.test(field));
 

@@ -1,10 +1,10 @@
-/** Restored files, counted by their top folders. */
+/** Counts restored files by top-level folder. */
 import type { CountedTable } from '../../../contract/prove.ts';
 import { type RestoredFile, commonFolder } from '../core/restored-files.ts';
 import { forPeople } from './count-tables.ts';
 import { escapePattern } from '../names/series.ts';
 
-/** More folders are named after customers or uploads, not after parts of a system. */
+/** Above this count, folders are probably per customer or per upload rather than components of the system. */
 const MOST_FOLDERS = 40;
 
 export interface CountedFiles {
@@ -20,7 +20,7 @@ export function countFiles(files: readonly RestoredFile[], now: number): Counted
   const folders = [...Map.groupBy(files, (file) => (isWhole ? '' : topOf(file)))].map(([top, all]): CountedTable => {
     const path = `${common}${top}`;
     const pattern = `${escapePattern(path)}${top === '' && !isWhole ? '*' : '**'}`;
-    // as the query counts: a pattern does not find hidden files
+    // Skip hidden files to match the query, whose glob does not include them.
     const found = all.filter(({ name }) => !/(?:^|\/)\./u.test(name.slice(path.length)));
     const newestMs = found.reduce((latest, { mtimeMs }) => Math.max(latest, mtimeMs), 0);
     return {

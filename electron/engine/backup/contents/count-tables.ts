@@ -1,17 +1,17 @@
-/** The tables of a restored database, with their exact rows and their newest date. Each table is read once. */
+/** Lists the tables of a restored database with exact row counts and latest timestamps. Each table is scanned once. */
 import { z } from 'zod';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { SqlDialect } from './sql-dialects.ts';
 
 export type RestoredQuery = (sql: string) => Promise<string>;
 
-/** Every query costs a process or a connection. */
+/** Tables are batched because each query needs a new process or connection. */
 const TABLES_PER_QUERY = 50;
 export const DATES_PER_TABLE = 3;
-/** Such dates do not say when a row was written. */
+/** Date columns that do not record when a row was written. */
 const PLANNED = /expir|until|deadline|schedul|birth|renew|(?<![a-z])(?:due|next|valid|ends?|dob|born)(?![a-z])/iu;
 export const WRITTEN = /creat|updat|modif|insert|chang|edit/iu;
-/** The day that a name states, and the time zone furthest ahead. */
+/** Allows for a name that gives only the day (24 h), plus the largest UTC offset (14 h). */
 const AFTER_BACKUP_MS = 38 * 3_600_000;
 
 interface Table {
@@ -20,7 +20,7 @@ interface Table {
   dates: { column: string; instant: string }[];
 }
 
-/** @param madeMs when the backup was made */
+/** @param madeMs creation time of the backup */
 export async function countTables(
   dialect: SqlDialect,
   query: RestoredQuery,
@@ -39,7 +39,7 @@ export async function countTables(
   }
 }
 
-/** By their table. The names are as `dialect.quote` takes them. */
+/** Returns the columns of each table. Names are in the form that `dialect.quote` expects. */
 export async function listColumns(
   dialect: SqlDialect,
   query: RestoredQuery,
@@ -73,14 +73,14 @@ async function listTables(dialect: SqlDialect, query: RestoredQuery): Promise<Ta
 
 const QUOTED_IDENTIFIER = /(?<=^|\.)"((?:[^"]|"")+)"(?=$|\.)/gu;
 
-/** Removes the quotes of SQL identifiers, and keeps the name on one line. */
+/** Formats a name for display: unquotes SQL identifiers and replaces control characters with spaces. */
 export function forPeople(name: string): string {
   return name
     .replace(QUOTED_IDENTIFIER, (_quoted, inner: string) => inner.replaceAll('""', '"'))
     .replace(/\p{Cc}/gu, ' ');
 }
 
-/** Answers "INDEX,ROWS", then ",NEWEST,IN THE FUTURE" for each date. */
+/** The query returns "INDEX,ROWS", followed by ",LATEST,FUTURE_COUNT" for each date column. */
 function countingQuery({ now, seconds }: SqlDialect, { from, dates }: Table, index: number): string {
   const cells = dates.flatMap(({ instant }) => [
     `coalesce(${seconds(`max(CASE WHEN ${instant} <= ${now} THEN ${instant} END)`)}, 0)`,
@@ -97,7 +97,7 @@ function readCounts(
 ): CountedTable {
   const [newest] = dates
     .map((date, index) => ({ ...date, ms: (cells[2 * index] ?? 0) * 1000, future: cells[2 * index + 1] ?? 0 }))
-    // a column of appointments would look fresh every day, however old the backup is
+    // Ignore appointment columns, which would look recent regardless of the backup's age.
     .filter(
       ({ column, ms, future }) =>
         ms > 0 && (WRITTEN.test(column) || (future <= Math.max(1, rows / 100) && ms <= madeMs + AFTER_BACKUP_MS)),

@@ -1,4 +1,7 @@
-/** Which paths of an archive have a place of their own on a server: etc/gitea/ and var/lib/gitea/, and never etc/ or var/. */
+/**
+ * Finds the paths in an archive that can each have their own target, such as etc/gitea/ and var/lib/gitea/, but never
+ * etc/ or var/.
+ */
 import { isSharedFolder } from '../../../contract/system-answers.ts';
 import type { RestoredFile } from '../core/restored-files.ts';
 import { mayBeSettings } from '../core/settings-files.ts';
@@ -17,10 +20,13 @@ function entriesOf(folder: string, files: readonly File[]): Entry[] {
 const isDump = ({ name }: File): boolean => kindOfEnding(name) === 'dump' && !FOREIGN_FOLDERS.test(name);
 const isOnlyDumps = ([, files]: Entry): boolean => files.every(isDump);
 
-/** A backup script has collected these, so they do not lie together on the server. */
+/** True if a backup script assembled these entries, in which case they are not siblings on the server. */
 const isCollected = (entries: readonly Entry[]): boolean => entries.some(isOnlyDumps);
 
-/** @returns folders with their final slash, and settings files; none where the archive is the content of one folder */
+/**
+ * Returns folders (with a trailing slash) and config files, or an empty list if the archive is the content of a single
+ * folder.
+ */
 export function findRoots(files: readonly File[]): string[] {
   const top = entriesOf('', files);
   const isWhole = top.length > 1 && !isCollected(top) && !top.some(([path]) => isSharedFolder(path));
@@ -28,11 +34,11 @@ export function findRoots(files: readonly File[]): string[] {
   return roots.length > MOST_ROOTS ? [] : roots;
 }
 
-/** @param isAlone nothing else is in the folder `above` */
+/** @param isAlone whether this is the only entry in `above` */
 function rootsOf(entry: Entry, above: string, isAlone: boolean): string[] {
   const [path, files] = entry;
   if (isOnlyDumps(entry)) return [];
-  // The names of other files may be people's data.
+  // Other file names are omitted because they may contain personal data.
   if (!path.endsWith('/')) return files.some(mayBeSettings) || (above !== '' && isSharedFolder(above)) ? [path] : [];
   const inside = entriesOf(path, files);
   const isAbsolute = isSharedFolder(path.slice(0, path.indexOf('/')));

@@ -1,12 +1,15 @@
 /**
- * Questions to a restored folder, in place of SQL: what `assert` and `key` of a tar or restic check ask.
+ * Query language for a restored folder. `assert` and `key` in a tar or restic check use it instead of SQL.
  *
- *   count PATTERN     how many files            size PATTERN      their bytes, summed
- *   files PATTERN     rows of path, TAB, bytes  newest PATTERN    when the newest was written, RFC 3339
- *   read PATH         a text file's content     sha256 PATH       hex
- *   json PATTERN /A/B rows of what the pointer finds in files of JSON; texts without quotes, nothing as \N
+ *   count PATTERN      number of files
+ *   size PATTERN       total size in bytes
+ *   files PATTERN      one row per file: path, TAB, bytes
+ *   newest PATTERN     latest modification time (RFC 3339)
+ *   read PATH          content of a text file
+ *   sha256 PATH        hex digest
+ *   json PATTERN /A/B  value at the JSON pointer in each file; strings are unquoted, and a missing value is \N
  *
- * Paths count from the restored folder; `*` stays in one folder, `**` goes below. Links are not followed.
+ * Paths are relative to the restored folder. `*` matches within a folder and `**` recurses. Links are not followed.
  */
 import { createHash } from 'node:crypto';
 import { constants, readFileSync } from 'node:fs';
@@ -21,7 +24,7 @@ import { QueryFailed, NoSuchFile } from '../core/restored.ts';
 const ANSWER_BYTES = 16 * 1024 * 1024;
 const VERBS = ['count', 'size', 'files', 'newest', 'read', 'sha256', 'json'] as const;
 
-/** @throws QueryFailed when the question is none, or what it names is not there */
+/** @throws QueryFailed if the query is invalid or refers to a missing file */
 export async function queryFolder(files: RestoredFiles, question: string): Promise<string> {
   const { verb, name } = readQuestion(question);
   switch (VERBS.find((one) => one === verb)) {
@@ -48,7 +51,7 @@ export async function queryFolder(files: RestoredFiles, question: string): Promi
   }
 }
 
-/** The file whose content the question needs, where it names one. */
+/** Returns the file whose content the query reads, or null if it reads none. */
 export function fileReadBy(question: string): string | null {
   const { verb, name } = readQuestion(question);
   if (verb === 'json') return name.replace(/\s+\/\S*$/u, '');
@@ -75,7 +78,7 @@ function newest(files: readonly RestoredFile[], pattern: string): string {
   return new Date(files.reduce((latest, file) => Math.max(latest, file.mtimeMs), -Infinity)).toISOString();
 }
 
-/** One final newline is not part of the answer, as with a query. */
+/** Strips one trailing newline, to match SQL query results. */
 function content({ name, size }: RestoredFile, folder: string): string {
   if (size > ANSWER_BYTES) throw new QueryFailed(`${name} is too large to be read (over 16 MiB)`);
   return readFileSync(join(folder, name), {
@@ -84,7 +87,7 @@ function content({ name, size }: RestoredFile, folder: string): string {
   }).replace(/\r?\n$/u, '');
 }
 
-/** RFC 6901. */
+/** Evaluates a JSON pointer (RFC 6901). */
 async function pointed(all: RestoredFiles, words: string): Promise<string> {
   const [, pattern, pointer] = /^(.+?)\s+(\/\S*)$/u.exec(words) ?? [];
   if (pattern === undefined || pointer === undefined)

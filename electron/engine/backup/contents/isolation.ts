@@ -1,4 +1,4 @@
-/** Linux namespaces around a temporary server. Each function returns the arguments that precede the server's command. */
+/** Isolates a temporary server with Linux namespaces. Each function returns a prefix for the server's command line. */
 import { existsSync, lstatSync, readlinkSync, realpathSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -20,12 +20,12 @@ function works(prefix: readonly string[]): boolean {
   return isWorking;
 }
 
-/** A network namespace without interfaces. Empty where the system does not allow one. */
+/** Returns the prefix for a network namespace without interfaces, or an empty list if the system does not allow one. */
 export function withoutNetwork(): readonly string[] {
   const unshare =
     process.platform === 'linux' ? ['/usr/bin/unshare', '/bin/unshare'].find((path) => existsSync(path)) : undefined;
   if (unshare === undefined) return [];
-  // Only root may use the first form. Other accounts need a user namespace.
+  // The first form requires root. Other users need a user namespace.
   const forms = [
     [unshare, '--net', '--'],
     [unshare, '--user', '--map-current-user', '--net', '--'],
@@ -33,7 +33,7 @@ export function withoutNetwork(): readonly string[] {
   return forms.find(works) ?? [];
 }
 
-/** A bubblewrap that works on this laptop. */
+/** A working bubblewrap installation on this laptop. */
 export interface Sandbox {
   bwrap: string;
 }
@@ -49,7 +49,10 @@ interface SandboxedServer {
   hasNetwork: boolean;
 }
 
-/** The server can read the installed programs, write to its data and socket folders, and sees no other files or processes. */
+/**
+ * The server can read installed programs and write to its data and socket folders. It cannot see other files or
+ * processes.
+ */
 export function inSandbox({ bwrap }: Sandbox, { program, folder, hasNetwork }: SandboxedServer): string[] {
   const readable = [...installationOf(program), ...(hasNetwork ? ['/etc/hosts', '/etc/resolv.conf'] : [])];
   return [
@@ -75,7 +78,10 @@ function mount(option: '--bind' | '--ro-bind', path: string): string[] {
   return existsSync(path) ? ['--dir', dirname(path), option, path, path] : [];
 }
 
-/** The folders of a server outside /usr, such as one from conda. `~/.local/share` holds the data of other programs. */
+/**
+ * Returns the folders of a server installed outside /usr, for example by conda. `~/.local/share` is excluded because it
+ * holds other programs' data.
+ */
 function installationOf(program: string): string[] {
   const prefixes = new Set([program, realpathSync(program)].map((path) => dirname(dirname(path))));
   return [...prefixes]

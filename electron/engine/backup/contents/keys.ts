@@ -1,8 +1,8 @@
 /**
- * What a store of keys holds: keys, counted by group. Its restored copy takes two queries in place of SQL.
+ * Content type for key-value stores, with keys counted by group. It supports two queries instead of SQL:
  *
- *   groups        their names, as a list of JSON
- *   count GROUP   how many keys it has
+ *   groups        group names as a JSON array
+ *   count GROUP   number of keys in the group
  */
 import { z } from 'zod';
 import type { Units } from '../../../contract/prove.ts';
@@ -29,11 +29,13 @@ export function queryKeyCounts(counts: KeyCounts): RestoredQuery {
   };
 }
 
-/** So many prefixes are no longer an order, but data. */
+/** Above this count, prefixes are data rather than structure. */
 const MOST_PREFIXES = 200;
 const OTHER_KEYS = '(other keys)';
 
-/** Counts the key under its first folder; under the second for Kubernetes, which has all below /registry. */
+/**
+ * Counts the key under its first path segment. Kubernetes keeps everything under /registry, so its keys use the second.
+ */
 export function countByPrefix(counts: Map<string, number>, key: string): void {
   const prefix = forPeople(/^(?:\/registry\/|\/)?[^/\s]{1,80}\//u.exec(key)?.[0] ?? OTHER_KEYS);
   const group = counts.has(prefix) || counts.size < MOST_PREFIXES ? prefix : OTHER_KEYS;

@@ -1,4 +1,4 @@
-/** What the formats of files share: a private folder that takes queries, and is removed whatever happens. */
+/** Shared by all file-based formats: restores to a private, queryable folder that is always removed afterwards. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
@@ -13,7 +13,10 @@ import { queryFolder } from './folder-query.ts';
 import { type FileOwners, filesInFolder } from '../core/restored-files.ts';
 import { type RestoredBackup, RestoreFailed } from '../core/restored.ts';
 
-/** @param fill writes the files into `target`, and may keep its own in `scratch` @param owners of a format that records them */
+/**
+ * @param fill writes the files to `target` and may use `scratch` for working files
+ * @param owners reads the file owners, for formats that record them
+ */
 export async function restoreIntoFolder(
   context: BackupContext,
   fill: (target: string, scratch: string) => Promise<void>,

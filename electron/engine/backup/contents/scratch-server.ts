@@ -1,4 +1,4 @@
-/** A database server of our own for a restore, as a process: started, waited for, stopped. Its data is thrown away. */
+/** Manages the process of a temporary database server: start, wait until ready, stop. Its data is discarded. */
 import { spawn } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import { EngineError } from '../../../contract/errors.ts';
@@ -11,32 +11,35 @@ const STOP_MS = 10_000;
 
 export interface ScratchServerOptions {
   clock: Clock;
-  /** As people call it: "PostgreSQL". */
+  /** Display name, such as "PostgreSQL". */
   name: string;
   argv: readonly string[];
   env: Readonly<Record<string, string>>;
   cwd: string;
-  /** Takes what the server prints. */
+  /** File that receives the server's stdout and stderr. */
   log: string;
-  /** Its input stays open for as long as this process lives. */
+  /** Keeps the server's stdin open for the lifetime of this process. */
   holdsInput?: boolean;
   isReady(): boolean;
-  /** Recovery of a large archive takes long; without recovery a server is up in a second. */
+  /** Startup timeout. A server normally starts in a second, but recovering a large archive takes much longer. */
   withinMs: number;
-  /** Ends the server at once, as its data is thrown away. */
+  /** Signal for an immediate shutdown. */
   stopWith: NodeJS.Signals;
   signal?: AbortSignal;
 }
 
 export interface ScratchServer {
   pid: number;
-  /** Ends it at once; its data is thrown away anyway. */
+  /** Stops the server immediately, since its data is discarded anyway. */
   stop(): Promise<void>;
-  /** Ends it in order, so that another start finds everything. EngineError `bad` when it does not end in time. */
+  /** Shuts down cleanly so that the server can be restarted. Throws EngineError `bad` on timeout. */
   close(withinMs: number): Promise<void>;
 }
 
-/** Resolves when the server takes connections. EngineError `bad` with the server's last words when it does not come up. */
+/**
+ * Resolves once the server accepts connections. Throws EngineError `bad` with the last logged error if it fails to
+ * start.
+ */
 export async function startScratchServer(start: ScratchServerOptions): Promise<ScratchServer> {
   const log = openSync(start.log, 'a', 0o600);
   const child = spawn(start.argv[0] ?? '', start.argv.slice(1), {
@@ -96,7 +99,7 @@ interface Ending {
   ended: Promise<void>;
 }
 
-/** @returns whether it ended by `first`; else it was killed */
+/** Returns true if the server exited on the `first` signal, or false if it had to be killed. */
 async function endServer(
   { clock, pid, hasEnded, ended }: Ending,
   first: NodeJS.Signals,
@@ -106,7 +109,7 @@ async function endServer(
   signalQuietly(pid, first);
   const over = new AbortController();
   await Promise.race([ended, clock.sleep(withinMs, over.signal)]);
-  over.abort(); // a timer that goes on would hold the whole process
+  over.abort(); // A pending timer would keep this process alive.
   if (hasEnded()) return true;
   signalQuietly(-pid, 'SIGKILL');
   await ended;
@@ -117,11 +120,11 @@ function signalQuietly(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(pid, signal);
   } catch {
-    // it has ended in the meantime
+    // The process has already exited.
   }
 }
 
-/** The server's complaint in its log: the last FATAL, PANIC or ERROR, else the last line. */
+/** Returns the last FATAL, PANIC or ERROR line of the server log, or else its last line. */
 export function lastServerError(log: string): string {
   const lines = readServerLog(log)
     .split('\n')
@@ -130,7 +133,7 @@ export function lastServerError(log: string): string {
   return telling.replace(/^\d{4}-\d\d-\d\d +\S+ \S+ \[\d+\] |\.$/gu, '').slice(0, 300);
 }
 
-/** What a server has printed so far; empty when it has not. */
+/** Returns the server log so far, or an empty string if there is none. */
 export function readServerLog(path: string): string {
   return tryReadText(path) ?? '';
 }

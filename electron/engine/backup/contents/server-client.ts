@@ -1,41 +1,44 @@
-/** How the stock client of a kind of server is used on a database that stays. */
+/** Describes how to drive a database's standard client against a real (non-temporary) server. */
 
-/** It never holds a password. */
+/** Never contains a password. */
 export interface ServerAddress {
   user: string | null;
   host: string | null;
   port: string | null;
   database: string;
-  /** Those of `ServerClient.settings` that the address gives. */
+  /** The subset of `ServerClient.settings` that the address specifies. */
   settings: Readonly<Record<string, string>>;
 }
 
 export interface ServerClient {
   kind: 'postgres' | 'mysql';
   title: string;
-  /** What may follow the question mark of an address. */
+  /** Parameters allowed in the query string of an address. */
   settings: readonly string[];
-  /** The variables of the operator that the client reads. */
+  /** Matches the user's environment variables that the client reads. */
   ownVariables: RegExp;
   passwordVariable: string;
   passwordFile: string;
-  /** In what the client prints. */
+  /** Matches an authentication failure in the client's output. */
   passwordRefused: RegExp;
   connect(address: ServerAddress): { options: string[]; variables: Record<string, string> };
-  /** @returns the path of one of the programs that the commands name, or null */
+  /** Returns the path of a program used by these commands, or null if it is not installed. */
   find(program: string, env: Readonly<Record<string, string>>): string | null;
   installAdvice(): string;
-  /** Reads queries from its input, and prints a line for each row. @param database null for none of the user's */
+  /**
+   * Returns a command that reads queries from stdin and prints one line per row.
+   * @param database null to connect without selecting a user database
+   */
   ask(options: string[], database: string | null): string[];
-  /** Stands before queries that count rows. */
+  /** SQL that is prepended to row count queries. */
   beforeCounting: string;
   countDatabases(name: string): string;
-  /** Tables, and whatever else a restore could replace. */
+  /** Query that lists tables and any other objects that a restore could overwrite. */
   names: string;
-  /** The line of a script that switches to another database. */
+  /** Returns the script line that switches to another database. */
   useDatabase(name: string): string;
-  /** Prints a database, or one of its tables, as SQL. */
+  /** Returns a command that dumps a database or a single table as SQL to stdout. */
   dump(database: string, table: string | null, options?: { keepsOwners: boolean }): string[];
-  /** The server's complaint in what the client printed, without the values of a row. */
+  /** Extracts the server error from the client's output, with row values removed. */
   complaint(printed: string): string;
 }

@@ -1,4 +1,6 @@
-/** Where the programs of a scratch server run: on this laptop, or in a container that sees the same scratch folders. */
+/**
+ * Runs a temporary server's programs either on this laptop or in a container that mounts the same temporary folders.
+ */
 import { chmodSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -18,18 +20,21 @@ export interface RuntimeCommand {
 }
 
 export interface ServerRuntime {
-  /** What to start, so that `argv` runs there. `isolation` precedes it on this laptop; a container is isolated already. */
+  /**
+   * Returns the command that runs `argv` in this runtime. `isolation` is prepended only on this laptop, because a
+   * container is already isolated.
+   */
   command(
     account: SystemAccount | null,
     argv: readonly string[],
     options: { env: Record<string, string>; dieWithParent?: boolean; isolation?: readonly string[] },
   ): RuntimeCommand;
-  /** Whether a server has to run as the container's root. */
+  /** True if the server must run as root inside the container. */
   isMappedToRoot: boolean;
   stop(): Promise<void>;
 }
 
-/** Whether a server that asks for no network gets none there. */
+/** Returns true if this runtime can block a server's network access. */
 export const isIsolatedIn = (runtime: ServerRuntime): boolean => runtime !== ON_LAPTOP || withoutNetwork().length > 0;
 
 export const ON_LAPTOP: ServerRuntime = {
@@ -42,8 +47,9 @@ export const ON_LAPTOP: ServerRuntime = {
 };
 
 /**
- * The container only waits for the end of its input, which this process holds: so it ends with us, also after a kill.
- * @param readable further folders that it may read
+ * The container just waits for EOF on stdin, which this process holds open. It therefore exits with this process, even
+ * after a kill.
+ * @param readable additional folders to mount read-only
  */
 export async function startContainer(
   { signal, ...host }: ScratchHost,
@@ -63,9 +69,9 @@ export async function startContainer(
   ];
   const remove = (): Promise<unknown> =>
     runProgram(host, { argv: [engine, 'rm', '--force', '--volumes', name], env, cwd: '/', timeoutMs: ENGINE_MS });
-  // an engine on another machine does not see our log, and gets no rows
+  // A remote container engine cannot see the log file. This check keeps data from being sent to one.
   const wait = `test -f "$0" || { echo the engine does not see the files of this laptop; exit 1; }; echo ${READY}; exec cat`;
-  // The start is not interrupted, because an engine that is killed halfway leaves parts of the container behind.
+  // Startup is not cancellable, because killing the engine midway leaves a partially created container behind.
   const holder = await startScratchServer({
     clock: host.clock,
     name: `${image} (${basename(engine)})`,
@@ -100,7 +106,10 @@ export async function startContainer(
   };
 }
 
-/** initdb refuses a user without a name, and no image knows the users of this laptop. @returns the path of the file */
+/**
+ * Writes a passwd file and returns its path. initdb rejects a UID without a name, and images do not know this laptop's
+ * users.
+ */
 function writeAccounts({ base }: ScratchFolder, { uid, gid }: Pick<SystemAccount, 'uid' | 'gid'>): string {
   const path = join(base, 'passwd');
   writeFileSync(path, `root:x:0:0::/:/bin/sh\nscratch:x:${uid}:${gid}::/:/bin/sh\n`);
@@ -108,7 +117,7 @@ function writeAccounts({ base }: ScratchFolder, { uid, gid }: Pick<SystemAccount
   return path;
 }
 
-/** The name of a backup often has a time with colons, which --volume cannot take. The fields of --mount are CSV. */
+/** Backup names often contain a time with colons, which --volume cannot parse. --mount fields use CSV quoting. */
 function readOnlyMount(path: string): string {
   const fields = [`source=${path}`, `target=${path}`].map((field) =>
     /[",\n]/u.test(field) ? `"${field.replaceAll('"', '""')}"` : field,

@@ -1,14 +1,17 @@
-/** A script that dumps each database or table of a server also dumps its roles, the databases that every server has, and empty tables. */
+/**
+ * Handles dumps that are legitimately empty. A script that dumps every database or table also dumps roles, system
+ * databases and empty tables.
+ */
 import type { CountedTable, RecognisedBackup } from '../../../contract/prove.ts';
 import { backupName } from '../names/series.ts';
 import { warn, pass, type Verdict } from '../core/outcome.ts';
 
 const ROLES = /globals|roles/iu;
-/** The whole name: "shop-postgres" is the dump of a shop. */
+/** Must match the whole name, because "shop-postgres" is an application dump. */
 const MAINTENANCE =
   /^(?:postgres|template[01]|mysql|sys)(?:\.(?:custom|fc|dir|bin|out|dat|pg|psql|pgsql|pg_dump|mysqldump))?$/iu;
 const OF_MYSQL = ['tables_priv', 'proxies_priv', 'time_zone_name'];
-/** The database mysql has fewer in every version. */
+/** The mysql system database has fewer tables than this in every version. */
 const MOST_OF_MYSQL = 40;
 
 export const ONLY_SERVERS_OWN = 'It holds only what every server has, and no data of an application.';
@@ -16,10 +19,10 @@ export const ONLY_SERVERS_OWN = 'It holds only what every server has, and no dat
 export const hasServersOwnName = (name: string): boolean =>
   ROLES.test(backupName(name)) || MAINTENANCE.test(backupName(name));
 
-/** The dump of a table without rows is smaller. */
+/** A dump of an empty table is smaller than this. */
 const MOST_EMPTY_BYTES = 8192;
 
-/** It may be sound without rows if data lies beside it, so it is proven after the others. */
+/** Such a dump may be empty if another dump next to it has data, so it is tested last. */
 export const mayBeEmpty = ({ name, copies }: Pick<RecognisedBackup, 'name' | 'copies'>): boolean =>
   hasServersOwnName(name) || (/\.sql\b/iu.test(copies[0]?.name ?? '') && (copies[0]?.size ?? 0) < MOST_EMPTY_BYTES);
 
@@ -29,7 +32,10 @@ export function holdsOnlyServersOwn(tables: readonly CountedTable[], name: strin
   return isOfMysql && tables.length < MOST_OF_MYSQL && tables.every(({ part }) => part === undefined);
 }
 
-/** For a dump without an application's rows, beside one of the same kind of server that has some. Alone, it is of the wrong database. */
+/**
+ * Downgrades the failure of an empty dump if another dump of the same server type has data. On its own, an empty dump
+ * means that the wrong database was dumped.
+ */
 export function excuseEmptyDump(result: Verdict, name: string, tables: readonly CountedTable[]): Verdict {
   const { fault, ...evidence } = result.evidence;
   const hasNoData = result.outcome === 'warn' || (result.outcome === 'fail' && fault === 'empty');

@@ -1,31 +1,33 @@
-/** How each database lists its tables and reads its dates. */
+/** Per-database SQL for listing tables and reading timestamps. */
 import { mysqlName, sqlName } from '../../../contract/quoting.ts';
 import { MARIADB_CLIENT } from './mariadb/mariadb-client.ts';
 import { POSTGRES_CLIENT } from './postgres/postgres-client.ts';
 import type { ServerClient } from './server-client.ts';
 
 export interface SqlDialect {
-  /** Of its server; SQLite has none. */
+  /** Undefined for SQLite, which has no server. */
   client?: ServerClient;
-  /** Rows of table, column and type. Names come as JSON, since they can hold a tab or a new line. */
+  /** Query that returns table, column and type. Names are JSON-encoded because they can contain tabs or newlines. */
   columns: string;
-  /** Short enough for a runbook; it finds at least the tables of `columns`. */
+  /** Query that counts at least the tables in `columns`. It is kept short enough to show in a runbook. */
   tableCount: string;
   quote(name: string): string;
-  /** The column as a point in time; null when its type holds none. */
+  /** Returns an expression that converts the column to a timestamp, or null if its type cannot hold one. */
   instant(column: string, type: string): string | null;
   now: string;
-  /** The first characters of a value of any type, as a string of JSON. */
+  /** Returns an expression for the first characters of a value of any type, as a JSON string. */
   json(value: string, characters: number): string;
-  /** Seconds since 1970. */
+  /** Returns an expression that converts a timestamp to Unix seconds. */
   seconds(instant: string): string;
 }
 
-/** Numbers that are a time from 2001 to 2286, in seconds, milliseconds or microseconds. */
+/** Accepts Unix times from 2001 to 2286 in seconds, milliseconds or microseconds. */
 const asSeconds = (column: string): string =>
   `CASE WHEN ${column} BETWEEN 1e9 AND 1e10 THEN ${column} WHEN ${column} BETWEEN 1e12 AND 1e13 THEN ${column} / 1000 WHEN ${column} BETWEEN 1e15 AND 1e16 THEN ${column} / 1000000 END`;
 
-/** A number or a text is a time only where its name says so; an id can have ten digits too. */
+/**
+ * Numeric and text columns count as timestamps only if their name suggests it, because IDs can also have ten digits.
+ */
 const isTimeName = (column: string): boolean =>
   /(?<![a-z])(?:at|on|ts|when|unix|day)\W?$|time|(?<![a-z])date|created|updated|modified|edited|changed|added|placed/iu.test(
     column.replace(/(?<=[a-z])(?=[A-Z])/gu, '_'),

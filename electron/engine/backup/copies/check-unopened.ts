@@ -1,4 +1,4 @@
-/** A file in no format that Blackstart restores is still read: its compression, its structure and its backing files can fail it. */
+/** Checks a file in an unsupported format. It can still fail on its compression, its structure or its backing files. */
 import { statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { createPrivateTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
@@ -28,11 +28,11 @@ interface Reading {
   place: Place;
   context: BackupContext;
   cipher: IdentifiedCopy['cipher'];
-  /** Backing files of a part are found by the check of the files around it. */
+  /** For a part, backing files are resolved by the check of the enclosing backup. */
   isPart: boolean;
 }
 
-/** @returns `kind` with its fault, or with what was verified */
+/** Returns `kind` with either the fault or a description of what was verified added. */
 export async function checkUnopened(
   kind: IdentifiedCopy,
   copy: FoundCopy,
@@ -66,7 +66,7 @@ async function checkFile(copy: Copy, reading: Reading, seen: Set<string>): Promi
   return scan;
 }
 
-/** An absolute path is one on the host of the image, so only its file name is searched, next to the image. */
+/** An absolute path refers to the image's original host, so only its file name is looked up, next to the image. */
 async function findBackingFile(at: string, path: string, place: Place): Promise<Copy | undefined> {
   const folder = posix.dirname(at);
   const name = path.replace(/^.*[/\\]/su, '');

@@ -1,4 +1,7 @@
-/** Files that belong to a backup and lie beside it under its name, such as the journal of a database; each may be compressed as the backup is, or lie with it in a zip. */
+/**
+ * Handles companion files that share a backup's name, such as a database journal. They may be compressed like the
+ * backup, or stored in the same zip.
+ */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { BackupContext } from '../core/context.ts';
@@ -8,7 +11,10 @@ import { anyEnding } from '../names/endings.ts';
 
 const COMPRESSED = new RegExp(`^(.+)(${anyEnding('compression', 'zip')})$`, 'iu');
 
-/** Names under which one may lie, the likeliest first: `wiki.db.gz` and `-wal` give `wiki.db-wal.gz`, `wiki.db-wal`, `wiki.db.gz-wal`. */
+/**
+ * Returns candidate names, most likely first. `wiki.db.gz` and `-wal` give `wiki.db-wal.gz`, `wiki.db-wal` and
+ * `wiki.db.gz-wal`.
+ */
 export function companionNames(name: string, suffix: string): string[] {
   const [, stem, extension] = COMPRESSED.exec(name) ?? [];
   return stem === undefined || extension === undefined
@@ -16,7 +22,10 @@ export function companionNames(name: string, suffix: string): string[] {
     : [`${stem}${suffix}${extension}`, `${stem}${suffix}`, `${name}${suffix}`];
 }
 
-/** @param plain where the backup was unpacked to; what belongs to it is unpacked beside that @throws ContentFault as `readCompressed` */
+/**
+ * @param plain the unpacked backup; companion files are unpacked next to it
+ * @throws ContentFault in the same cases as `readCompressed`
+ */
 export async function unpackCompanions(
   path: string,
   plain: CompressionFacts & { path: string },

@@ -1,4 +1,7 @@
-/** Which dated or rotated folders are copies of plain files. A night's folder with only dumps in it is none: there each dump is a backup. */
+/**
+ * Finds dated or rotated folders that are plain-file backups. A folder that contains only dumps does not qualify,
+ * because each dump is its own backup.
+ */
 import { existsSync, globSync, readdirSync } from 'node:fs';
 import { posix } from 'node:path';
 import { type FoundFile, isFolder, listFiles } from '../../base/files/file-access.ts';
@@ -16,17 +19,18 @@ import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { joinFolders } from './join-folders.ts';
 import { anyEnding, hasBackupName } from '../names/endings.ts';
 
-/** With fewer files, a dated folder is more likely what a failed job has left. */
+/** A dated folder with fewer files is more likely left over from a failed job. */
 export const FEWEST_FILES = 6;
-/** Of the files near the top, the largest are opened to see whether they are backups. */
+/** Number of large files near the top level that are sniffed to see whether they are backups. */
 const MOST_SNIFFED = 20;
 export const JOB_FILES = new RegExp(`${anyEnding('job')}$|SUMS$`, 'iu');
 
 type Item = PlacedFile & { folder?: unknown };
 
 /**
- * On this laptop only.
- * @param at what was named: such a folder, the folder above them, or a pattern @param items what lies there
+ * Local paths only.
+ * @param at the requested path: a dated folder, its parent, or a pattern
+ * @param items the listing of `at`
  */
 export function findDatedFolders(at: string, items: readonly Item[]): PlacedFile[] {
   const named = isPattern(at) && !existsSync(at) ? globSync(at).map((path) => toSlashes(path)) : [at, ...foldersIn(at)];
@@ -37,7 +41,7 @@ export function findDatedFolders(at: string, items: readonly Item[]): PlacedFile
     const copies = series
       .map((path) => ({ at: path, mtimeMs: timeOfFolder(path) }))
       .toSorted((a, b) => b.mtimeMs - a.mtimeMs);
-    // A copy that has lost its files is still one of its series.
+    // An empty folder still belongs to its series.
     const all = series.includes(at)
       ? foldersIn(posix.dirname(at)).filter((path) => seriesOf(path) === seriesOf(at))
       : series;
@@ -51,7 +55,11 @@ export function findDatedFolders(at: string, items: readonly Item[]): PlacedFile
   });
 }
 
-/** For a check that names this kind: the folders that its address means, or the copies in it. @param isOneCopy not those in it */
+/**
+ * For a check with the `folder` engine: returns the dated subfolders of the address, or else the folders that it
+ * matches.
+ * @param isOneCopy do not look for dated subfolders
+ */
 export function findFoldersOfCheck(at: string, isOneCopy: boolean): PlacedFile[] {
   const copies = isOneCopy || isDated(posix.basename(at)) ? [] : foldersIn(at);
   const named = isPattern(at) && !existsSync(at) ? globSync(at).map((path) => toSlashes(path)) : [at];
@@ -60,7 +68,7 @@ export function findFoldersOfCheck(at: string, isOneCopy: boolean): PlacedFile[]
     .map((path) => ({ at: path, ...measureFolder(path) }));
 }
 
-/** Plain files are left out by the listing, because a look at each of 10,000 copies takes long. */
+/** Filters out files by directory entry type, because calling stat on 10,000 backups is slow. */
 const foldersIn = (folder: string): string[] =>
   (attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [])
     .filter((entry) => !entry.isFile() && !entry.name.startsWith('.'))
@@ -74,7 +82,7 @@ const bytesOf = (files: readonly Pick<FoundFile, 'size'>[]): number => files.red
 
 const isBackup = (item: Item): boolean => item.folder !== undefined || hasBackupName(item.at);
 
-/** Any backup in the two top levels, or more backups than other files. */
+/** Returns true if there is a backup in the top two levels, or if backups outnumber other files. */
 function holdsBackups(folder: string, items: readonly Item[]): boolean {
   if (items.some((item) => item.folder !== undefined && folder.startsWith(`${item.at}/`))) return true;
   const inside = below(folder, items).filter(({ at }) => !JOB_FILES.test(at));
@@ -86,14 +94,16 @@ function holdsBackups(folder: string, items: readonly Item[]): boolean {
 }
 
 /**
- * A dump with the application's folders beside it: the night's folder is the backup, and the dump is its part.
- * @param folders the newest first. If it lacks a dump that the others have, the dumps stay backups, so that this is noticed
+ * Detects a dump stored next to the application's folders. The dated folder is then the backup, and the dump is a part
+ * of it.
+ * @param folders latest first. If the latest lacks a dump that the others have, the dumps remain separate backups, so
+ * that the gap is reported
  */
 function areWholeSystems(folders: readonly string[], named: string, items: readonly Item[]): boolean {
   if (items.some((item) => item.folder !== undefined && folders.some((one) => `${one}/`.startsWith(`${item.at}/`))))
     return false;
   const nights = folders.map((folder) => {
-    // Where one night is named, the others were not listed.
+    // If a single dated folder was requested, its siblings have not been listed yet.
     const all = folders.includes(named) && folder !== named ? listNight(folder) : below(folder, items);
     const inside = all
       .filter(({ at }) => !JOB_FILES.test(at))
@@ -115,7 +125,7 @@ function listNight(folder: string): Item[] {
   );
 }
 
-/** Office documents are zip files, and logs are compressed with gzip, so the compression alone says nothing. */
+/** Compression alone does not indicate a backup: Office documents are zip files, and logs are gzipped. */
 export function beginsAsBackup({ at }: Item): boolean {
   const outer = readHead(at);
   if (outer === null || detectCompression(outer) === 'zip') return false;

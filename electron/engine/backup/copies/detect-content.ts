@@ -1,4 +1,4 @@
-/** What kind of backup a file is, by its first bytes below any compression. */
+/** Detects the backup format of a file from its first decompressed bytes. */
 import type { BackupEngine } from '../../../contract/check.ts';
 import { ByteSource } from '../layers/byte-source.ts';
 import { openContent } from '../layers/open-content.ts';
@@ -20,15 +20,15 @@ const HEAD_BYTES = 64 * 1024;
 
 export interface DetectedContent {
   engine: BackupEngine | null;
-  /** "PostgreSQL 16 dump" */
+  /** For example "PostgreSQL 16 dump". */
   title: string;
   version: string | null;
   layers: string[];
-  /** By the clock of the machine that made it. */
+  /** Creation time according to the source machine's clock. */
   madeMs?: number | undefined;
-  /** Why it is certainly no usable backup. */
+  /** Set if the file is definitely not a usable backup. */
   fault?: FoundFault | undefined;
-  /** For a backup that is known, but not read. */
+  /** Advice for a format that is recognised but not supported. */
   advice?: string;
   isDatabase?: boolean;
   needs?: 'passphrase' | 'key';
@@ -41,7 +41,10 @@ export const UNKNOWN_CONTENT: DetectedContent = {
   layers: [],
 };
 
-/** A zip around one dump is its compression. Any other zip is an archive of files, whose parts are found after its restore. */
+/**
+ * A zip with a single dump is treated as compression. Any other zip is a file archive, whose parts are found after
+ * extraction.
+ */
 export async function detectContent(path: string, context: BackupContext): Promise<DetectedContent> {
   if (detectCompression(firstBytes(path)) === 'zip' && (await wrapsOneFile(path))) {
     const inside = await detectByHead(path, context, false).catch((thrown: unknown) => {
@@ -57,7 +60,7 @@ async function withPassword(found: DetectedContent, path: string, context: Backu
   const format = found.engine === null ? null : FORMATS[found.engine];
   if (format === null || 'repository' in format || found.layers.length > 0) return found;
   const fault = await format.tryPassword?.(path, context).catch((thrown: unknown) => {
-    // The proof meets the same lack, and records it.
+    // The restore test will hit the same error and record it.
     if (thrown instanceof InconclusiveError) return null;
     throw thrown;
   });
@@ -107,7 +110,7 @@ export function unopenedContent({ title, advice, isDatabase }: UnopenedKind): De
   return { ...UNKNOWN_CONTENT, title, advice, isDatabase };
 }
 
-/** @param text the server's version as the backup states it, or nothing */
+/** @param text server version as stated in the backup, or an empty string */
 export function backupTitle(engine: BackupEngine, text = ''): string {
   const [major = '', series = ''] = [/^(?:\d\.\d+|\d+)/u, /^\d+\.\d+/u].map((part) => part.exec(text)?.[0]);
   return FORMATS[engine].title({ text, major, series }).replace('  ', ' ').trim();

@@ -1,4 +1,4 @@
-/** What a file holds in place of the backup that was expected, recognised by its first bytes. */
+/** Identifies what a file contains when it is not the expected backup, based on its first bytes. */
 import type { BackupEngine } from '../../../contract/check.ts';
 import { nonEmptyLines } from '../../base/files/characters.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -8,16 +8,16 @@ import { openContent } from '../layers/open-content.ts';
 import { faultDamaged, faultEmpty, faultQuotingFile, type FoundFault } from '../core/fault.ts';
 
 const HEAD_BYTES = 4096;
-/** Of a message, as much as a summary can take. */
+/** Maximum length of a message that is quoted in a summary. */
 const MESSAGE = 200;
 
 interface Kind {
-  mark: RegExp; // on the head, as latin1
+  mark: RegExp; // Matched against the first bytes, decoded as latin1.
   name: string;
   engines: readonly BackupEngine[];
 }
 
-/** Any of them reads every format of pg_dump. */
+/** Each of these engines reads every pg_dump format. */
 const OF_POSTGRES = ['postgres-custom', 'postgres-plain', 'postgres-dumpall'] as const;
 const KINDS: readonly Kind[] = [
   { mark: /^PGDMP/u, name: 'a dump of pg_dump in the custom format', engines: OF_POSTGRES },
@@ -45,7 +45,7 @@ const SEALS: readonly [RegExp, string][] = [
   ],
 ];
 
-/** Null when nothing can be said, as of a backup of the right kind. */
+/** Returns null if the file has the expected format or cannot be identified. */
 export async function detectOtherContent(
   path: string,
   engine: BackupEngine,
@@ -85,7 +85,7 @@ export async function detectOtherContent(
     : faultQuotingFile('the file contains a message instead of a backup:', message.slice(0, MESSAGE));
 }
 
-/** Null when it cannot be opened so far: that was said already. */
+/** Returns null if the file cannot be opened. That error has already been reported. */
 async function headOf(
   path: string,
   context: BackupContext,
@@ -102,13 +102,13 @@ async function headOf(
   }
 }
 
-/** As `tar -czvf - … > FILE 2>&1` writes it. */
+/** Detects the output of `tar -czvf - … > FILE 2>&1`. */
 function isTextBeforeGzip(path: string, head: string): boolean {
   const at = head.indexOf('\n\x1f\x8b\x08');
   return at > 0 && /\.t?gz$/iu.test(path) && !head.slice(0, at).includes('\0');
 }
 
-/** By its mark, or by a NUL beside every letter. */
+/** Detects UTF-16 by its byte order mark, or by a NUL byte next to every character. */
 function wideText(bytes: Buffer): string | null {
   const mark = bytes.toString('hex', 0, 2);
   if (mark === 'fffe' || mark === 'feff') return 'UTF-16';
@@ -118,7 +118,7 @@ function wideText(bytes: Buffer): string | null {
   return bytes.length >= 64 && ((even === 0 && odd === 32) || (odd === 0 && even === 32)) ? 'UTF-16' : null;
 }
 
-/** A page of a web server, an error of an object store, or what a program printed when it failed. */
+/** Extracts the message from an HTML page, an object store error, or the error output of a program. */
 function messageIn(text: string, isAll: boolean): string | null {
   const clean = (words: string | undefined): string | null =>
     words

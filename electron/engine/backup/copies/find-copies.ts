@@ -1,4 +1,6 @@
-/** The one finder: from an address to the copies that lie there, for `prove`, for checks and for the night. Nothing is opened here. */
+/**
+ * Resolves an address to the backups stored there, without opening them. Shared by `prove`, checks and the nightly run.
+ */
 import { posix } from 'node:path';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { hasUnfinishedName } from '../../base/files/unfinished.ts';
@@ -12,7 +14,7 @@ import { listBesidePieces } from './split-file.ts';
 import type { BackupSpec } from '../core/spec.ts';
 
 export interface FoundCopy extends JoinedItem {
-  /** Its path below the place that was named. */
+  /** Path relative to the requested location. */
   name: string;
   madeMs: number;
 }
@@ -22,25 +24,25 @@ export interface PlacedCopy extends FoundCopy {
 }
 
 export interface FoundCopies {
-  /** The address, without a slash at its end. */
+  /** The address without a trailing slash. */
   at: string;
-  /** The folder that the names of the copies begin in. */
+  /** The folder that backup names are relative to. */
   base: string;
-  /** Whether the address is that of one copy. It stands first; the rest lies among its files and does not belong to it. */
+  /** True if the address is a single backup. It is listed first, followed by unrelated items found among its files. */
   isNamedAlone: boolean;
-  /** Newest first. */
+  /** Latest first. */
   copies: PlacedCopy[];
-  /** By their names, their writers have not finished them. Newest first. */
+  /** Files whose names mark them as incomplete, latest first. */
   unfinished: PlacedCopy[];
-  /** Checksums, logs, and folders that could not be listed. */
+  /** Checksum files, logs, and folders that could not be listed. */
   others: PlacedCopy[];
 }
 
 type Known = Pick<BackupSpec, 'engine' | 'listedAs'>;
 
 /**
- * @param spec of a backup whose kind is known. All that its address means are copies of one backup then: the files that fit a
- * pattern or lie in the folder itself, and in an object store all keys with that beginning.
+ * @param spec set if the format is known. Everything at the address then belongs to one backup series: files that match
+ * the pattern or are directly in the folder, or all keys with that prefix in an object store.
  */
 export async function findCopies(address: string, place: Place, spec?: Known): Promise<FoundCopies> {
   const engine = spec?.engine;
@@ -48,7 +50,7 @@ export async function findCopies(address: string, place: Place, spec?: Known): P
   const items = await listItems(address, at, place, spec);
   const named = items.find((item) => item.at === at && item.closed === undefined);
   const base = baseOf(at, named === undefined ? items : null);
-  // Of two that are equally new, a check on this laptop has always taken the first name.
+  // For backward compatibility, a local check breaks ties by taking the first name.
   const tie = engine !== undefined && place.isLocal ? -1 : 1;
   const all = (named === undefined || engine === undefined ? items : [named])
     .map((item) => placeCopy(item, base, place, item === named ? spec?.listedAs : undefined))
@@ -78,10 +80,10 @@ async function listItems(address: string, at: string, place: Place, spec?: Known
   const items = joinFolders(files, at, engine === undefined ? { beside } : { beside, engine, isNamed });
   if (marks === undefined) return place.isLocal ? joinDatedFolders(items, at) : items;
   const isFileNamed = files.length === 1 && files[0]?.at === at;
-  // A file such as toc.dat is taken as it was named.
+  // An explicitly requested file, such as toc.dat, is used as is.
   if (isFileNamed) return items[0]?.split === undefined ? files : items;
   if (place.isStore === true) {
-    // Such a kind has no copy that is one file, or has other data beside its folders.
+    // These formats either have no single-file backups or keep other data next to their folders.
     const isOnlyFolders = marks.within !== undefined || (marks.bytes === undefined && items.some(isFolderCopy));
     return items.filter((item) => isFolderCopy(item) || (!isOnlyFolders && (!isPattern(at) || isMeant(item, isNamed))));
   }
@@ -103,14 +105,14 @@ function joinDatedFolders(items: readonly JoinedItem[], at: string): JoinedItem[
   ];
 }
 
-/** @param items null when one copy was named */
+/** @param items null if the address is a single backup */
 function baseOf(at: string, items: readonly JoinedItem[] | null): string {
   const parent = posix.dirname(at);
   if (items === null) return seriesPattern(posix.basename(parent)) === '*' ? posix.dirname(parent) : parent;
   return items.every((item) => item.at.startsWith(`${at}/`)) ? at : posix.dirname(at.replace(/[*?[{].*$/su, '*'));
 }
 
-/** @param listedAs its name in an earlier listing of its whole series */
+/** @param listedAs the backup's name in an earlier listing of the whole series */
 export function placeCopy(item: JoinedItem, base: string, place: Place, listedAs?: string): PlacedCopy {
   const name = item.at.slice(base.length).replace(/^\//u, '');
   const format = place.isLocal && item.folder?.engine != null ? FORMATS[item.folder.engine] : null;

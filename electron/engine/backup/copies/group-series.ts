@@ -1,4 +1,4 @@
-/** Which of the copies that were found are those of one backup. */
+/** Groups the discovered backups into series. */
 import { DAY_MS } from '../../../contract/wording.ts';
 import type { Place } from '../sources/place.ts';
 import type { FoundCopies, FoundCopy } from './find-copies.ts';
@@ -15,11 +15,11 @@ import {
 export interface CopySeries {
   pattern: string;
   newest: FoundCopy;
-  /** Newest first. */
+  /** Latest first. */
   copies: FoundCopy[];
 }
 
-/** The backup with the newest copy first. */
+/** Returns the series, starting with the one that has the latest backup. */
 export async function groupSeries(
   { at, base, isNamedAlone, copies }: FoundCopies,
   place: Place,
@@ -30,9 +30,9 @@ export async function groupSeries(
   return groupByName(base !== at && isPattern(at) ? at.slice(base.length + 1) : null, base, copies);
 }
 
-/** @param given the pattern that was named, below `base` */
+/** @param given the requested pattern, relative to `base` */
 function groupByName(given: string | null, base: string, copies: readonly FoundCopy[]): CopySeries[] {
-  // who writes backup-*.sql says that backup-17.sql and backup-18.sql are copies
+  // An explicit pattern such as backup-*.sql makes backup-17.sql and backup-18.sql one series.
   const keyOf = ({ name }: FoundCopy): string =>
     given !== null && !given.startsWith('*') && !isDated(name) ? '' : seriesPattern(name);
   const groups = joinSuccessors(Map.groupBy(copies, keyOf));
@@ -47,7 +47,7 @@ function groupByName(given: string | null, base: string, copies: readonly FoundC
     .flatMap(([, all]) => (all[0] === undefined ? [] : [{ pattern: patternOf(all[0]), newest: all[0], copies: all }]));
 }
 
-/** After an upgrade, copies have another version in their names. Names that recur side by side are different backups. */
+/** Merges series whose names changed version after an upgrade. Series that overlap in time remain separate. */
 function joinSuccessors(groups: Map<string, FoundCopy[]>): Map<string, FoundCopy[]> {
   const joined = new Map(groups);
   const dayOf = (copy: FoundCopy | undefined): number => Math.floor((copy?.madeMs ?? 0) / DAY_MS);
@@ -64,7 +64,7 @@ function joinSuccessors(groups: Map<string, FoundCopy[]>): Map<string, FoundCopy
   return joined;
 }
 
-/** Only this copy is meant, but its pattern finds tomorrow's too. */
+/** The series contains only this backup, but its pattern also matches future ones. */
 async function namedAlone(newest: FoundCopy, base: string, place: Place): Promise<CopySeries> {
   if (!isDated(newest.name)) return { pattern: newest.at, newest, copies: [newest] };
   const names = (await place.neighbours(newest.at)).map((path) => path.slice(base.length + 1));

@@ -1,4 +1,4 @@
-/** Looks into the beginning of one copy, through its encryption: what it is, and what is missing to open it. */
+/** Reads and decrypts the start of a backup to identify its format and any secret that is needed to open it. */
 import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
@@ -25,16 +25,16 @@ import { SPANNED_ZIP } from '../formats/unopened-kinds.ts';
 import { InconclusiveError, unknown, type Verdict } from '../core/outcome.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
-/** More than a block of any compression that is read. */
+/** Larger than one block of any supported compression format. */
 const BEGINNING_BYTES = 6 * 1024 * 1024;
 
 export interface IdentifiedCopy extends DetectedContent {
   cipher?: KnownAnswer;
-  /** Of a file in an unknown format: a sentence on what was verified. */
+  /** For a file in an unknown format, a sentence that describes what was verified. */
   checked?: string;
 }
 
-/** @param secret the name of what opens it, if it is encrypted */
+/** @param secret name of the decryption secret, if the backup is encrypted */
 export async function identifyCopy(
   copy: FoundCopy,
   place: Place,
@@ -78,7 +78,7 @@ async function identifyFile(
 ): Promise<IdentifiedCopy> {
   if (place.isLocal && detectEncryption(copy.at) === null) return detectContent(copy.at, context);
   const found = await identifyBeginning(copy, BEGINNING_BYTES, place, context, secret);
-  // a zip and a text form can only be read as a whole
+  // Zip files and ASCII-armored files can only be read in full.
   const mayNeedAll = found.fault !== undefined && copy.size > BEGINNING_BYTES && found.isWrongKey !== true;
   return mayNeedAll ? identifyBeginning(copy, copy.size, place, context, secret) : found;
 }
@@ -111,7 +111,7 @@ function identifyBeginning(
       const inside = isEmpty
         ? faultyContent(faultEmpty('the file is empty: nothing was encrypted into it'))
         : await detectContent(to, context);
-      // with a wrong passphrase or wrong options, openssl gives noise
+      // With the wrong passphrase or options, openssl outputs garbage.
       if (program !== 'openssl' || isEmpty || inside.engine !== null || detectCompression(firstBytes(to)) !== null)
         return { ...inside, layers: [program, ...inside.layers], cipher: answer };
     }
@@ -125,7 +125,10 @@ function identifyBeginning(
   });
 }
 
-/** Of a copy whose first bytes led to no format. @param isLikeOthers the other copies of its backup have a format */
+/**
+ * Returns the verdict for a backup whose format could not be detected.
+ * @param isLikeOthers whether the other backups in its series have a known format
+ */
 export function resultOfUnopened(
   kind: IdentifiedCopy,
   copy: Pick<FoundCopy, 'at' | 'size'> & { name: string | null },

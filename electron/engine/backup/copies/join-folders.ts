@@ -1,4 +1,4 @@
-/** The files of a folder that is one backup become one item, and so do the pieces of a split file. */
+/** Merges the files of a folder-based backup, or the pieces of a split file, into a single item. */
 import { posix } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { Marks } from '../formats/format.ts';
@@ -10,7 +10,7 @@ import { type JoinedFile, joinSplitFiles } from './split-file.ts';
 import { hasBackupName } from '../names/endings.ts';
 
 export interface JoinedItem extends JoinedFile {
-  /** Of a folder that is one backup as a whole: its kind, and the files that show it. */
+  /** Set if the whole folder is one backup: its format, and the marker files that identified it. */
   folder?: { engine: BackupEngine | null; unopened?: UnopenedKind; marks: string[] };
 }
 
@@ -18,11 +18,11 @@ type JoinedFolder = JoinedItem & Required<Pick<JoinedItem, 'folder'>>;
 
 interface JoinOptions {
   isInsideBackup?: boolean;
-  /** The kind that a check names. Folders of other kinds are not joined. */
+  /** The format specified by a check. Folders in other formats are not merged. */
   engine?: BackupEngine | undefined;
-  /** Whether the address, which may be a pattern, means this very path. */
+  /** Returns true if the address, which may be a pattern, matches exactly this path. */
   isNamed?: (path: string) => boolean;
-  /** As `joinSplitFiles` takes it. */
+  /** Passed through to `joinSplitFiles`. */
   beside?: readonly PlacedFile[] | undefined;
 }
 
@@ -43,7 +43,7 @@ const rankOf = ({ engine, unopened }: FolderKind): number =>
 const marksOf = ({ engine, unopened }: FolderKind): Marks =>
   engine === null ? (unopened?.marks ?? {}) : FORMATS[engine].marks;
 
-/** @param at what was named */
+/** @param at the requested address */
 export function joinFolders(all: readonly PlacedFile[], at: string, options: JoinOptions = {}): JoinedItem[] {
   const files = joinSplitFiles(all, options.beside);
   const folders = findMarkedFolders(files, at, options);
@@ -68,7 +68,7 @@ export function joinFolders(all: readonly PlacedFile[], at: string, options: Joi
   return [...loose, ...folders.values()];
 }
 
-/** Takes out the folders whose marks are chance, and leaves the doubtful ones unopened. */
+/** Drops folders whose marker files match by coincidence, and marks uncertain matches as unopened. */
 function weighLikeness(folders: Map<string, JoinedFolder>, files: readonly PlacedFile[], at: string): void {
   for (const [root, item] of folders) {
     const { engine } = item.folder;
@@ -98,9 +98,9 @@ function findMarkedFolders(
     const { kind, mark } = kinds.find((one) => one.mark.test(file.at)) ?? {};
     if (kind === undefined || mark === undefined) continue;
     const [found, parent] = [file.at.replace(mark, ''), posix.dirname(file.at)];
-    // one database of a mongodump can be named alone
+    // The address may select a single database within a mongodump.
     const root = marksOf(kind).members !== undefined && isNamed(parent) && !isNamed(found) ? parent : found;
-    // a backup of mariabackup also has the files of a data folder, and the kind that can be opened counts
+    // A mariabackup backup also looks like a data folder. Prefer the format that can be opened.
     const before = folders.get(root);
     if (before !== undefined && rankOf(kind) > rankOf(before.folder)) folders.delete(root);
     const item = folders.get(root) ?? { at: root, size: 0, mtimeMs: 0, folder: { ...kind, marks: [] } };
@@ -110,7 +110,7 @@ function findMarkedFolders(
   return folders;
 }
 
-/** A dump that lies beside the files of a repository is a backup of its own. */
+/** A dump stored next to a repository's files is a separate backup. */
 function isMember({ at }: PlacedFile, around: JoinedFolder): boolean {
   const { members } = marksOf(around.folder);
   if (members !== undefined) return members.test(at);

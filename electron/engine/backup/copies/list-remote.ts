@@ -1,4 +1,4 @@
-/** The copies in a repository on a remote, for which only its index is fetched. */
+/** Lists the backups in a remote repository by downloading only its index. */
 import { closeSync, ftruncateSync, mkdirSync, openSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
@@ -25,7 +25,7 @@ export async function listRemoteCopies(
       await withFreeSpace(context, bytes, (guarded) =>
         new RemotePlace(spec.credentials, guarded).copyFolder(spec.at, to, [...wanted].map(nameOf)),
       );
-      // The listing leaves out names that begin with a dot, so none leads out of the folder.
+      // The listing excludes names that start with a dot, so path traversal is not possible.
       for (const { at, size } of files) if (!wanted.has(at)) writeHollowFile(join(to, nameOf(at)), size);
       return repository.copies({ ...spec, at: to }, context);
     });
@@ -34,14 +34,15 @@ export async function listRemoteCopies(
     if (thrown instanceof InconclusiveError && thrown.reason === 'unsupported') return null;
     throw thrown;
   });
-  // After `borg compact`, the list of archives may lie in any segment. Only the whole repository can show damage.
+  // After `borg compact`, the archive list can be in any segment, so a failure only indicates corruption if the full
+  // repository fails too.
   if (listed === null || ('outcome' in listed && listed.evidence.fault !== 'wrong-key')) return listWith(new Set(all));
   if ('outcome' in listed || listed.copies[0]?.size !== 0) return listed;
   const size = files.reduce((sum, file) => sum + file.size, 0);
   return { ...listed, copies: listed.copies.with(0, { ...listed.copies[0], size }) };
 }
 
-/** It has its size, and takes no room where the file system allows that. */
+/** Creates a placeholder of the given size, as a sparse file if the file system supports it. */
 function writeHollowFile(path: string, size: number): void {
   mkdirSync(dirname(path), { recursive: true });
   const file = openSync(path, 'wx', 0o600);

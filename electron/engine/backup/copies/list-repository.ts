@@ -1,4 +1,4 @@
-/** The backups in a repository and their copies, as its own program lists them. */
+/** Lists the backup series and restore points in a repository, using the repository's own tool. */
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -15,22 +15,25 @@ export interface FoundRepository {
   source: BackupSource;
   engine: BackupEngine;
   format: RepositoryFormat;
-  /** The files that showed it. */
+  /** The marker files that identified the repository. */
   marks: readonly string[];
 }
 
 export type ListedRepository = {
   known: Pick<RecognisedBackup, 'source' | 'cipher' | 'other_stanzas'>;
-  /** The check that proves its newest copy, but for the level. */
+  /** Spec for testing the latest backup. The caller sets the level. */
   spec: BackupSpec;
 } & (
   | { state: 'locked'; lack: 'passphrase' | 'key' | 'right-key' }
   | { state: 'failed'; result: Verdict }
-  /** `copies` are those of the newest backup. `stanzas` name it and the others, if there are others. */
+  /** `copies` belong to the series with the latest backup. If there are several series, `stanzas` names all of them. */
   | { state: 'listed'; copies: RepositoryCopy[]; stanzas: string[]; version: string | null }
 );
 
-/** @param secret the name of what opens it, if it is encrypted @throws InconclusiveError when this laptop is to blame */
+/**
+ * @param secret name of the decryption secret, if the repository is encrypted
+ * @throws InconclusiveError if this laptop is at fault
+ */
 export async function listRepository(
   { source, engine, format, marks }: FoundRepository,
   place: Place,
@@ -49,7 +52,7 @@ export async function listRepository(
   const listed = await withStoredCredentials(spec, { ...context, passwordSecret: secret }, (withKeys) =>
     isRemoteAddress(spec.at) ? listRemoteCopies(spec, format, withKeys) : format.repository.copies(spec, withKeys),
   ).catch((thrown: unknown) => {
-    // Some repositories show only to their program whether they are encrypted.
+    // For some repositories, only their own tool can detect encryption.
     if (thrown instanceof InconclusiveError && thrown.reason === 'secret-missing') return thrown;
     throw thrown;
   });
@@ -67,7 +70,9 @@ export async function listRepository(
   return { ...about, state: 'listed', ...splitSeries(listed.copies), version: listed.version ?? null };
 }
 
-/** Snapshots of another host or other paths are no older copies. Each series is named by the first word that only it has. */
+/**
+ * Snapshots of another host or other paths form a separate series. Each series is named after its first unique word.
+ */
 function splitSeries(listed: readonly RepositoryCopy[]): { copies: RepositoryCopy[]; stanzas: string[] } {
   const groups = [...Map.groupBy(listed, ({ series }) => series.join('\n')).values()];
   const words = groups.map(([newest]) => newest?.series ?? []);

@@ -1,4 +1,4 @@
-/** The newest copy is the newest that should be there. These are the signs in a place that a newer one is missing. */
+/** Detects signs that a backup newer than the latest one should exist but is missing. */
 import { posix } from 'node:path';
 import { DAY_MS, pluralize } from '../../../contract/wording.ts';
 import { parseTimeInName } from '../../base/files/date-in-name.ts';
@@ -13,8 +13,9 @@ import { STALE_DAYS } from '../../../contract/tried-copies.ts';
 type Copies = Omit<CopySeries, 'pattern'>;
 
 /**
- * @param unfinished the unfinished files of this backup @param others the other backups of the place that was named
- * @returns whole sentences
+ * @param unfinished incomplete files in this series
+ * @param others the other series at the requested location
+ * @returns warnings as full sentences
  */
 export async function warnOfMissingCopies(
   series: Copies,
@@ -30,15 +31,18 @@ export async function warnOfMissingCopies(
   ];
 }
 
-/** Of the newest copies, whose distances show how often the job runs. */
+/** Number of recent backups used to infer the job's interval. */
 const COPIES_OF_RHYTHM = { fewest: 3, most: 10 };
 
-/** @param copies newest first @returns a sentence if the job has missed three of its turns, and more than a week */
+/**
+ * Warns if the job has missed three intervals and more than a week has passed.
+ * @param copies latest first
+ */
 export function warnOfStoppedJob(copies: readonly { made_at: string }[], now: number): string[] {
   const times = copies.slice(0, COPIES_OF_RHYTHM.most).map(({ made_at }) => Date.parse(made_at));
   const [newest = now] = times;
   const longestGap = Math.max(...times.slice(1).map((time, index) => (times[index] ?? time) - time));
-  // Copies of one day were made by hand, or have all got the time at which they were moved.
+  // Backups that all date from one day were taken manually, or had their timestamps reset by a move.
   const hasRhythm = times.length >= COPIES_OF_RHYTHM.fewest && newest - (times.at(-1) ?? newest) > DAY_MS;
   const days = Math.floor((now - newest) / DAY_MS);
   if (!hasRhythm || days < STALE_DAYS || now - newest < 3 * longestGap) return [];
@@ -58,14 +62,14 @@ function warnOfDanglingLink({ newest }: Copies, place: Place): string[] {
   return [`The link ${forPeople(link.name)} leads to ${forPeople(link.target)}, which is not there.`];
 }
 
-/** The wall clock of the files decides, not that of the check. */
+/** File timestamps are compared with the system clock, not the check's clock. */
 function warnOfAbandonedCopy({ newest }: Copies, unfinished: readonly FoundCopy[]): string[] {
   const left = unfinished.find(({ mtimeMs }) => mtimeMs > newest.mtimeMs && Date.now() - mtimeMs > DAY_MS);
   if (left === undefined) return [];
   return [`Nothing was written to the unfinished ${forPeople(left.name)} for over a day. Look at the backup job.`];
 }
 
-/** The folder that is named after the night of a copy: one around it, or the copy itself. */
+/** Returns the dated folder of a backup, which is either an ancestor or the backup itself. */
 function nightOf(copy: FoundCopy | undefined): string | undefined {
   const folders = copy?.name.split('/').slice(0, copy.folder === undefined ? -1 : undefined) ?? [];
   const index = folders.findIndex((name) => !Number.isNaN(timeOf(name)));
@@ -78,11 +82,11 @@ async function warnOfNightsWithout({ copies }: Copies, place: Place): Promise<st
   const depth = last.split('/').length;
   const around = (await place.neighbours(last)).map((path) => path.split('/').slice(0, depth).join('/'));
   const nights = [...new Set(around)].filter((night) => seriesPattern(night) === seriesPattern(last));
-  // A weekly backup lies in only some of the folders of a nightly one.
+  // A weekly backup appears in only some of the daily folders.
   if (before !== undefined && nights.some((night) => timeOf(night) > timeOf(before) && timeOf(night) < timeOf(last)))
     return [];
   const later = nights.filter((night) => timeOf(night) > timeOf(last)).toSorted((a, b) => timeOf(b) - timeOf(a));
-  // A folder that cannot be listed shows no copy either.
+  // Treat a folder that cannot be listed as empty.
   const inLatest = later[0] === undefined ? [] : await place.list(later[0]).catch(() => []);
   const isBeingWritten = inLatest.some(({ at, mtimeMs }) => hasUnfinishedName(at) && Date.now() - mtimeMs <= DAY_MS);
   const [newest, ...more] = later.slice(isBeingWritten ? 1 : 0);
@@ -96,7 +100,7 @@ async function warnOfNightsWithout({ copies }: Copies, place: Place): Promise<st
 function warnOfOlderBackups({ newest }: Copies, others: readonly CopySeries[]): string[] {
   const [oldest] = others
     .map((other) => other.newest)
-    // The files of a repository say little about its newest snapshot.
+    // A repository's file timestamps do not reliably reflect its latest snapshot.
     .filter(({ folder }) => folder === undefined)
     .toSorted((a, b) => a.madeMs - b.madeMs);
   const days = Math.floor((newest.madeMs - (oldest?.madeMs ?? newest.madeMs)) / DAY_MS);

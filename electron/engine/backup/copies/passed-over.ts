@@ -1,4 +1,7 @@
-/** Nothing is passed over in silence: what lies in the named place and is not proven, with the reason. */
+/**
+ * Reports every file at the requested location that is not tested, with the reason, so that nothing is skipped
+ * silently.
+ */
 import { posix } from 'node:path';
 import { PassedOver } from '../../../contract/prove.ts';
 import { forPeople } from '../contents/count-tables.ts';
@@ -20,20 +23,23 @@ export function listPassedOver(files: PassedFiles): PassedOver[] {
   });
 }
 
-/** `shop-2026-10-02.sql.gz.part` is one of `shop-2026-10-01.sql.gz`. */
+/** For example, `shop-2026-10-02.sql.gz.part` is an incomplete file in the series of `shop-2026-10-01.sql.gz`. */
 export function isUnfinishedOf(file: FoundCopy, copy: FoundCopy): boolean {
   const stemOf = ({ name }: FoundCopy): string => seriesPattern(name).replace(/\.[^/]*$/u, '');
   return stemOf(file) === stemOf(copy);
 }
 
-/** A folder that may not be read could hold a newer copy. @returns whole sentences */
+/** An unreadable folder could contain a newer backup. Returns warnings as full sentences. */
 export function warnOfUnreadable(files: readonly FoundCopy[]): string[] {
   const closed = files.filter((file) => file.closed === 'unreadable');
   if (closed.length === 0) return [];
   return [`Your account may not read ${nameSome(closed)}, so a newer copy may lie there.`];
 }
 
-/** @param proven the newest copy of each backup that is proven @returns whole sentences */
+/**
+ * @param proven the latest backup of each tested series
+ * @returns warnings as full sentences
+ */
 export function warnOfUnprovenBackups(files: PassedFiles, proven: readonly FoundCopy[]): string[] {
   const { unfinished = [], unreadable = [], 'too-many': unseen = [], 'unknown-kind': odd = [] } = files;
   const suspects = [

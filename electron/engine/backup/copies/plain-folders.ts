@@ -1,4 +1,4 @@
-/** A folder of plain files without a date, such as a mirror on a NAS, is a backup too. Only folders on this laptop are found. */
+/** Treats an undated folder of plain files, such as a mirror on a NAS, as a backup. Local folders only. */
 import { posix } from 'node:path';
 import { isFolder } from '../../base/files/file-access.ts';
 import { hasUnfinishedName } from '../../base/files/unfinished.ts';
@@ -12,19 +12,22 @@ import { looksLikeBackup } from './passed-over.ts';
 import { THIS_LAPTOP } from './this-laptop.ts';
 import { measureFolder } from './folder-time.ts';
 
-/** The first bytes of this many of the largest files without a telling name are read. */
+/** Number of large files with inconclusive names whose first bytes are sniffed. */
 const MOST_SNIFFED = 20;
 const [DOCUMENT, SOURCE_FILE, ZIP] = [endsIn('document'), endsIn('source'), endsIn('zip')];
 const WRAPPED = endsIn('compression', 'encryption');
-/** Few of these alone are the notes of a job, not its data. */
+/** A few files of these types on their own are a job's notes, not its data. */
 const NOTE = /\.(?:txt|md|json|html?|xml|py)$|(?:^|\/)[A-Z]+$/u;
-/** `shop.sql.gz.locked` */
+/** Matches names such as `shop.sql.gz.locked`. */
 const RENAMED_BACKUP = new RegExp(`${ANY_BACKUP_ENDING}\\.[^/]+$`, 'iu');
 
-/** `backup`: a job made it. `packed`: a zip, a database or a script that people keep among their files. */
+/** `backup`: produced by a backup job. `packed`: a zip, database or script kept among a user's files. */
 type FileKind = 'backup' | 'packed' | 'plain' | 'job';
 
-/** Each plain folder replaces the files in it. @returns `plain`: the folders, which are also among the copies */
+/**
+ * Replaces the files in each plain folder with one entry for the folder.
+ * @returns `plain` lists these folders, which are also included in `copies`
+ */
 export function joinPlainFolders(found: FoundCopies): FoundCopies & { plain: FoundCopy[] } {
   const { at, base, isNamedAlone, copies, unfinished, others } = found;
   const files = [...copies, ...unfinished, ...others].filter(({ closed }) => closed === undefined);
@@ -52,7 +55,7 @@ function findPlainFolders(folder: string, files: readonly FoundCopy[], isNamed: 
   );
 }
 
-/** @param isNamed the user named this folder, so even a few documents are meant as a backup */
+/** @param isNamed the user requested this folder explicitly, so even a few documents count as a backup */
 function isPlain(folder: string, files: readonly FoundCopy[], isNamed: boolean): boolean {
   if (files.length < FEWEST_FILES && !isNamed) return false;
   const pathOf = ({ at }: FoundCopy): string => at.slice(folder.length + 1);
@@ -62,7 +65,7 @@ function isPlain(folder: string, files: readonly FoundCopy[], isNamed: boolean):
     packed = [],
     plain = [],
   } = Object.groupBy(files, (file) => kindOf(file, pathOf(file), isProject));
-  // Deeper in the tree, a backup without a date is a part of the folder around it.
+  // Deeper in the tree, an undated backup is treated as a part of the enclosing folder.
   const standsAlone = (file: FoundCopy): boolean =>
     pathOf(file).split('/').length <= 2 || file.folder !== undefined || isDated(pathOf(file));
   if (backup.some(standsAlone) || plain.length <= 2 * (backup.length + packed.length)) return false;
@@ -88,13 +91,16 @@ function kindOf(file: FoundCopy, path: string, isProject: boolean): FileKind {
   return isTop && !isProject && !/thumbs\.db$|\.bak$/iu.test(path) ? 'backup' : 'packed';
 }
 
-/** A backup that is compressed, unfinished, renamed by ransomware, or of a format that Blackstart does not know. */
+/** Detects a backup that is compressed, incomplete, renamed by ransomware, or in an unknown format. */
 function isLeftByJob(path: string): boolean {
   if (RENAMED_BACKUP.test(path)) return true;
   return !path.includes('/') && (isDated(path) || hasUnfinishedName(path) || WRAPPED.test(path));
 }
 
-/** Dated folders with the same file names are copies, of which only the latest counts. Albums by date have different names. */
+/**
+ * Dated folders with the same file names are a backup series, of which only the latest counts. Dated photo albums have
+ * different file names.
+ */
 function hasDatedCopies(paths: readonly string[]): boolean {
   const dated = paths.flatMap((path) => {
     const [folder, name] = [posix.dirname(path), posix.basename(path)];

@@ -1,4 +1,7 @@
-/** One backup that was cut into numbered files: by `split` (.aa, .part-00), by 7-Zip or by a file manager (.001), or by zip (.z01). */
+/**
+ * Handles backups that are split into numbered files by `split` (.aa, .part-00), 7-Zip or a file manager (.001), or zip
+ * (.z01).
+ */
 import { createReadStream, createWriteStream, rmSync, statSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -14,15 +17,15 @@ import type { Place, PlacedFile } from '../sources/place.ts';
 import { hasBackupName } from '../names/endings.ts';
 
 export interface SplitFile {
-  /** Of the whole: shop.sql.gz */
+  /** Name of the joined file, such as shop.sql.gz. */
   name: string;
-  /** In their order; the first stands for the whole. */
+  /** Pieces in order. The first one represents the whole file. */
   pieces: PlacedFile[];
   size: number;
   mtimeMs: number;
-  /** What names and sizes show. That the last piece is missing, only the content can tell. */
+  /** Fault detected from names and sizes. A missing last piece can only be detected from the content. */
   fault: FoundFault | null;
-  /** The volumes of `zip -s` do not give an archive when they are joined. */
+  /** Concatenating `zip -s` volumes does not produce a valid archive. */
   isSpannedZip?: boolean;
 }
 
@@ -31,7 +34,7 @@ export type JoinedFile = PlacedFile & { split?: SplitFile };
 interface PieceName {
   file: string;
   whole: string;
-  /** What all pieces begin with. */
+  /** Name prefix shared by all pieces. */
   prefix: string;
   counter: string;
   saysPart: boolean;
@@ -41,9 +44,9 @@ const WITH_WORD = /^(?<prefix>(?<whole>.+)[._-]part[._-]?)(?<counter>\d{1,6}|[a-
 const WITHOUT_WORD = /^(?<prefix>(?<whole>.+)[._-])(?<counter>\d{2,4}|[a-z]{2,4})$/u;
 const FIRST_COUNTER = /^(?:\d+|a+[a-z])$/u;
 const ZIP_VOLUME = /\.z\d{2,3}$/u;
-/** The pieces of one file are stored within this time. */
+/** All pieces of one file are assumed to be uploaded within this window. */
 const UPLOAD_MS = 6 * HOUR_MS;
-/** A file with such a name begins with a mark. */
+/** Extensions whose files always start with a magic number. */
 const WITH_MARK = /\.(?:gz|tgz|zst|xz|bz2|lz4|tar|zip|7z|gpg|age)$/iu;
 
 function readPieceName(file: string): PieceName | null {
@@ -54,7 +57,7 @@ function readPieceName(file: string): PieceName | null {
 
 const mayBePiece = (path: string): boolean => readPieceName(basename(path)) !== null || ZIP_VOLUME.test(path);
 
-/** Those of these paths that lie beside a first piece. shop.sql.gz alone is none. */
+/** Returns the paths that have a first piece next to them. shop.sql.gz on its own is not a piece. */
 export function possiblePieces(paths: readonly string[]): string[] {
   const named = paths.flatMap((path) => {
     const piece = readPieceName(basename(path));
@@ -67,7 +70,7 @@ export function possiblePieces(paths: readonly string[]): string[] {
   return zips.size === 0 ? pieces : [...pieces, ...paths.filter((path) => zips.has(path.replace(ZIP_VOLUME, '.zip')))];
 }
 
-/** For a place that is not this laptop: all that lies in the folders in which a split file may begin. */
+/** For remote locations, lists every folder that may contain the first piece of a split file. */
 export async function listBesidePieces(files: readonly PlacedFile[], place: Place): Promise<PlacedFile[]> {
   const mayBegin = ({ at }: PlacedFile): boolean =>
     FIRST_COUNTER.test(readPieceName(basename(at))?.counter ?? '') || /\.z01$/iu.test(at);
@@ -78,8 +81,8 @@ export async function listBesidePieces(files: readonly PlacedFile[], place: Plac
 }
 
 /**
- * The pieces of each split file become one entry, also where a pattern has found only some of them.
- * @param beside of `listBesidePieces`; without it the files are on this laptop
+ * Merges the pieces of each split file into one entry, even if a pattern matched only some of them.
+ * @param beside result of `listBesidePieces`; omit it for local files
  */
 export function joinSplitFiles(files: readonly PlacedFile[], beside?: readonly PlacedFile[]): JoinedFile[] {
   const folders = new Map<string, Map<string, SplitFile>>();
@@ -100,7 +103,10 @@ export function joinSplitFiles(files: readonly PlacedFile[], beside?: readonly P
   });
 }
 
-/** @param bytes at least so many are written, if there are so many @param place where the pieces lie, if not on this laptop */
+/**
+ * @param bytes minimum number of bytes to write, if that many are available
+ * @param place location of the pieces, if they are not local
+ */
 export function writeJoined(
   { pieces }: Pick<SplitFile, 'pieces'>,
   to: string,
@@ -128,7 +134,7 @@ export function writeJoined(
 interface Folder {
   names: readonly string[];
   file(name: string): PlacedFile | undefined;
-  /** Whether the first bytes of its files can be looked at. */
+  /** True if the first bytes of its files can be read. */
   isLocal: boolean;
 }
 
@@ -149,7 +155,7 @@ function folderElsewhere(files: readonly PlacedFile[]): Folder {
   return { names: [...byName.keys()], file: (name) => byName.get(name), isLocal: false };
 }
 
-/** @returns by the name of each piece */
+/** Returns the split files, keyed by the name of each piece. */
 function splitFilesAmong(folder: Folder): Map<string, SplitFile> {
   const names = folder.names.flatMap((file) => readPieceName(file) ?? []);
   const groups = Map.groupBy(names, ({ prefix, counter }) => `${prefix}/${isDigits(counter)}`);
@@ -161,7 +167,7 @@ function splitFilesAmong(folder: Folder): Map<string, SplitFile> {
   );
 }
 
-/** `zip -s` writes shop.z01, shop.z02 and at last shop.zip. */
+/** `zip -s` writes shop.z01, shop.z02 and finally shop.zip. */
 function findSpannedZips(folder: Folder): SplitFile[] {
   const volumes = folder.names.filter((name) => ZIP_VOLUME.test(name));
   return [...Map.groupBy(volumes, (name) => name.replace(ZIP_VOLUME, ''))].map(([stem, own]) => {
@@ -189,7 +195,7 @@ function sumUp(name: string, pieces: PlacedFile[]): Omit<SplitFile, 'fault'> {
   };
 }
 
-/** shop.sql.gz beside shop.sql.aa is no piece, unless shop.sql.gy is there too. */
+/** shop.sql.gz next to shop.sql.aa is not a piece, unless shop.sql.gy also exists. */
 function inOrder(group: readonly PieceName[]): PieceName[] {
   const sorted = group.toSorted((a, b) => a.counter.length - b.counter.length || (a.counter < b.counter ? -1 : 1));
   return sorted.filter(
@@ -208,7 +214,10 @@ function describeSplit(folder: Folder, names: readonly PieceName[]): SplitFile |
   return { ...sumUp(first.whole, pieces), fault: findGap(names, pieces, folder.isLocal) };
 }
 
-/** Without their bytes: pieces are stored together, and all have one size but the last, which is smaller. */
+/**
+ * Heuristic for files that cannot be read: pieces are uploaded together and have the same size, except for a smaller
+ * last one.
+ */
 function seemNumberedCopies({ counter }: PieceName, pieces: readonly PlacedFile[]): boolean {
   const [head, last] = [pieces[0], pieces.at(-1)];
   if (!counter.startsWith('0') || head === undefined || last === undefined) return true;
@@ -216,7 +225,7 @@ function seemNumberedCopies({ counter }: PieceName, pieces: readonly PlacedFile[
   return !isCutEvenly || pieces.some(({ mtimeMs }) => Math.abs(mtimeMs - head.mtimeMs) > UPLOAD_MS);
 }
 
-/** shop.sql.01 to shop.sql.31 may be the days of a month. Copies begin alike, and pieces do not. */
+/** shop.sql.01 to shop.sql.31 may be daily backups. Separate backups start with the same bytes, but pieces do not. */
 function areNumberedCopies({ counter }: PieceName, pieces: readonly PlacedFile[]): boolean {
   if (!counter.startsWith('0')) return true;
   if (pieces.length === 1) return counter.length < 3 || pieces.every(beginsAsBackup);
@@ -237,12 +246,12 @@ function findGap(names: readonly PieceName[], pieces: readonly PlacedFile[], isL
     const before = names[index - 1];
     if (before !== undefined && !follows(before.counter, counter)) return missing(`after ${before.file}`);
     if (before !== undefined || valueOf(counter) === 0) continue;
-    // Numbers begin with 0 or with 1.
+    // Numbering starts at 0 or 1.
     const mayBeFirst = isDigits(counter) && valueOf(counter) === 1;
     if (!mayBeFirst || (isLocal && WITH_MARK.test(whole) && head !== undefined && !beginsAsBackup(head)))
       return missing(`before ${file}`);
   }
-  // Only a round size shows that it was cut by bytes and not by lines.
+  // Only a round size indicates a split by bytes rather than by lines.
   const usual = Math.max(head?.size ?? 0, second?.size ?? 0);
   const isRound = usual % 1000 === 0 || usual % 1024 === 0;
   const short = pieces.slice(0, -1).find(({ size }) => size === 0 || (isRound && size < usual * 0.99));
@@ -257,7 +266,7 @@ function valueOf(counter: string): number {
     : Buffer.from(counter).reduce((value, letter) => value * 26 + letter - 'a'.charCodeAt(0), 0);
 }
 
-/** GNU split goes on from yz to zaaa, and from 89 to 9000. */
+/** GNU split continues from yz to zaaa, and from 89 to 9000. */
 function follows(before: string, counter: string): boolean {
   return valueOf(counter) === valueOf(before) + 1 || /^(?:z*yz+ z+a+|9*89+ 9+0+)$/u.test(`${before} ${counter}`);
 }

@@ -1,4 +1,4 @@
-/** Backups in a folder of this laptop, or of a share that is mounted here. */
+/** Lists and reads backups in a local folder or on a mounted share. */
 import {
   createReadStream,
   createWriteStream,
@@ -41,10 +41,10 @@ function walk(path: string, depth: number, isForCheck: boolean): PlacedFile[] {
   if (depth === 0) return [{ at: path, size: 0, mtimeMs: 0, closed: 'too-deep' }];
   const marks = isForCheck ? [] : ENGINES.flatMap((engine) => repositoryOf(engine)?.marksIn(path) ?? []);
   const inside = readdirSync(path, { withFileTypes: true })
-    // Of a repository only its marks are listed, and the dumps that somebody has put beside its files.
+    // In a repository, list only the marker files and any dumps stored next to them.
     .filter(({ name }) => !NO_BACKUPS.test(name) && (marks.length === 0 || hasBackupName(name)))
     .filter((entry) => !entry.isSymbolicLink() || isFollowed(join(path, entry.name), path, isForCheck))
-    .flatMap(({ name }) => walkInner(`${path.replace(/(?<=^[a-z]:)\/$/iu, '')}/${name}`, depth - 1, isForCheck)); // D:/ has its slash
+    .flatMap(({ name }) => walkInner(`${path.replace(/(?<=^[a-z]:)\/$/iu, '')}/${name}`, depth - 1, isForCheck)); // D:/ already ends in a slash.
   return [...marks.flatMap((mark) => walk(mark, 1, false)), ...inside];
 }
 
@@ -52,13 +52,16 @@ function walkInner(path: string, depth: number, isForCheck: boolean): PlacedFile
   try {
     return walk(path, depth, isForCheck);
   } catch (thrown) {
-    // In a folder that may be listed and not entered, no name can even be looked at.
+    // In a folder with read but no execute permission, even stat fails for every entry.
     if (!['EACCES', 'EPERM'].includes(errorCode(thrown)) || !existsSync(path)) throw thrown;
     return [{ at: path, size: 0, mtimeMs: 0, closed: 'unreadable' }];
   }
 }
 
-/** `latest.dump` is a second name of a copy. A check takes it as a copy, since it may not reach the first name. */
+/**
+ * A link such as `latest.dump` is an alias for a backup. Checks follow it anyway, because their address may not cover
+ * the link target.
+ */
 function isFollowed(link: string, folder: string, isForCheck: boolean): boolean {
   const target = attempt(() => realpathSync(link));
   return target !== null && (isForCheck || !`${target}${sep}`.startsWith(`${realpathSync(folder)}${sep}`));

@@ -1,4 +1,4 @@
-/** From an address to its place: this laptop, an object store or a remote of rclone. */
+/** Resolves an address to its storage location: this laptop, an object store or an rclone remote. */
 import { resolve, sep } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
@@ -14,7 +14,7 @@ import { isRemoteAddress } from '../sources/remote/remote-address.ts';
 import { RemotePlace } from '../sources/remote/remote-place.ts';
 import { THIS_LAPTOP } from './this-laptop.ts';
 
-/** Absolute and with slashes. EngineError `refused` for an address that is not read. */
+/** Returns an absolute, slash-separated address. Throws EngineError `refused` for an unsupported scheme. */
 export function normalizeAddress(at: string): string {
   if (isS3Address(at)) return writeS3Address(readS3Address(at));
   if (isRemoteAddress(at)) return at.replace(/\/+$/u, '');

@@ -1,21 +1,21 @@
-/** How old something is, and how far the clocks can be trusted in saying so. */
+/** Checks an age against a limit, allowing for clock skew. */
 import { durationSeconds, addPeriod } from '../../../contract/scalars.ts';
 import { formatDuration } from '../../../contract/wording.ts';
 import { fail, unknown, type Verdict } from './outcome.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
-/** A file may be this much ahead of the clock, for coarse timestamps and small drifts. */
+/** Tolerance for timestamps in the future, to allow for coarse resolution and clock drift. */
 const AHEAD_S = 120;
 
 export type AgeJudgement = { ok: true } | { ok: false; reason: 'too-old' | 'from-the-future'; summary: string };
 
-/** Whole seconds since `mtimeMs`; negative when it lies in the future. */
+/** Returns the whole seconds since `mtimeMs`. The result is negative for a future time. */
 export function ageSeconds(mtimeMs: number, nowMs: number): number {
-  // A file's time is finer than the clock, so one that was just written can be a little ahead: that is 0, not -1 or -0.
+  // File timestamps are finer than the clock, so a new file can be slightly ahead. Return 0 for it, not -1 or -0.
   return Math.trunc((nowMs - mtimeMs) / 1000) + 0;
 }
 
-/** @param limit a duration or a period of the calendar; the limit itself is still young enough */
+/** @param limit a duration or calendar period (inclusive) */
 export function judgeAge(what: string, mtimeMs: number, nowMs: number, limit: string | undefined): AgeJudgement {
   if (limit === undefined) return { ok: true };
   const age = ageSeconds(mtimeMs, nowMs);
@@ -39,7 +39,7 @@ export function formatPeriod(period: string): string {
   return `${calendar[1] ?? ''} ${calendar[2] === 'y' ? 'y' : 'months'}`;
 }
 
-/** A date in the future may be the fault of this laptop's clock, so it is no failure. */
+/** A future date may be caused by this laptop's clock, so the outcome is unknown rather than a failure. */
 export function ageFault({ reason, summary }: AgeJudgement & { ok: false }, evidence: BackupFacts): Verdict {
   return reason === 'too-old' ? fail(summary, evidence) : unknown('clock', summary, evidence);
 }

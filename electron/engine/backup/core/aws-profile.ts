@@ -1,10 +1,10 @@
-/** How a profile of the AWS tools gets its keys: they need not stand in it. */
+/** Where an AWS profile gets its credentials. They are not necessarily stored in the profile. */
 
 export type AwsKeyOrigin = 'pair' | 'sso' | 'console' | 'process' | 'web-identity' | 'role' | 'none';
 
 type Values = ReadonlyMap<string, string>;
 
-/** In the order in which the AWS tools decide. */
+/** Follows the precedence of the AWS CLI. */
 export function awsKeyOrigin(values: Values): AwsKeyOrigin {
   const has = (...names: readonly string[]): boolean => names.every((name) => (values.get(name) ?? '') !== '');
   if (has('role_arn', 'source_profile') || has('credential_source')) return 'role';
@@ -15,7 +15,7 @@ export function awsKeyOrigin(values: Values): AwsKeyOrigin {
   return has('login_session') ? 'console' : 'none';
 }
 
-/** What to do when it gives none, as a sentence. */
+/** Returns a sentence on what to do if the profile provides no credentials. */
 export function awsLoginAdvice(origin: AwsKeyOrigin, profile: string, values: Values): string {
   switch (origin) {
     case 'sso':
@@ -36,15 +36,15 @@ export function awsLoginAdvice(origin: AwsKeyOrigin, profile: string, values: Va
   }
 }
 
-/** Of `credential_process`, without its arguments: they may hold a secret. */
+/** Returns the `credential_process` program without its arguments, which may contain a secret. */
 export function credentialProcessName(values: Values): string {
   const [, quoted, plain] = /^\s*(?:"([^"]+)"|(\S+))/u.exec(values.get('credential_process') ?? '') ?? [];
   return quoted ?? plain ?? '';
 }
 
 /**
- * Keys in lower case; null without the section. `[profile x]` and `[x]` are the same, as in the tools' two files. What stands indented below
- * `s3 =` gets the key `s3.NAME`.
+ * Returns the section's values by lowercase key, or null if the section does not exist. `[profile x]` and `[x]` are
+ * equivalent, to support both AWS config files. Entries indented under `s3 =` get the key `s3.NAME`.
  */
 export function parseIniSection(text: string, name: string): Map<string, string> | null {
   let current: Map<string, string> | null = null;

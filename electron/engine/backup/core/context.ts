@@ -1,4 +1,4 @@
-/** What reading a backup needs from this laptop: programs, secrets, temporary space and the clock. */
+/** Local resources needed to read a backup: programs, secrets, temporary space and the clock. */
 import type { Clock } from '../../base/platform/clock.ts';
 import type { Keychain } from '../../base/secrets/keychain.ts';
 import type { SecretStore, SecretHandle } from '../../base/secrets/secret.ts';
@@ -11,47 +11,50 @@ import type { ProgressTracker } from './track-progress.ts';
 
 export interface BackupContext {
   clock: Clock;
-  /** In a run: when the outage began. */
+  /** Incident start time. Only set during a run. */
   outageMs?: number;
   runTool: RunTool;
   secrets: SecretStore;
-  /** The secret that is tried on an archive with a password, and on those inside it. */
+  /** Name of the secret to try on a password-protected archive and any archives nested in it. */
   passwordSecret?: string | undefined;
   redactor: Redactor;
-  /** Absolute path of a path in the runbook, which is relative to the runbook's own folder. */
+  /** Resolves a runbook path, which is relative to the runbook's folder, to an absolute path. */
   resolve(path: string): string;
   dataDir: string;
-  /** For large temporary data; on the same disk as the data folder. */
+  /** Folder for large temporary data, on the same disk as the data folder. */
   scratchDir: string;
-  /** The result quotes neither a damaged backup nor the answer to a query, except counts and ages. */
+  /** If true, results never quote backup content or query results, except for counts and ages. */
   hidesData?: boolean | undefined;
-  /** Nobody needs the time of a restore, so files are read as a stream where their format allows it. */
+  /** If true, the restore time is not needed, so files are streamed where the format allows it. */
   streamsFiles?: boolean | undefined;
-  /** Restored files are going to stay, so they keep their modes and links, and under root their owners. */
+  /** If true, the restored files are kept, so modes and links are preserved, as are owners when running as root. */
   keepsFiles?: boolean;
-  /** Lists the files outside a git repository that may be its LFS objects. `isPart`: they are those of the backup around it. */
+  /**
+   * Lists files outside a git repository that may be its LFS objects. `isPart` is true if they belong to the enclosing
+   * backup.
+   */
   lfsStore?: { isPart: boolean; list(): Promise<readonly { name: string; size: number }[]> } | undefined;
   /** A recovered PostgreSQL data folder is copied to this path before the temporary server changes it. */
   dataFolderTo?: string | undefined;
-  /** Whole environment of a tool; its PATH already begins with the kit's toolbox. */
+  /** Complete environment for external tools. PATH already starts with the kit's toolbox. */
   env: Readonly<Record<string, string>>;
-  /** Where keys of an object store may stand (AWS_…, HOME): the engine's own environment; default `env`. */
+  /** The engine's own environment, used to look up object store credentials (AWS_…, HOME). Defaults to `env`. */
   credentialsEnv?: Readonly<Record<string, string | undefined>>;
-  /** The keyring and the credential file of this laptop. */
+  /** This laptop's keyring and credential file. */
   keychain?: Keychain | undefined;
-  /** What they hold for this probe, in the order in which they were asked. */
+  /** Credentials found in them for this probe, in lookup order. */
   stored?: readonly StoredCredentials[];
-  /** Program that runs our own child processes: Node, never Electron's executable. */
+  /** Executable for Blackstart's own child processes. Always Node, never Electron. */
   nodePath: string;
-  /** Found again in the environment of a tool that outlives us. */
+  /** Environment marker used to find orphaned tool processes. */
   marker: string;
   progress: ProgressTracker['report'];
-  /** For a caller that also shows the level and the tables. */
+  /** Set by callers that also display the current level and tables. */
   tracker?: ProgressTracker | undefined;
   signal: AbortSignal;
 }
 
-/** @param so what follows when it is missing: "the repository cannot be opened" */
+/** @param consequence what fails if the secret is missing, such as "the repository cannot be opened" */
 export function requireSecret({ secrets }: BackupContext, name: string, so: string, facts?: BackupFacts): SecretHandle {
   const secret = secrets.get(name);
   if (secret !== null) return secret;

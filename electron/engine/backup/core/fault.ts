@@ -1,4 +1,7 @@
-/** What is wrong with a backup. The code that finds a fault gives it its code; nothing reads the words afterwards. */
+/**
+ * Describes what is wrong with a backup. The fault code is assigned where the fault is detected; messages are never
+ * parsed.
+ */
 import type { BackupFault } from '../../../contract/readiness.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { fail, type Verdict } from './outcome.ts';
@@ -6,9 +9,9 @@ import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 export interface FoundFault {
   fault: BackupFault;
-  /** May be recorded anywhere: it quotes no row and nothing else of the file. */
+  /** Safe to log anywhere, because it never quotes rows or other file content. */
   detail: string;
-  /** The same with a quote from the file, for a person who may see the data. */
+  /** Variant that quotes the file, for users who are allowed to see the data. */
   detailWithData?: string;
 }
 
@@ -19,7 +22,10 @@ export const faultUnproven = (detail: string): FoundFault => ({ fault: 'unproven
 
 export const NOT_SHOWN = '… (not shown, because it may be data)';
 
-/** Damage that is best explained by a piece of the file. That may be a row, unless it is the message of a dump program. */
+/**
+ * Creates a corruption fault that quotes the file. The quote may be row data, so it is redacted unless it is a dump
+ * tool's error message.
+ */
 export function faultQuotingFile(before: string, quote: string, after = ''): FoundFault {
   const detailWithData = `${before} "${quote}"${after}`;
   return /^(?:pg_|mysql|mariadb-|mongo)dump/u.test(quote)
@@ -27,12 +33,11 @@ export function faultQuotingFile(before: string, quote: string, after = ''): Fou
     : { ...faultDamaged(`${before} ${NOT_SHOWN}${after}`), detailWithData };
 }
 
-/** The same fault, as a part of a longer sentence. */
 export function prefixFault(prefix: string, { fault, detail }: FoundFault): FoundFault {
   return { fault, detail: `${prefix}: ${detail}` };
 }
 
-/** A fault that is found deep inside a reader. */
+/** Carries a fault out of deeply nested reader code. */
 export class FaultError extends Error implements FoundFault {
   readonly fault: BackupFault;
   readonly detail: string;
@@ -44,7 +49,7 @@ export class FaultError extends Error implements FoundFault {
   }
 }
 
-/** @param name null for a part, whose name stands beside the sentence in the tree */
+/** @param name null for a part, because the tree already shows its name */
 export const describeFault = (name: string | null, detail: string): string =>
   name === null ? toSentence(detail) : `${name}: ${toSentence(detail)}`;
 

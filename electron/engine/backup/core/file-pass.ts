@@ -1,30 +1,34 @@
-/** One pass over the files of a backup, in the order in which it holds them. Each format that can be streamed gives one. */
+/** A sequential pass over the files in a backup, in storage order. Every streamable format implements it. */
 import type { BackupContext } from './context.ts';
 import type { FileOwner } from './restored-files.ts';
 
 export interface PassedEntry {
   name: string;
-  /** `link` is a further name of an earlier entry. `special` is a device or a pipe. */
+  /** `link` is a hard link to an earlier entry. `special` is a device or a pipe. */
   type: 'file' | 'link' | 'symlink' | 'folder' | 'special' | 'other';
-  /** Of a link of either kind. */
+  /** Target of a hard link or symlink. */
   target: string;
-  /** Of the restored file: of a sparse one with its holes. */
+  /** Size of the restored file, including the holes of a sparse file. */
   size: number;
-  /** Bytes in the backup; for a sparse file without its holes, but perhaps with a map of them. */
+  /** Bytes stored in the backup. For a sparse file, this excludes holes but may include the sparse map. */
   stored: number;
   mtimeMs: number;
   owner?: FileOwner;
 }
 
-/** The chunk is valid only during the call. @param at its place in the file; what no chunk covers is a hole */
+/**
+ * The chunk is only valid during the call.
+ * @param at offset in the file; ranges not covered by any chunk are holes
+ */
 export type ContentSink = (chunk: Buffer, at: number) => void;
 
-/** What it throws ends the pass. @returns null to pass over the entry's content */
+/** Returns null to skip the entry's content. Throwing aborts the pass. */
 export type EntryVisitor = (entry: PassedEntry) => ContentSink | null;
 
 /**
- * Every pass gives the same entries in the same order. The first reads and checks every byte. A further one throws at any fault.
- * @param isRepeated content that the visitor passes over need not be read again
+ * Every pass yields the same entries in the same order. The first pass reads and verifies every byte. Later passes
+ * throw on any fault.
+ * @param isRepeated if true, content that the visitor skips does not have to be read again
  */
 export type FilePass<Result = void> = (
   visit: EntryVisitor,

@@ -1,8 +1,11 @@
-/** An evenly spaced sample of each group of files. A few hundred uploads are not lost among thousands of source files. */
+/**
+ * Takes an evenly spaced sample of each file group, so that a few hundred uploads are not drowned out by thousands of
+ * source files.
+ */
 import { groupOfFile, RANSOM_NOTES, READMES } from '../names/file-groups.ts';
 
 const MOST_PER_GROUP = 128;
-/** Fewer bytes do not show whether they are random. */
+/** Smaller files are too short for an entropy test. */
 export const SMALLEST_SAMPLED = 96;
 
 export interface SampledFile {
@@ -11,10 +14,10 @@ export interface SampledFile {
 }
 
 export class FileSample<Item> {
-  /** Every `step`th file of a group is in the sample. */
+  /** Every `step`th file in a group is sampled. */
   readonly #groups = new Map<string, { seen: number; step: number; items: Item[] }>();
 
-  /** @returns the list that the file must be added to, or null if it is not sampled */
+  /** Returns the list to add the file to, or null if the file is not sampled. */
   offer(name: string, size: number): Item[] | null {
     const key = groupOfFile(name);
     if (size < (key === RANSOM_NOTES || key === READMES ? 1 : SMALLEST_SAMPLED)) return null;

@@ -1,14 +1,14 @@
-/** What the cheap checks of `file-types/` found in one file. */
+/** Result of the lightweight checks in `file-types/` for one file. */
 
 export type FileFlaw =
   'empty' | 'zeros' | 'error-message' | 'lfs-pointer' | 'wrong-signature' | 'truncated' | 'malformed';
 
 export interface FileScan {
   flaw: FileFlaw | null;
-  /** The checks that ran on its content. Null if there are none for it. */
+  /** Type of content check that ran, or null if none applies. */
   checkedAs: 'json' | 'document' | 'disk-image' | null;
-  /** The first bytes. */
+  /** First bytes of the file. */
   head: Buffer;
-  /** Other files that it cannot be used without, as it names them. */
+  /** Paths of other files that this file depends on, as written in it. */
   refersTo: string[];
 }

@@ -1,4 +1,7 @@
-/** An error during a test or a check is never a pass, and never the fault of what was examined. */
+/**
+ * Maps an exception during a test or check to an unknown outcome. It never counts as a pass, or as a fault of the item
+ * under test.
+ */
 import { dirname } from 'node:path';
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import { errorCode, errorMessage } from '../../base/platform/attempt.ts';
@@ -26,7 +29,10 @@ export function findingOf(thrown: unknown, signal: AbortSignal): Verdict {
   return unknown('fault', `Blackstart itself failed in this check: ${errorMessage(thrown)}.`);
 }
 
-/** A restore into a folder has its scratch folder inside the target, which may be on another disk than the data folder. */
+/**
+ * A restore to a folder keeps its temporary files inside the target, which may be on a different disk than the data
+ * folder.
+ */
 export function findingOfReading(thrown: unknown, { signal, dataDir, scratchDir }: BackupContext): Verdict {
   const isFull = thrown instanceof ScratchDiskFull || ['ENOSPC', 'EDQUOT'].includes(errorCode(thrown));
   if (!isFull || signal.aborted || pathBelow(dataDir, scratchDir) !== null) return findingOf(thrown, signal);

@@ -2,7 +2,7 @@ import { basename } from 'node:path';
 import { hashFile } from '../../base/files/hash-file.ts';
 import type { BackupContext } from './context.ts';
 
-/** @returns hex digest */
+/** Returns the SHA-256 digest in hex. */
 export async function hashWithProgress(path: string, context: BackupContext): Promise<string> {
   const doing = `reading ${basename(path)}`;
   const { sha256 } = await hashFile(path, {

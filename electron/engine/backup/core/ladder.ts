@@ -11,22 +11,22 @@ export const PROOF_LEVELS = ProofLevel.options;
 export const isAtLeast = (level: ProofLevel, other: ProofLevel): boolean =>
   PROOF_LEVELS.indexOf(level) >= PROOF_LEVELS.indexOf(other);
 
-/** The lower levels only read a backup. */
+/** Returns true if the level involves a restore. Lower levels only read the backup. */
 export function isRestoredLevel(level: unknown): boolean {
   return level === 'restored' || level === 'asserted' || level === 'key-proven';
 }
 
 export type LevelResult = {
-  /** What verified it: "sha256 in SHA256SUMS", "pg_restore --list". */
+  /** Verification method, such as "sha256 in SHA256SUMS" or "pg_restore --list". */
   by: string;
   detail: string;
-  /** A sentence without its full stop. The level still holds. */
+  /** A sentence without a trailing full stop. The level still passes. */
   warning?: string | undefined;
 } & ({ ok: true | null } | { ok: false; fault: BackupFault; detailWithData?: string });
 
 export type FailedLevel = LevelResult & { ok: false };
 
-/** `ms` counts from the previous level. */
+/** `ms` is the time elapsed since the previous level. */
 export type Levels = Partial<Record<ProofLevel, LevelResult & { ms: number }>>;
 
 export const levelProven = (by: string, detail: string): LevelResult => ({ ok: true, by, detail });

@@ -1,10 +1,13 @@
-/** Failures of a restore that say nothing about the backup: something is missing on this laptop. */
+/** Restore failures that are caused by something missing on this laptop, not by the backup. */
 import { InconclusiveError } from './outcome.ts';
 
 const NO_SPACE = 'The disk of this laptop is full, so the restore stopped. Free some space and check again.';
 const NO_MEMORY = 'This laptop has too little memory for the restore. Close other programs and check again.';
 
-/** GNU tar reports a short write without the reason. @param text what a program said */
+/**
+ * GNU tar reports a short write without giving the cause.
+ * @param text program output
+ */
 export const saysDiskFull = (text: string): boolean =>
   /No space left|dis[kc] quota exceeded|Insufficient free space|Wrote only \d+ of \d+ bytes/iu.test(text);
 
@@ -18,7 +21,10 @@ export const serverEnded = (why: string): InconclusiveError =>
     `The scratch server stopped in the middle of the restore: ${why}. Check again. If it happens again, close other programs first.`,
   );
 
-/** @param texts what the tool and the server said @returns null when the backup itself is to blame */
+/**
+ * @param texts output of the tool and the server
+ * @returns null if the backup itself is at fault
+ */
 export function postgresLaptopFault(...texts: readonly string[]): InconclusiveError | null {
   const text = texts.join('\n');
   if (saysDiskFull(text) || /could not extend file/iu.test(text)) return diskFull();
@@ -44,7 +50,10 @@ export function postgresLaptopFault(...texts: readonly string[]): InconclusiveEr
   return isOutOfMemory ? new InconclusiveError('no-memory', NO_MEMORY) : null;
 }
 
-/** @param texts what the client and the server said @returns null when the dump itself is to blame */
+/**
+ * @param texts output of the client and the server
+ * @returns null if the dump itself is at fault
+ */
 export function mariaDbLaptopFault(...texts: readonly string[]): InconclusiveError | null {
   const text = texts.join('\n');
   if (saysDiskFull(text) || /errno: 28\b|Disk full|The table '[^']*' is full/iu.test(text)) return diskFull();

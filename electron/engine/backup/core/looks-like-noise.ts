@@ -1,8 +1,8 @@
-/** Encrypted files look like random bytes. So do pictures and archives, but those begin with a signature. */
+/** Detects encrypted files by their entropy. Images and archives also look random, but they start with a signature. */
 
-/** file-type does not know git's objects and packs, and it recognizes a PNG or RIFF file only if its first chunk is valid too. */
+/** file-type does not detect git objects and packs, and only detects PNG or RIFF if the first chunk is also valid. */
 const MORE_SIGNATURES = /^(?:x[\x01\x5e\x9c\xda]|PACK|\x89PNG|RIFF)/u;
-/** Programs that encrypt write a head of their own. */
+/** Fraction of the first bytes to skip, because encryption tools write their own header. */
 const HEAD_SHARE = 0.25;
 
 export const isBlank = (head: Buffer): boolean => head.every((byte) => byte === 0);

@@ -1,7 +1,7 @@
-/** The fields of the tree that hold codes. Masking a short secret inside one would change the verdict. */
+/** Fields that contain codes. Redacting a short secret inside one of them would change the verdict. */
 const CODES = new Set(['state', 'outcome', 'fault', 'reason', 'level', 'wanted']);
 
-/** Returns a copy of plain data in which `change` is applied to every text. */
+/** Returns a deep copy of plain data with `change` applied to every string. */
 export function mapTexts<T>(value: T, change: (text: string) => string): T {
   const copy = structuredClone(value);
   const visit = (node: unknown): void => {

@@ -1,4 +1,4 @@
-/** The four outcomes of a test or a check. */
+/** The four outcomes of a restore test or check. */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { toSentence } from '../../../contract/wording.ts';
@@ -18,14 +18,14 @@ export const pass: VerdictOf<'pass'> = (summary: string, evidence = {}) => ({ ou
 export const warn: VerdictOf<'warn'> = (summary: string, evidence = {}) => ({ outcome: 'warn', summary, evidence });
 export const fail: VerdictOf<'fail'> = (summary: string, evidence = {}) => ({ outcome: 'fail', summary, evidence });
 
-/** @param reason a code: unreachable, tool-missing, no-space, cancelled, unsupported, … */
+/** @param reason a code such as unreachable, tool-missing, no-space, cancelled or unsupported */
 export function unknown(reason: string, summary: string, evidence?: BackupFacts): Verdict;
 export function unknown(reason: string, summary: string, evidence: Evidence): ProbeResult;
 export function unknown(reason: string, summary: string, evidence: Evidence = {}): ProbeResult {
   return { outcome: 'unknown', summary, evidence: { ...evidence, reason } };
 }
 
-/** Thrown where the outcome cannot be determined. It becomes `unknown` with this reason. */
+/** Thrown if the outcome cannot be determined. It maps to `unknown` with this reason. */
 export class InconclusiveError extends Error {
   override readonly name = 'InconclusiveError';
   readonly reason: string;
@@ -38,7 +38,7 @@ export class InconclusiveError extends Error {
   }
 }
 
-/** Causes on this laptop: its programs, network or credentials, or this version of Blackstart. */
+/** Reasons that are local to this laptop: its programs, network, credentials or Blackstart version. */
 const NOT_THE_BACKUP =
   /^(?:\w+-missing|no-\w+|not-found|unreachable|tls|clock|credentials|login|denied|server-\w+|unsupported|tool-too-old|version)$/u;
 
@@ -46,7 +46,7 @@ export function isNotTheBackupsFault(kind: string, { reason }: Evidence): boolea
   return kind === 'backup' && typeof reason === 'string' && NOT_THE_BACKUP.test(reason);
 }
 
-/** Adds a sentence that says whether the backup is to blame. */
+/** Appends a sentence that clarifies whether the backup is at fault. */
 export function withBlame(verdict: Verdict): Verdict {
   if (!isNotTheBackupsFault('backup', verdict.evidence)) return verdict;
   const meaning =

@@ -1,6 +1,6 @@
 /**
- * `openpgp`: gpg itself decrypts the whole sample in a home folder of its own; its session key alone would accept a wrong
- * passphrase, so the integrity code (MDC or AEAD) at the end of the message has to hold.
+ * Verifies an `openpgp` key by decrypting the whole sample with gpg in a temporary home folder. The session key check
+ * alone can accept a wrong passphrase, so the integrity code (MDC or AEAD) at the end of the message must also verify.
  */
 import { mkdirSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -19,18 +19,21 @@ import { type ProgramHost, runProgram } from './run-program.ts';
 const GPG_MS = 10 * 60_000;
 const BACKUP_MS = 6 * 3_600_000;
 const HEAD_BYTES = 64 * 1024;
-/** The status lines say DECRYPTION_FAILED for these too. */
+/** gpg also reports DECRYPTION_FAILED for these system errors. */
 const SYSTEM_ERROR =
   /: (No space left on device|Dis[kc] quota exceeded|File too large|Input\/output error|Read-only file system|Permission denied|No such file or directory|Too many open files|Cannot allocate memory|No agent running)\r?$/mu;
-/** Of an uncompressed message that is cut off, gpg prints the error of some earlier call. */
+/** For a truncated, uncompressed message, gpg prints a stale error from an earlier call. */
 const CUT_OFF = /problem reading source .*\r?\n.*handle plaintext failed: No such file or directory/u;
 
-/** @param secret a passphrase, or a private key without one, armored or binary @param path of the sample */
+/**
+ * @param secret a passphrase, or an unprotected private key (armored or binary)
+ * @param path the sample file
+ */
 export async function proveByGpg(secret: Uint8Array, path: string, host: ProgramHost): Promise<KeyProof> {
   return { ...toKeyProof([await tryGpg(secret, path, host)]), sample_sha256: null };
 }
 
-/** @param keep where the plain text goes, in a private folder, and the passphrase of a private key that has one */
+/** @param keep output path for the plaintext, in a private folder, and the passphrase of a protected private key */
 export async function tryGpg(
   secret: Uint8Array,
   path: string,
@@ -70,7 +73,7 @@ export async function tryGpg(
   }
 }
 
-/** Null when gpg came far enough to judge the key and the message. */
+/** Returns null if gpg got far enough to evaluate the key and the message. */
 function laptopFault({ ok, how, reason, stages, stderr }: ToolOutcome): SampleVerdict | null {
   if (ok) return null;
   if (how !== 'exited' || stages.some(({ signal }) => signal !== null))
@@ -79,9 +82,9 @@ function laptopFault({ ok, how, reason, stages, stderr }: ToolOutcome): SampleVe
   return error === undefined ? null : sampleUndecided(`gpg failed on this laptop (${error})`);
 }
 
-/** gpg leaves its agent running, which would outlive the folder. */
+/** gpg leaves its agent running, which would outlive the temporary folder. */
 async function endAgent(host: ProgramHost, home: string, cwd: string): Promise<void> {
   const gpgconf = findProgramPath('gpgconf', host.env);
-  if (gpgconf === null || host.signal?.aborted === true) return; // after an abort the whole process tree is ended anyway
+  if (gpgconf === null || host.signal?.aborted === true) return; // An abort kills the whole process tree anyway.
   await runProgram(host, { argv: [gpgconf, '--homedir', home, '--kill', 'all'], cwd, timeoutMs: 10_000 });
 }

@@ -1,4 +1,7 @@
-/** What the reader of a format records about one backup, and how it hands over the restored content. It gives no verdict. */
+/**
+ * Collects what a format reader finds out about a backup, and passes on the restored content. Verdicts are made
+ * elsewhere.
+ */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { sizeBytes } from '../../../contract/scalars.ts';
 import type { ProofLevel } from '../../../contract/vocabulary.ts';
@@ -9,24 +12,26 @@ import type { RestoredContent } from './restored.ts';
 import type { BackupSpec } from './spec.ts';
 
 export interface BackupTiming {
-  /** When the backup was made. Without a time zone it may be as late as `atLatest`. */
+  /** Creation time of the backup. If the time zone is unknown, it may be as late as `atLatest`. */
   at: number;
   atLatest: number;
-  /** The source of the time, where that is not the backup program's own catalog: "its name". */
+  /** Source of the time, such as "its name". Unset if it comes from the backup tool's catalogue. */
   by?: string;
-  /** The modification time of the file would mislead. */
+  /** True if the file's modification time is misleading. */
   isOtherThanFile?: boolean;
-  /** The times of all backups of the series, including this one. */
+  /** Creation times of all backups in the series, including this one. */
   copies: readonly number[];
-  /** With a WAL archive, the latest moment that is known to be recoverable. `isFinal` is false if later commits may exist. */
+  /**
+   * Latest point in time known to be recoverable from the WAL archive. `isFinal` is false if later commits may exist.
+   */
   recoverable?: { at: number; isFinal: boolean };
 }
 
-/** It is valid only while `ReadTask.use` runs. */
+/** Only valid while `ReadTask.use` is running. */
 export interface OpenCopy {
-  /** The backup itself, decrypted. Null for a repository. */
+  /** Path of the decrypted backup, or null for a repository. */
   path: string | null;
-  /** Null if no restore was requested, or this laptop cannot do it. */
+  /** Null if no restore was requested or this laptop cannot perform it. */
   restored: RestoredContent | null;
 }
 
@@ -34,21 +39,21 @@ export interface ReadTask {
   spec: BackupSpec;
   context: BackupContext;
   reading: Reading;
-  /** Files that `use` will read. A streamed backup writes them in its first pass. */
+  /** Files that `use` will read. A streamed backup extracts them during its first pass. */
   wantedFiles?: ReadonlySet<string | null> | undefined;
   /** Called at most once. The reader stops its server and removes its files afterwards. */
   use(copy: OpenCopy): Promise<void>;
 }
 
 export class Reading {
-  /** The subject of the summary: "shop.sql.gz", "The snapshot 2bcca5d7". */
+  /** Subject of the summary, such as "shop.sql.gz" or "The snapshot 2bcca5d7". */
   label = '';
   levels: Levels = {};
   facts: BackupFacts = {};
   timing: BackupTiming | null = null;
-  /** Sentences that follow the summary, whatever the outcome. */
+  /** Sentences appended to the summary, regardless of the outcome. */
   remarks: string[] = [];
-  /** Sentences on signs that a newer backup is missing. */
+  /** Warnings that a newer backup may be missing. */
   seriesWarnings: string[] = [];
   readonly #spec: BackupSpec;
   readonly #context: BackupContext;
@@ -64,12 +69,12 @@ export class Reading {
     Object.assign(this.facts, facts);
   }
 
-  /** For the progress display. */
+  /** Reports the current level to the progress display. */
   begin(level: ProofLevel): void {
     this.#context.tracker?.begin(level);
   }
 
-  /** @returns false if the level failed */
+  /** Records a level's result. Returns false if the level failed. */
   set(level: ProofLevel, result: LevelResult): boolean {
     const now = this.#context.clock.uptime();
     this.levels[level] = { ...withShownDetail(result, this.#context), ms: Math.round(now - this.#since) };
@@ -98,7 +103,10 @@ export class Reading {
     return firstFailed(this.levels) !== undefined;
   }
 
-  /** @param start the uptime at which the restore began @param bytes what it wrote */
+  /**
+   * @param start uptime when the restore started
+   * @param bytes number of bytes written
+   */
   noteRestoreRate(start: number, bytes: number): void {
     const took = Math.max(1, Math.round(this.#context.clock.uptime() - start));
     const { size = 0, fetch_ms: fetched = 0 } = this.facts;
@@ -113,12 +121,12 @@ export class Reading {
   }
 }
 
-/** The tree keeps a quote from the backup only if the caller may see data. */
+/** Keeps quotes from the backup only if the caller is allowed to see data. */
 export function withShownDetail(result: LevelResult, { hidesData }: Pick<BackupContext, 'hidesData'>): LevelResult {
   if (result.ok !== false) return result;
   const { by, fault, detail, detailWithData = detail } = result;
   return { ok: false, by, fault, detail: hidesData === true ? detail : detailWithData };
 }
 
-/** For a backup whose program records the exact time. */
+/** Timing for a backup whose tool records the exact time. */
 export const exactTiming = (at: number, copies: readonly number[]): BackupTiming => ({ at, atLatest: at, copies });

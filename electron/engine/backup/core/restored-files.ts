@@ -1,4 +1,4 @@
-/** The files that came back. Whoever reads them asks here, and never assumes that all of them lie on the disk. */
+/** Access to restored files. Always use this interface, because the files are not necessarily all on disk. */
 import { openSync, readdirSync, readlinkSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { listFiles, readAt, withFile } from '../../base/files/file-access.ts';
@@ -9,7 +9,7 @@ import type { FileScan } from './file-scan.ts';
 export const HEAD_BYTES = 1024;
 
 export interface RestoredFile {
-  /** Relative, with slashes. */
+  /** Slash-separated relative path. */
   name: string;
   size: number;
   mtimeMs: number;
@@ -21,25 +21,28 @@ export interface FileOwner {
   mode: number;
 }
 
-/** By the name of each file, link and folder. That of the top folder is empty. */
+/** Owners by path for every file, link and folder. The top-level folder has the empty path. */
 export type FileOwners = ReadonlyMap<string, FileOwner>;
 
 export interface RestoredFiles {
-  /** As the backup records them, whoever restored it here. It may read the backup again. */
+  /** Returns the owners recorded in the backup, regardless of who ran the restore. May read the backup again. */
   owners?(): Promise<FileOwners>;
-  /** Regular files, sorted by name; links, devices and pipes are none. */
+  /** Regular files, sorted by name. Links, devices and pipes are excluded. */
   readonly list: readonly RestoredFile[];
-  /** Symbolic links, with their targets. */
+  /** Maps each symlink to its target. */
   links(): ReadonlyMap<string, string>;
-  /** Those without a file are among them, if the backup records them. */
+  /** Includes empty folders if the backup records them. */
   folders(): Iterable<string>;
-  /** The first bytes of a file; null where they are not at hand. */
+  /** Returns the first bytes of a file, or null if they are not available. */
   head(name: string): Buffer | null;
-  /** The first bytes of a sample of each type of file. */
+  /** Returns the first bytes of a sample of files from each file type. */
   sample(): SampledFile[];
-  /** The checks that ran while the files were streamed, by file name. Absent if the files are on the disk. */
+  /** Results of the checks that ran during streaming, by file name. Absent if the files are on disk. */
   readonly scanned?: ReadonlyMap<string, FileScan>;
-  /** Makes these files lie on the disk. @returns the folder in which they have their names, the same each time */
+  /**
+   * Ensures that these files are on disk.
+   * @returns the folder that their names are relative to, which is the same for every call
+   */
   onDisk(names: readonly string[]): Promise<string>;
 }
 
@@ -85,7 +88,10 @@ function* foldersBelow(root: string, folder: string): Generator<string> {
   }
 }
 
-/** @param sorted by name @returns it with its final slash, or nothing */
+/**
+ * @param sorted files sorted by name
+ * @returns the common folder with a trailing slash, or an empty string
+ */
 export function commonFolder(sorted: readonly { name: string }[]): string {
   const [first, last] = [sorted[0]?.name ?? '', sorted.at(-1)?.name ?? ''];
   let length = 0;

@@ -1,48 +1,51 @@
-/** A backup that is restored into a temporary server or folder, and the errors of restoring and querying it. */
+/** Types for a backup restored to a temporary server or folder, and the errors from restoring and querying it. */
 import { FaultError } from './fault.ts';
 import type { RestoredFiles } from './restored-files.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 export interface ServerVersion {
   name: 'PostgreSQL' | 'MariaDB' | 'MySQL' | 'MongoDB';
-  /** "16", "10.11"; null where the backup does not say. */
+  /** For example "16" or "10.11", or null if the backup does not state it. */
   series: string | null;
 }
 
-/** One of the databases of a restored server. */
+/** A database on a restored server. */
 export interface RestoredDatabase {
   name: string;
-  /** `maintenance`: every server has it. `default`: it has the rows of a dump that name no database. */
+  /** `maintenance`: exists on every server. `default`: receives the rows of a dump that specifies no database. */
   role: 'application' | 'maintenance' | 'default';
   query: (sql: string) => Promise<string>;
 }
 
-/** How data leaves a scratch copy of a database. */
+/** Exports data from a temporary database. */
 export interface DatabaseExport {
-  /** The one that takes the queries. */
+  /** The database that queries run against. */
   database: string;
-  /** The backup creates its databases by itself, so it cannot be loaded under another name as it is. */
+  /** True if the backup creates its own databases, so it cannot be loaded under another name without changes. */
   isNamed: boolean;
-  /** What the scratch copy of this database does not have as the backup has it; null for nothing. */
+  /** Describes what the temporary database lacks compared with the backup, or returns null if it is complete. */
   findMissing?(database: string): Promise<string | null>;
-  /** As SQL that creates only what the database has, and replaces no table; of SQLite, as a database file. */
+  /**
+   * Writes SQL that creates only this database's objects and never replaces a table. For SQLite, writes a database
+   * file.
+   */
   write(file: string, database: string, table: string | null): Promise<void>;
 }
 
-/** A restored backup that takes queries. */
+/** A restored backup that can be queried. */
 export interface RestoredContent {
   /** Rows end with LF, columns are separated by TAB, and NULL is `\N`. */
   query: (sql: string) => Promise<string>;
-  /** Of a server whose databases the backup names, the largest first. */
+  /** Databases named in the backup, largest first. */
   databases?: readonly RestoredDatabase[];
   files?: RestoredFiles;
   exported?: DatabaseExport;
-  /** Why this is not a full restore. The content is still queried, but the outcome is `unknown` at best. */
+  /** Why the restore was incomplete. The content is still queried, but the outcome is `unknown` at best. */
   unproven?: {
     reason: string;
     message: string;
     facts?: BackupFacts;
-    /** This laptop could not restore some of the content, so a failed query says nothing about the backup. */
+    /** True if this laptop could not restore all of the content, so a failed query is not evidence of a bad backup. */
     isPartial?: boolean;
   };
 }
@@ -51,11 +54,14 @@ export interface RestoredBackup extends RestoredContent {
   /** Stops the server and removes all restored data. */
   stop: () => Promise<void>;
   detail: string;
-  /** A sentence without its full stop. */
+  /** A sentence without a trailing full stop. */
   warning?: string;
-  /** Sentences on the limits of the test, or on how this laptop differs from the real server. They are not a warning. */
+  /**
+   * Informational sentences on the limits of the test, or on how this laptop differs from the real server. Not a
+   * warning.
+   */
   note?: string;
-  /** Whether its temporary server is cut off from the network. Absent without a server. */
+  /** True if the temporary server has no network access. Absent if there is no server. */
   isIsolated?: boolean;
 }
 
@@ -63,10 +69,12 @@ export class RestoreFailed extends FaultError {
   override readonly name = 'RestoreFailed';
 }
 
-/** A restored copy refused a query, in the words of its server: an answer about the backup, not a fault of ours. */
+/**
+ * A query on a restored backup failed with this server message. It reflects on the backup and is not an internal error.
+ */
 export class QueryFailed extends Error {
   override readonly name = 'QueryFailed';
 }
 
-/** A query of a folder names a file that the copy does not have. The message quotes only that name. */
+/** A folder query refers to a file that is not in the backup. The message quotes only the file name. */
 export class NoSuchFile extends QueryFailed {}

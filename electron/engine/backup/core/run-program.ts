@@ -1,4 +1,4 @@
-/** Runs a program for a probe: nothing is stored, only what the judgement needs is kept in memory. */
+/** Runs a program for a probe. Output is never stored, and only what the verdict needs is kept in memory. */
 import { createHash } from 'node:crypto';
 import { nonEmptyLines } from '../../base/files/characters.ts';
 import type { Redactor } from '../../base/secrets/redactor.ts';
@@ -6,7 +6,7 @@ import { findProgramPath } from '../../base/tool/find-program.ts';
 import type { OutputSink, RunTool, ToolInput, ToolOutcome } from '../../base/tool/tool.ts';
 import { InconclusiveError } from './outcome.ts';
 
-/** The part of a probe's context that running a program needs. */
+/** The subset of a probe's context that is needed to run a program. */
 export interface ProgramHost {
   runTool: RunTool;
   env: Readonly<Record<string, string>>;
@@ -17,10 +17,10 @@ export interface ProgramHost {
 
 export interface ProgramRequest {
   argv: readonly string[];
-  /** Programs of a pipe that ends in `argv`. */
+  /** Earlier stages of a pipeline that ends in `argv`. */
   before?: readonly (readonly string[])[];
   cwd: string;
-  /** On top of the host's environment. */
+  /** Merged over the host's environment. */
   env?: Readonly<Record<string, string>>;
   stdin?: ToolInput;
   timeoutMs?: number;
@@ -28,7 +28,7 @@ export interface ProgramRequest {
   keepBytes?: number;
 }
 
-/** A tool's outcome, whatever it was; an abort of the host's signal throws its reason. */
+/** Returns the outcome even if the tool failed. Throws the abort reason if the host's signal is aborted. */
 export async function runProgram(host: ProgramHost, run: ProgramRequest): Promise<ToolOutcome> {
   host.signal?.throwIfAborted();
   const outcome = await host.runTool({
@@ -48,21 +48,27 @@ export async function runProgram(host: ProgramHost, run: ProgramRequest): Promis
   return outcome;
 }
 
-/** @returns its absolute path @throws InconclusiveError `tool-missing` */
+/**
+ * Returns the absolute path of the program.
+ * @throws InconclusiveError `tool-missing`
+ */
 export function requireProgram(name: string, { env }: ProgramHost): string {
   const path = findProgramPath(name, env);
   if (path !== null) return path;
   throw new InconclusiveError('tool-missing', `${name} was not found in the kit's toolbox or on the PATH.`);
 }
 
-/** The last words of a tool that failed, one line, short enough for a summary. */
+/** Returns a failed tool's error as a single line that is short enough for a summary. */
 export function lastErrorLine(outcome: ToolOutcome): string {
   return (
     mostTellingLine(`${outcome.stderr.text}\n${outcome.stdout.text}`) ?? (outcome.reason ?? 'no message').slice(0, 300)
   );
 }
 
-/** The line that says what went wrong, else the last one, without its full stop; null when there is none. */
+/**
+ * Returns the first line that looks like an error, or else the last line, without a trailing full stop. Returns null
+ * for empty output.
+ */
 export function mostTellingLine(text: string): string | null {
   const lines = nonEmptyLines(text);
   const telling =

@@ -1,4 +1,4 @@
-/** When copies should come and how long they should be kept: `schedule` and `keeps` of a check, judged on the copies available. */
+/** Checks the available backups against a check's `schedule` (frequency) and `keeps` (retention). */
 import type { ProbeOf } from '../../../contract/check.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import { parseSchedule } from '../../../contract/schedule.ts';
@@ -7,16 +7,19 @@ import { formatPeriod } from './age.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 type Keeps = NonNullable<ProbeOf<'backup'>['keeps']>;
-/** A copy may come late by its own run time: a quarter of the interval, at least ten minutes. */
+/** Grace period for the job's own run time: a quarter of the interval, but at least ten minutes. */
 const lateness = (interval: number): number => Math.max(600, interval / 4);
 
 export interface CopyScheduleResult {
   evidence: BackupFacts;
-  /** What the operator should know, in whole sentences about the backup; empty when schedule and keeping hold or cannot be judged. */
+  /** Warnings as full sentences. Empty if the schedule and retention are met or cannot be evaluated. */
   warnings: string[];
 }
 
-/** @param copies times of the copies available, milliseconds since 1970; fewer than two say nothing about keeping */
+/**
+ * @param copies creation times of the available backups in epoch milliseconds; retention is only checked with two or
+ * more
+ */
 export function judgeCopySchedule(
   wanted: { schedule?: string | undefined; keeps?: Keeps | undefined },
   copies: readonly number[],

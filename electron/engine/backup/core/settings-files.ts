@@ -1,25 +1,30 @@
-/** Which restored files hold an application's settings or keys. */
+/** Identifies restored files that contain an application's configuration or keys. */
 import { type RestoredFile, commonFolder } from './restored-files.ts';
 import { FOREIGN_FOLDERS } from '../names/folders.ts';
 
 const MOST_BYTES = 256 * 1024;
-/** Levels below the folder that all files have in common. */
+/** Maximum depth below the common folder. */
 const DEEPEST = 4;
 const MOST_FILES = 200;
 
 const SETTINGS =
   /(?:^|\/)(?:\.env(?:\.(?!example|sample|dist|template)[\w-]+)?|[^/]+\.env|app\.ini|airflow\.cfg|gitlab\.rb|[\w.-]*(?:config|configuration|settings|secrets?|compose)(?:\.[\w-]+)?\.(?:php|json|ya?ml|toml|ini|conf|py|xml)|[^/]+\.(?:conf|key|pem|p12|pfx|jks|keytab)|rsa_key[^/]*|id_(?:rsa|ed25519|ecdsa))$/iu;
-/** Programs bring such files of their own, and people upload them. Certificates are renewed all the time. */
+/**
+ * Ignores config files that are bundled with software or uploaded by users, and certificates, which are renewed often.
+ */
 const NOT_OURS =
   /(?:^|\/)(?:plugins|themes|apps|[^/]+\.git|tmp|letsencrypt|acme[^/]*|certs?|certificates|files)\/|(?:^|\/)(?:(?:full)?chain|cert|ca)[^/]*\.pem$/iu;
 
 const isOurs = (path: string): boolean => !FOREIGN_FOLDERS.test(path) && !NOT_OURS.test(path);
 
-/** By itself alone, so that it can be asked while an archive streams. */
+/** Depends only on the file itself, so it can be called while an archive is streaming. */
 export const mayBeSettings = ({ name, size }: Pick<RestoredFile, 'name' | 'size'>): boolean =>
   size <= MOST_BYTES && SETTINGS.test(name);
 
-/** @param list sorted by name @returns the nearest to the top first */
+/**
+ * @param list files sorted by name
+ * @returns the matching files, shallowest first
+ */
 export function findSettingsFiles(list: readonly RestoredFile[]): RestoredFile[] {
   const common = commonFolder(list);
   const depthOf = ({ name }: RestoredFile): number => name.slice(common.length).split('/').length;

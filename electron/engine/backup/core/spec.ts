@@ -1,16 +1,18 @@
-/** Which backup to open: where it is stored, what decrypts it, and how deep to test it. */
+/** Specifies a backup to open: its location, its decryption secret and the verification level. */
 import type { BackupEngine, ProbeOf } from '../../../contract/check.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
-/** It has the fields of a `backup` check, with the format resolved. */
+/** The fields of a `backup` check, with the format resolved. */
 export type BackupSpec = ProbeOf<'backup'> & {
   engine: BackupEngine;
-  /** Set if `at` is one backup that was picked from a listing: its name there. It is dated by the same name as in the listing. */
+  /**
+   * Set if `at` is a single backup selected from a listing. Its name in that listing is used to date it consistently.
+   */
   listedAs?: string | undefined;
 };
 
-/** The name of the passphrase or key that opens the backup. */
+/** Secret name of the backup's passphrase or key. */
 export const BACKUP_SECRET = 'backup_key';
 
 export function specFor(
@@ -20,7 +22,7 @@ export function specFor(
   return { kind: 'backup', engine, level: 'listed', at, endpoint, region, credentials, database, stanza };
 }
 
-/** The facts of a backup that was not even found. */
+/** Returns the evidence for a backup that was not found. */
 export function nothingProven({ at, level }: BackupSpec, path = at): BackupFacts {
   return { path, level: null, wanted: level, rungs: [] };
 }

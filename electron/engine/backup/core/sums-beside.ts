@@ -1,4 +1,4 @@
-/** What a backup says about itself is held against it: the checksums that its job has written beside it, though no check names them. */
+/** Verifies a backup against checksum files that its job wrote next to it, even if no check refers to them. */
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
@@ -12,12 +12,15 @@ import { levelFailed, levelProven, levelUnprovable, type LevelResult } from './l
 
 const ENDING = /\.(?:sha(?:1|224|256|384|512)|md5|b2)(?:sums?)?(?:\.txt)?$/iu;
 const LIST = /^(?:(?:sha\d+|md5|b2)sums?|checksums?)(?:\.(?:txt|sha\d+|md5))?$/iu;
-/** A checksum that is so much older than the file may be that of the file before. */
+/** A checksum file that is this much older than the backup may belong to the previous backup. */
 const SAME_JOB_MS = 3_600_000;
 
 export const isChecksumList = (path: string): boolean => LIST.test(basename(path));
 
-/** Its own file of checksums has its name, perhaps without some endings. A file that cannot be read says nothing. @returns null without one */
+/**
+ * A sidecar checksum file has the backup's name, possibly minus some extensions. Unreadable files are ignored.
+ * @returns null if there is no checksum
+ */
 export async function judgeSumsBeside(
   path: string,
   sha256: string,
@@ -32,7 +35,7 @@ export async function judgeSumsBeside(
     if (listed === null) continue;
     const [by, algorithm] = [`sums ${name}`, formatAlgorithm(listed)];
     if (await matchesChecksum(listed, path, { signal, known: sha256 })) {
-      // Elsewhere a list also names the copies that were deleted in their time.
+      // Outside a dated folder, a list also includes backups that retention has since deleted.
       const absent = isDated(basename(folder))
         ? entries.filter((one) => !names.includes(basename(one.name)) && one.path !== null && !existsSync(one.path))
         : [];
@@ -44,7 +47,7 @@ export async function judgeSumsBeside(
     }
     const differs = `its ${algorithm} is not the one in ${name}`;
     const isOlder = statSync(path).mtimeMs - statSync(join(folder, name)).mtimeMs > SAME_JOB_MS;
-    // A line without a name may be of the dump before it was compressed.
+    // A checksum without a file name may refer to the dump before compression.
     if (!isOlder && listed.path !== null)
       return levelFailed(by, faultDamaged(`the backup was changed or is damaged: ${differs}`));
     return {

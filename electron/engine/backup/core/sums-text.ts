@@ -1,6 +1,7 @@
 /**
- * What stands in a file of checksums: sha256sum and its siblings (text, binary, --tag), OpenSSL 1 and 3, FreeBSD, GnuPG, certutil, PowerShell's
- * Get-FileHash (table, list, CSV), a digest alone, and any of them inside a signed message.
+ * Parses checksum files from sha256sum and related tools (text, binary, --tag), OpenSSL 1 and 3, FreeBSD, GnuPG,
+ * certutil and PowerShell's Get-FileHash (table, list, CSV). Also accepts a bare digest, and any of these inside a
+ * clearsigned message.
  */
 
 export type ChecksumAlgorithm =
@@ -17,13 +18,13 @@ export type ChecksumAlgorithm =
   | 'blake2s256';
 
 export interface WrittenChecksum {
-  /** Those that it may be: a digest alone does not say, and some have the same length. */
+  /** Candidate algorithms. A bare digest is ambiguous, because some algorithms have the same length. */
   algorithms: readonly ChecksumAlgorithm[];
-  digest: string; // hex, lower case
-  name: string | null; // as written; null where the line names no file, or only the beginning of its path
+  digest: string; // Lowercase hex.
+  name: string | null; // As written, or null if the name is missing or truncated.
 }
 
-/** By what programs call them, without dashes; null for those that Blackstart cannot compute. */
+/** Keyed by the label that tools print, without dashes. Null for algorithms that Blackstart cannot compute. */
 const ALGORITHMS: Readonly<Record<string, { name: ChecksumAlgorithm; bits: number } | null>> = {
   MD5: { name: 'md5', bits: 128 },
   SHA: { name: 'sha1', bits: 160 },
@@ -65,11 +66,11 @@ const BY_LENGTH: Readonly<Record<number, readonly ChecksumAlgorithm[]>> = {
   128: ['sha512', 'blake2b512'],
 };
 
-/** In one piece, or in groups as GnuPG, `openssl dgst -c` and the certutil of Windows 7 write it. */
+/** Matches a contiguous digest, or a grouped one as written by GnuPG, `openssl dgst -c` and certutil on Windows 7. */
 const DIGEST = '[0-9a-fA-F]{32,128}|[0-9a-fA-F]{2,8}(?:[ :]{1,2}[0-9a-fA-F]{2,8})+';
 const LABEL = String.raw`[A-Za-z][A-Za-z\d/-]*`;
 
-/** Each takes a whole line; the first that fits decides. */
+/** Each pattern matches a whole line. The first match wins. */
 const FORMS: readonly RegExp[] = [
   // SHA256 (wiki.dump) = 10…   SHA2-256(wiki.dump)= 10:0a:…   (stdin)= 10…
   String.raw`(?<escaped>\\?)(?<label>${LABEL})? ?\((?<name>.*)\) ?= ?(?<digest>${DIGEST})`,
@@ -85,7 +86,7 @@ const FORMS: readonly RegExp[] = [
   String.raw`(?<name>.+?)(?::\s*|\s+=?\s*)(?<digest>${DIGEST})\s*`,
 ].map((form) => new RegExp(`^${form}$`, 'u'));
 
-/** Notes, and what PowerShell and certutil write around the checksums. */
+/** Comments, and the header and footer lines from PowerShell and certutil. */
 const FRAME = /^(?:#|;|"?Algorithm"?[\s,]+"?Hash"?[\s,]+"?Path"?\s*$|[-\s]*$|CertUtil: )/u;
 
 export interface ParsedChecksums {
@@ -93,7 +94,7 @@ export interface ParsedChecksums {
   fault: { line: number; why: string } | null;
 }
 
-/** @param file its name: a digest without a label in `B2SUMS` or `wiki.dump.b2` is BLAKE2b */
+/** @param file name of the checksum file; an unlabelled digest in `B2SUMS` or `wiki.dump.b2` is BLAKE2b */
 export function parseChecksums(text: string, file: string): ParsedChecksums {
   const sums: WrittenChecksum[] = [];
   for (const [index, line] of onOneLineEach(signedPart(text)).split('\n').entries()) {
@@ -105,7 +106,7 @@ export function parseChecksums(text: string, file: string): ParsedChecksums {
   return { sums, fault: null };
 }
 
-/** Of a message that GnuPG signed in the clear, what was signed. Line numbers stay as they are. */
+/** Extracts the signed text from a GnuPG clearsigned message, preserving line numbers. */
 function signedPart(text: string): string {
   const message = /^-----BEGIN PGP SIGNED MESSAGE-----\n(?:.+\n)*\n([^]*?)(?=^-----BEGIN PGP SIGNATURE-----$)/mu.exec(
     text,
@@ -115,29 +116,33 @@ function signedPart(text: string): string {
   return before.replace(/.+/gu, '') + message[1].replace(/^- /gmu, '');
 }
 
-/** Some programs spread a checksum over several lines. Line numbers stay as they are. */
+/** Joins checksums that span several lines, preserving line numbers. */
 function onOneLineEach(text: string): string {
   const joined = (line: string, from: string): string => line + '\n'.repeat(from.split('\n').length - 1);
   return (
     text
-      // PowerShell's list: "Algorithm : SHA256", "Hash      : 10…", "Path      : D:\wiki.dump"; what is too long goes on below, indented
+      // PowerShell list format: "Algorithm : SHA256", "Hash      : 10…", "Path      : D:\wiki.dump". Long values wrap
+      // onto indented lines.
       .replace(
         /^Algorithm *: *(\S+)\s*\nHash *: *(\S+(?:\n {8,}\S+)*)\s*\nPath *: *(.*(?:\n {8,}.*)*)/gmu,
         (all, label: string, digest: string, path: string) =>
           joined(`"${label}","${digest.replace(/\s/gu, '')}","${path.replace(/\n +/gu, '').trimEnd()}"`, all),
       )
-      // certutil, in any language: "SHA256 hash of file D:\wiki.dump:", and the digest below
+      // certutil, in any language: "SHA256 hash of file D:\wiki.dump:", with the digest on the next line.
       .replace(/^(MD5|SHA\d+)([ -].*):\n([\da-fA-F ]{32,})$/gmu, (all, label: string, about: string, digest: string) =>
         joined(`${label} (${certutilName(about)}) = ${digest.trim()}`, all),
       )
-      // GnuPG: "wiki.dump: 100A051E 175FA662", and the rest below, indented
+      // GnuPG: "wiki.dump: 100A051E 175FA662", continued on indented lines.
       .replace(/^.*[\dA-F]{2}(?:\n +[\dA-F]{2,8}(?: {1,2}[\dA-F]{2,8})*)+$/gmu, (all) =>
         joined(all.replace(/\n +/gu, ' '), all),
       )
   );
 }
 
-/** "hash of file wiki.dump": a path from where it begins, else what stands after the words of the language. */
+/**
+ * Extracts the file name from "hash of file wiki.dump": a Windows path if there is one, or else the text after the
+ * localised prefix.
+ */
 function certutilName(about: string): string {
   return (
     /(?:[a-z]:\\|\\\\|\.\\).+$/iu.exec(about)?.[0] ??
@@ -147,7 +152,7 @@ function certutilName(about: string): string {
   );
 }
 
-/** A text says why the line is no checksum that can be used. */
+/** Returns the checksum, or an error message if the line is invalid. */
 function readLine(line: string, file: string): WrittenChecksum | string {
   for (const form of FORMS) {
     const groups = form.exec(line)?.groups;
@@ -162,7 +167,7 @@ function readLine(line: string, file: string): WrittenChecksum | string {
   return 'it is not a checksum. Write it as: 64 hex digits, two spaces, file name';
 }
 
-/** Undefined when label and length do not fit together, so that the line means something else. */
+/** Returns undefined if the label and digest length do not match, in which case the line has a different format. */
 function algorithmsOf(
   label: string | undefined,
   digits: number,
@@ -177,12 +182,12 @@ function algorithmsOf(
   return known === undefined || known.bits !== digits * 4 ? undefined : [known.name];
 }
 
-/** Standard input has no name; a console that was too narrow leaves a path without its end. */
+/** Returns null for stdin, and for a path that was truncated by a narrow console. */
 function nameOf(written: string): string | null {
   return /^(?:|-|stdin)$|(?:\.\.\.|…)$/u.test(written) ? null : written;
 }
 
-/** sha256sum marks a line with a leading backslash when the name holds a line end or a backslash. */
+/** sha256sum prefixes a line with a backslash if the name contains a newline or backslash. */
 function unescape(name: string): string {
   return name.replace(/\\(n|r|\\)/gu, (_, mark: string) => (mark === 'n' ? '\n' : mark === 'r' ? '\r' : '\\'));
 }

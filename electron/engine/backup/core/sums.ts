@@ -1,4 +1,4 @@
-/** Files of checksums, whichever program wrote them; which of their lines is about a file, and whether the file holds to it. */
+/** Reads checksum files from any tool, finds the entry for a file, and verifies the file against it. */
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
@@ -10,11 +10,11 @@ import { type ChecksumAlgorithm, type WrittenChecksum, parseChecksums } from './
 import { InconclusiveError } from './outcome.ts';
 
 export interface ChecksumEntry extends Omit<WrittenChecksum, 'name'> {
-  name: string; // as written; "its file" where the line names none
-  path: string | null; // absolute; null where the line names no file
+  name: string; // As written, or "its file" if the line has no file name.
+  path: string | null; // Absolute path, or null if the line has no file name.
 }
 
-/** Algorithms with which a forger can make another file of the same checksum. They still show damage. */
+/** Algorithms with practical collision attacks. They still detect accidental corruption. */
 const WEAK: ReadonlySet<ChecksumAlgorithm> = new Set<ChecksumAlgorithm>(['md5', 'sha1']);
 const REPORT_EVERY = 200;
 const SPOKEN: Record<ChecksumAlgorithm, string> = {
@@ -31,7 +31,10 @@ const SPOKEN: Record<ChecksumAlgorithm, string> = {
   blake2s256: 'BLAKE2s',
 };
 
-/** @throws InconclusiveError `sums-unreadable` when the file is missing, is no text, has a line of another form, or no checksum at all */
+/**
+ * @throws InconclusiveError `sums-unreadable` if the file is missing, is not text, has an invalid line, or contains no
+ * checksums
+ */
 export function readChecksumFile(path: string): ChecksumEntry[] {
   let bytes: Buffer;
   try {
@@ -64,9 +67,9 @@ export function readChecksumFile(path: string): ChecksumEntry[] {
 }
 
 /**
- * The checksum that is recorded for a file, or null. A line that names no file counts when it is the only one.
- * @param sha256 of the file, where it is known: it is then also found under the name or in the folder that it had before
- * @throws InconclusiveError `sums-ambiguous` when it cannot be told which line is meant
+ * Returns the recorded checksum for a file, or null. An entry without a file name matches only if it is the sole entry.
+ * @param sha256 the file's digest, if known, so that a renamed or moved file is also found
+ * @throws InconclusiveError `sums-ambiguous` if several entries could match
  */
 export function findChecksum(entries: readonly ChecksumEntry[], path: string, sha256?: string): ChecksumEntry | null {
   const exact = strongest(entries.filter((entry) => entry.path === resolve(path)));
@@ -98,7 +101,7 @@ export function findChecksum(entries: readonly ChecksumEntry[], path: string, sh
   return null;
 }
 
-/** @param known the file's SHA-256, where it was computed already */
+/** @param known the file's SHA-256, if already computed */
 export async function matchesChecksum(
   entry: ChecksumEntry,
   path: string,
@@ -114,7 +117,10 @@ export async function matchesChecksum(
   return false;
 }
 
-/** Names each large file, and one small file in many: a report costs more than checking a small file does. */
+/**
+ * Reports every large file but only every nth small one, because a progress report costs more than checking a small
+ * file.
+ */
 export function reportChecking(
   context: Pick<BackupContext, 'progress'>,
   { name, size }: { name: string; size: number },
@@ -125,31 +131,31 @@ export function reportChecking(
     context.progress(`checking ${name}`, index, total, 'items');
 }
 
-/** "SHA-256" */
+/** Returns a display name such as "SHA-256". */
 export function formatAlgorithm({ algorithms }: ChecksumEntry): string {
   return algorithms.map((one) => SPOKEN[one]).join(' or ');
 }
 
-/** What a checksum that holds leaves open, as a sentence; null for those that nobody can forge. */
+/** Returns a warning if the checksum uses a weak algorithm, or null otherwise. */
 export function describeWeakness(entry: ChecksumEntry): string | null {
   return entry.algorithms.some((one) => WEAK.has(one))
     ? `${formatAlgorithm(entry)} shows damage, but not whether somebody changed the file on purpose: record its SHA-256 as well`
     : null;
 }
 
-/** Hex digits, in lower case, of a digest that may carry the `sha256:` prefix. */
+/** Lowercases a hex digest and strips any `sha256:` prefix. */
 export function normalizeDigest(text: string): string {
   return text.toLowerCase().replace(/^sha256:/u, '');
 }
 
-/** Blanks around a name come from copying and editing, unless a file really has them. */
+/** Trims whitespace introduced by copying or editing, unless a file with that exact name exists. */
 function withoutStrayBlanks(name: string | null, folder: string): string | null {
   return name === null || name === name.trim() || existsSync(resolve(folder, name)) ? name : name.trim();
 }
 
 /**
- * Where the named files lie now. Sums are often written in another folder, or on another machine, than where they are read: as many
- * leading folders of the names are left out, of all alike, as it takes to find one of the files.
+ * Resolves the listed names to current paths. Checksum files are often written in another folder or on another machine,
+ * so the same number of leading segments is stripped from every name until one of the files is found.
  */
 function locate(names: readonly (string | null)[], folder: string): (string | null)[] {
   const asWritten = names.map((name) => (name === null || isOfWindows(name) ? null : resolve(folder, name)));
@@ -173,7 +179,7 @@ function hasExistingPath(paths: readonly (string | null)[]): boolean {
   return paths.some((path) => path !== null && existsSync(path));
 }
 
-/** A file that is written again gets a new line below the old one. */
+/** If a file is listed more than once, the last line wins, because rewriting it appends a new line. */
 function newestOfEach(entries: readonly ChecksumEntry[]): ChecksumEntry[] {
   const key = (entry: ChecksumEntry, index: number): string =>
     entry.path === null ? `${index}` : `${entry.algorithms.join()} ${entry.path}`;
@@ -193,13 +199,16 @@ function strongest(entries: readonly ChecksumEntry[]): ChecksumEntry | null {
 const isOfWindows = (name: string): boolean =>
   /^(?:[a-z]:|\.{0,2}\\)/iu.test(name) || (name.includes('\\') && !name.includes('/'));
 
-/** Folders and name; those of Windows are split at backslashes as well, and macOS writes an é as two characters. */
+/**
+ * Splits a path into segments. Windows paths also split at backslashes, and names are NFC-normalised because macOS
+ * decomposes accents.
+ */
 function partsOf(name: string): string[] {
   const parts = name.normalize('NFC').split(isOfWindows(name) ? /[\\/]/u : /\//u);
   return parts.filter((part) => part !== '' && part !== '.' && part !== '..' && !/^[a-z]:$/iu.test(part));
 }
 
-/** How many of the last parts are the same. */
+/** Returns the number of matching trailing segments. */
 function commonEnd(one: readonly string[], other: readonly string[]): number {
   let count = 0;
   while (count < Math.min(one.length, other.length) && one.at(-1 - count) === other.at(-1 - count)) count += 1;

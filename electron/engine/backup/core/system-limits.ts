@@ -1,11 +1,14 @@
-/** What a check cannot do on macOS or Windows. It says nothing about the backup, so the result is unknown. */
+/** Platform limitations on macOS and Windows. They do not reflect on the backup, so the outcome is unknown. */
 import { EngineError } from '../../../contract/errors.ts';
 import { isStorableName } from '../../base/platform/paths.ts';
 import { InconclusiveError } from './outcome.ts';
 
 const USE_WSL = 'Run Blackstart in WSL, or on Linux, for this backup.';
 
-/** Scratch servers listen only on a private Unix socket, which Node cannot reach on Windows. Null where they work. */
+/**
+ * Temporary servers only listen on a private Unix socket, which Node cannot connect to on Windows. Returns null on
+ * other platforms.
+ */
 export function scratchServerLimit(server: string, platform: NodeJS.Platform = process.platform): EngineError | null {
   if (platform !== 'win32') return null;
   return new EngineError('not-found', `Blackstart cannot start a scratch ${server} server on Windows.`, {
@@ -14,8 +17,8 @@ export function scratchServerLimit(server: string, platform: NodeJS.Platform = p
 }
 
 /**
- * For files that were read from a backup and did not arrive in a folder. macOS and Windows take `a` and `A` for one name,
- * Windows refuses links and many names, and the tar of macOS merges `._` files. Null on Linux: there the backup is to blame.
+ * Explains why files read from a backup could not be extracted. macOS and Windows are case-insensitive, Windows rejects
+ * links and many names, and macOS tar merges `._` files. Returns null on Linux, where the backup is at fault.
  */
 export function fileSystemLimit(fault: string, platform: NodeJS.Platform = process.platform): InconclusiveError | null {
   if (platform === 'linux') return null;
@@ -25,7 +28,7 @@ export function fileSystemLimit(fault: string, platform: NodeJS.Platform = proce
   );
 }
 
-/** @throws InconclusiveError for the name of an object that no file can have here */
+/** @throws InconclusiveError if the object name is not a valid file name on this platform */
 export function requireStorableName(name: string, platform: NodeJS.Platform = process.platform): string {
   if (isStorableName(name, platform)) return name;
   throw new InconclusiveError('unsupported', `Windows cannot store a file named "${name.slice(0, 100)}". ${USE_WSL}`);

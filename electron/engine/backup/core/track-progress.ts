@@ -1,4 +1,7 @@
-/** Turns what the readers report into the progress of a proof: its level, its tables and the time left of the present stage. */
+/**
+ * Converts reader reports into restore test progress: the level, the tables, and the time remaining in the current
+ * stage.
+ */
 import type { ProofProgress } from '../../../contract/prove.ts';
 import type { ProofLevel } from '../../../contract/vocabulary.ts';
 import type { Clock } from '../../base/platform/clock.ts';
@@ -6,7 +9,7 @@ import type { Clock } from '../../base/platform/clock.ts';
 const EVERY_MS = 100;
 
 export interface ProgressTracker {
-  /** What is reported next belongs to this proof level. */
+  /** Subsequent reports belong to this verification level. */
   begin: (level: ProofLevel) => void;
   report: (doing: string, done?: number, total?: number, unit?: 'bytes' | 'items') => void;
   table(name: string, isDone: boolean, rows?: number): void;
@@ -33,7 +36,7 @@ export function trackProgress(
       done_bytes: bytes?.done ?? null,
       total_bytes: bytes?.total ?? null,
       elapsed_ms: Math.round(now - start),
-      // after the last byte indexes are built, and nothing says for how long
+      // Indexes are built after the last byte is read, and there is no estimate for that.
       left_ms:
         bytes === null || passed < 1000 || bytes.done === 0 || bytes.done >= bytes.total
           ? null
@@ -44,7 +47,7 @@ export function trackProgress(
   return {
     begin: (next) => void (level = next),
     report(said, done, total, unit) {
-      // a restore reads the file once more
+      // A restore reads the file a second time.
       const doing = stage.level === 'restored' && unit === 'bytes' ? stage.doing : said;
       if (doing !== stage.doing || done === total) sentAt = -Infinity;
       if (doing !== stage.doing) stage = { doing, level, since: clock.uptime() };

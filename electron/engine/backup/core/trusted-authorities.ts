@@ -1,13 +1,13 @@
 /**
- * The authorities that a secure connection may lead to when a check names none: Node's, the machine's, and the company's own. Node
- * alone would call a sound server bad behind a company that signs for itself; curl beside it would not.
+ * Default trusted CAs for checks that specify none: Node's bundled CAs, the system store and the company's own. With
+ * Node's CAs alone, a server that uses a private CA would fail the check even though curl accepts it.
  */
 import { tryReadText } from '../../base/files/file-access.ts';
 
-/** @param env of the tools, so that a program and the check that looks at the same server agree */
+/** @param env the environment for external tools, so that tools and checks trust the same CAs */
 export async function readTrustedAuthorities(env: Readonly<Record<string, string | undefined>>): Promise<string[]> {
   const tls = await import('node:tls');
-  // SSL_CERT_FILE and SSL_CERT_DIR are read there as OpenSSL reads them.
+  // The system store honours SSL_CERT_FILE and SSL_CERT_DIR as OpenSSL does.
   const system = tls.getCACertificates('system');
   const named = [env['NODE_EXTRA_CA_CERTS'], env['SSL_CERT_FILE']].flatMap((path) =>
     path === undefined ? [] : certificatesIn(path),
@@ -15,7 +15,7 @@ export async function readTrustedAuthorities(env: Readonly<Record<string, string
   return [...new Set([...tls.rootCertificates, ...system, ...named])];
 }
 
-/** A file that is not there adds nothing, as everywhere else. */
+/** A missing file is ignored, as other tools do. */
 function certificatesIn(path: string): string[] {
   const block = /-----BEGIN (?:TRUSTED )?CERTIFICATE-----[^-]+-----END (?:TRUSTED )?CERTIFICATE-----/gu;
   return tryReadText(path)?.match(block) ?? [];

@@ -1,19 +1,19 @@
-/** A check must not fill the disk that the record is written to: a recovery may be under way on it. */
+/** A check must not fill the disk that holds the audit log, because a recovery may be in progress. */
 import { formatBytes } from '../../../contract/wording.ts';
 import { freeBytes } from '../../base/files/file-access.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { BackupContext } from './context.ts';
 import { InconclusiveError } from './outcome.ts';
 
-/** Bytes that stay free for the journal and its outputs. */
+/** Bytes reserved for the journal and its outputs. */
 export const RESERVE = 256 * 1024 * 1024;
 const LOOK_MS = 250;
 
 export const hasRoom = ({ dataDir }: BackupContext, size: number): boolean => freeBytes(dataDir) >= size + RESERVE;
 
 /**
- * Runs `work` with a signal that also ends it when the data folder's disk runs low.
- * @param size bytes that the work needs at the very least
+ * Runs `work` with a signal that also aborts if the data folder's disk runs low on space.
+ * @param size minimum number of bytes that the work needs
  * @throws InconclusiveError `no-space` before or during the work
  */
 export async function withFreeSpace<T>(
@@ -30,7 +30,7 @@ export async function withFreeSpace<T>(
     );
   const low = new AbortController();
   const watch = setInterval(() => {
-    // a disk that was pulled out is not full: the work then fails by itself, and says so
+    // An unplugged disk is not a full disk. In that case, let the work fail with its own error.
     if ((attempt(() => freeBytes(context.dataDir)) ?? Infinity) < RESERVE) low.abort();
   }, LOOK_MS);
   try {

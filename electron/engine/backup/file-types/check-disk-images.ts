@@ -1,6 +1,7 @@
 /**
- * The length that a disk image states in its tables, and its backing file. Sources: QEMU docs/interop/qcow2.rst, VMware "Virtual
- * Disk Format 5.0", Microsoft "Virtual Hard Disk Image Format Specification", UEFI "GPT Header", ECMA-119.
+ * Checks a disk image against the length implied by its tables, and extracts its backing file. Sources: QEMU
+ * docs/interop/qcow2.rst, VMware "Virtual Disk Format 5.0", Microsoft "Virtual Hard Disk Image Format Specification",
+ * UEFI "GPT Header", ECMA-119.
  */
 import { isShorterThan, type RangeReader, type Structure, truncatedIf } from './structure.ts';
 
@@ -12,11 +13,11 @@ interface Tables {
   at: number;
   length: number;
   entryBytes: number;
-  /** @returns the offset that an entry points to, or 0 */
+  /** Returns the offset that an entry points to, or 0. */
   read(table: Buffer, at: number): number;
 }
 
-/** @returns the offsets in a table in ascending order, or null if the file ends inside it */
+/** Returns the table's offsets in ascending order, or null if the file ends inside the table. */
 function* readOffsets({ at, length, entryBytes, read }: Tables): RangeReader<number[] | null> {
   if (length === 0 || length > MOST_TABLE_BYTES) return [];
   const table = yield { at, length };
@@ -27,7 +28,7 @@ function* readOffsets({ at, length, entryBytes, read }: Tables): RangeReader<num
   return offsets.filter((offset) => offset > 0).sort((a, b) => a - b);
 }
 
-/** Follows a two-level allocation table. @returns whether it points beyond the end of the file */
+/** Walks a two-level allocation table and returns true if it points past the end of the file. */
 function* pointsBeyondEnd(first: Tables, second: Omit<Tables, 'at'>): RangeReader<boolean> {
   const tables = yield* readOffsets(first);
   if (tables === null) return true;
@@ -54,7 +55,7 @@ export function* checkQcow2(head: Buffer): RangeReader<Structure> {
     const isCompressed = ((entry >> 62n) & 1n) === 1n;
     if (isCompressed) return Number(BigInt.asUintN(70 - bits, entry)) + 1;
     const offset = hasDataFile === true || (entry & 1n) === 1n ? 0 : offsetIn(table, at);
-    // The last cluster may be written only in part.
+    // The last cluster may be only partially written.
     return offset === 0 ? 0 : offset + 1;
   };
   const isTruncated = yield* pointsBeyondEnd(
@@ -71,7 +72,7 @@ export function* checkSparseVmdk(head: Buffer): RangeReader<Structure> {
   const refersTo = parentsIn(head.toString('utf8', SECTOR));
   const sectors = (at: number): number => Number(head.readBigInt64LE(at));
   const [capacity, grain, entries] = [sectors(12), sectors(20), head.readUInt32LE(44)];
-  // Of the two copies of the tables, the redundant one comes first. A stream-optimized image may have them at its end.
+  // The redundant copy of the tables comes first. A stream-optimized image may store them at the end.
   const directory = sectors(48) > 0 ? sectors(48) : sectors(56);
   if (directory <= 0 || grain <= 0 || entries === 0) return { flaw: null, refersTo };
   const offsetIn = (table: Buffer, at: number): number => table.readUInt32LE(at) * SECTOR;
@@ -98,8 +99,8 @@ export function* checkDynamicVhd(head: Buffer, size: number | null): RangeReader
   return { ...truncatedIf(footer !== null && !footer.includes('conectix')), refersTo };
 }
 
-/** The second copy of a GPT header is in the last sector of the disk. */
-/** Administrators keep the first sectors of a disk, with `dd` or `sgdisk --backup`, to save its partition table. */
+/** The backup GPT header is in the last sector of the disk. */
+/** Files up to this size may be just a partition table, saved with `dd` or `sgdisk --backup`. */
 const LARGEST_SAVED_TABLE = 2 * 1024 * 1024;
 
 export function* checkGptDisk(head: Buffer, size: number | null): RangeReader<Structure> {

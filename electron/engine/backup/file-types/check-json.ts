@@ -1,4 +1,7 @@
-/** Checks the structure of JSON in constant memory. It accepts comments, trailing commas and JSON Lines, which `JSON.parse` rejects. */
+/**
+ * Validates JSON structure in constant memory. Unlike `JSON.parse`, it accepts comments, trailing commas and JSON
+ * Lines.
+ */
 import type { RangeReader, Structure } from './structure.ts';
 
 const CHUNK_BYTES = 64 * 1024;
@@ -14,7 +17,7 @@ class JsonScanner {
   hasValue = false;
   #state: State = 'value';
   #quote = QUOTE;
-  /** The closing brackets that are expected. */
+  /** Stack of expected closing brackets. */
   readonly #open: (number | undefined)[] = [];
 
   get isOpen(): boolean {

@@ -1,7 +1,7 @@
 import type { BackupFault } from '../../../contract/readiness.ts';
 import type { FileFlaw } from '../core/file-scan.ts';
 
-/** The fault, and how a sentence continues after one file and after several. */
+/** Fault code and singular and plural predicate for each flaw. */
 export const FLAWS: Readonly<Record<FileFlaw, { fault: BackupFault; one: string; many: string }>> = {
   empty: { fault: 'wrong-content', one: 'is empty', many: 'are empty' },
   zeros: { fault: 'damaged', one: 'begins with nothing but zeros', many: 'begin with nothing but zeros' },

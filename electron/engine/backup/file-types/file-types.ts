@@ -1,4 +1,6 @@
-/** The one table of cheap checks: what a file name claims, and what content with a given signature must look like. */
+/**
+ * Table of lightweight checks: the type that each extension implies, and the structure that each signature requires.
+ */
 import type { FileFlaw, FileScan } from '../core/file-scan.ts';
 import { isUtf8 } from 'node:buffer';
 import { isBlank } from '../core/looks-like-noise.ts';
@@ -19,15 +21,15 @@ import { COMPRESSION_ENDINGS } from '../names/endings.ts';
 
 export interface ClaimedType {
   family: 'json' | 'document' | 'text' | 'disk-image' | 'compressed';
-  /** Singular and plural. */
+  /** Display name, singular and plural. */
   called: readonly [string, string];
-  /** For a type that always starts with a signature. */
+  /** Set for types that always start with a signature. */
   hasSignature?: (head: Buffer) => boolean;
 }
 
 const startsWith = (signature: RegExp) => (head: Buffer) => signature.test(head.toString('latin1', 0, HEAD_BYTES));
 
-/** Download tools decompress a file and keep its name. */
+/** Some download tools decompress a file without renaming it. */
 const isCompressedOrText = (head: Buffer): boolean =>
   detectCompression(head) !== null || skippableFrameLength(head) > 0 || isUtf8(head.subarray(0, 64));
 
@@ -52,7 +54,10 @@ const BY_EXTENSION = new Map(TYPES.flatMap(([names, type]) => names.split(' ').m
 
 type Check = (head: Buffer, size: number | null) => RangeReader<Structure> | Structure;
 
-/** Content decides which check runs, so a PNG named .jpg is checked as a PNG. Phones append data to a JPEG, so its end is not checked. */
+/**
+ * The check is selected by content, so a PNG named .jpg is checked as a PNG. The end of a JPEG is not checked, because
+ * phones append data to it.
+ */
 const STRUCTURES: readonly (readonly [RegExp, 'document' | 'disk-image', Check])[] = [
   [/^QFI\xfb\0\0\0[\x02\x03]/u, 'disk-image', checkQcow2],
   [/^KDMV/u, 'disk-image', checkSparseVmdk],
@@ -88,12 +93,12 @@ export function* scanFile(name: string, size: number | null): RangeReader<FileSc
   }
   if (type?.family === 'json') return { ...scan, checkedAs: 'json', ...(yield* checkJson(head)) };
   if (/\.iso$/iu.test(name)) return { ...scan, checkedAs: 'disk-image', ...(yield* checkIso()) };
-  // A raw disk is sometimes named like an image in another format.
+  // Raw disks sometimes have the extension of another image format.
   const isRawDisk = text.startsWith('\x55\xaa', 510) || head.toString('hex', 1080, 1082) === '53ef';
   return type?.hasSignature?.(head) === false && !isRawDisk ? { ...scan, flaw: 'wrong-signature' } : scan;
 }
 
-/** What a failed job leaves in place of the content. */
+/** Detects placeholder content left by a failed job. */
 function findStandIn(text: string, head: Buffer, type: ClaimedType | undefined): FileFlaw | null {
   if (text.startsWith('version https://') && findLfsPointers(text).length > 0) return 'lfs-pointer';
   if (type === undefined) return null;
@@ -101,7 +106,7 @@ function findStandIn(text: string, head: Buffer, type: ClaimedType | undefined):
   if (type.family !== 'disk-image' && isBlank(head)) return 'zeros';
   const isShort = head.length < HEAD_BYTES;
   if (/^\s*(?:<\?xml[^>]*>\s*)?<Error>/u.test(text) || (isShort && isJsonError(text))) return 'error-message';
-  // Web applications export HTML tables under the names of office documents.
+  // Web applications export HTML tables with Office file extensions.
   const isPage = /^(?:\xef\xbb\xbf)?\s*(?:<\?xml[^>]*>\s*)?<(?:!doctype html|html|head|body|h1)\b/iu.test(text);
   if (isPage) return ERROR_WORDS.test(text) || !/schemas-microsoft-com|<table/iu.test(text) ? 'error-message' : null;
   const isLine = isShort && /^[\w(][ -~]*\s*$/u.test(text);
@@ -121,7 +126,7 @@ function isJsonError(text: string): boolean {
   }
 }
 
-/** MP4, MOV and HEIC are a sequence of boxes, each with its length. The walk ends with the first box of media data. */
+/** MP4, MOV and HEIC files are sequences of length-prefixed boxes. The walk stops at the first media data box. */
 function* checkBoxes(head: Buffer): RangeReader<Structure> {
   for (let at = 0, count = 0; count < 16; count += 1) {
     const box: Buffer | null = at + 16 <= head.length ? head.subarray(at, at + 16) : yield { at, length: 16 };

@@ -1,4 +1,4 @@
-/** Git LFS stores a small pointer in place of a file. Source: git-lfs, docs/spec.md. */
+/** Git LFS stores a small pointer instead of the file content. Source: git-lfs, docs/spec.md. */
 
 export const POINTER_BYTES = { least: 120, most: 400 };
 const POINTER =
@@ -16,7 +16,7 @@ export function findLfsPointers(text: string): LfsPointer[] {
   }));
 }
 
-/** git-lfs stores an object as ab/cd/abcd…, Gitea and GitLab as ab/cd/…. @returns the sizes by object id */
+/** Returns object sizes by ID. git-lfs stores objects as ab/cd/abcd…, while Gitea and GitLab use ab/cd/…. */
 export function listLfsObjects(files: readonly { name: string; size: number }[]): Map<string, number> {
   const objects = new Map<string, number>();
   for (const { name, size } of files) {

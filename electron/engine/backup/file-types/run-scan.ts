@@ -1,4 +1,4 @@
-/** Runs the checks of `file-types.ts` on a stream of chunks, on a file, or through a compression. */
+/** Runs the checks in `file-types.ts` on a stream of chunks, a plain file or a compressed file. */
 import { openSync } from 'node:fs';
 import { readAt, withFile } from '../../base/files/file-access.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -23,7 +23,7 @@ export class StreamScan {
     this.#bytes = this.#allocate();
   }
 
-  /** Chunks must come in ascending order. What none of them covers is a hole. */
+  /** Chunks must arrive in ascending order. Ranges not covered by any chunk are holes. */
   take(chunk: Buffer, at: number = this.#end): void {
     const passed = this.#end;
     this.#end = at + chunk.length;
@@ -68,7 +68,7 @@ export function scanOnDisk(path: string, name: string, size: number): FileScan {
   });
 }
 
-/** Reads to the end of the compression, and checks the content as what the name without `.gz` claims. */
+/** Decompresses the whole file and checks the content against the type implied by its name without `.gz`. */
 export function scanCompressed(
   path: string,
   name: string,

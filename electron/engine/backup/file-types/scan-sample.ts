@@ -1,10 +1,10 @@
-/** Chooses the files that are scanned, so that the cost does not grow with the number of files. */
+/** Samples the files to scan, so that the cost does not grow with the number of files. */
 import { claimedType } from './file-types.ts';
 import { POINTER_BYTES } from './lfs-pointer.ts';
 
-/** Of each family and size class, this many are scanned, and then ever fewer. */
+/** Number of files scanned per family and size class before the sampling rate starts to drop. */
 const FIRST = 200;
-/** The size of a qcow2 image without data. */
+/** Size of an empty qcow2 image. */
 const SMALLEST_IMAGE = 192 * 1024;
 export class ScanSample {
   readonly #seen = new Map<string, number>();
@@ -14,7 +14,7 @@ export class ScanSample {
     const mayBePointer = size >= POINTER_BYTES.least && size <= POINTER_BYTES.most / 2;
     const family = claimedType(name)?.family ?? (mayBePointer || size >= SMALLEST_IMAGE ? 'other' : null);
     if (family === null) return false;
-    // A few large files must not be lost among many small ones.
+    // Bucket by size, so that a few large files are not drowned out by many small ones.
     const key = `${family} ${Math.floor(Math.log2(size + 1) / 4)} ${name.endsWith('.tfstate')}`;
     const index = this.#seen.get(key) ?? 0;
     this.#seen.set(key, index + 1);

@@ -1,6 +1,6 @@
 /**
- * A structure check asks for byte ranges in ascending order, so the same code works on a stream and on a file.
- * The answer is shorter than requested at the end of the file, and null if a stream has already passed the range.
+ * A structure check requests byte ranges in ascending order, so the same code works on streams and files. It receives a
+ * short buffer at the end of the file, or null if the stream has already passed the range.
  */
 
 export interface ByteRange {
@@ -15,7 +15,10 @@ export interface Structure {
   refersTo?: string[];
 }
 
-/** @param head the first `HEAD_LENGTH` bytes @param size null while a compressed file is still being read */
+/**
+ * @param head the first `HEAD_LENGTH` bytes
+ * @param size null while a compressed file is still being read
+ */
 export type StructureCheck = (head: Buffer, size: number | null) => RangeReader<Structure>;
 
 export const HEAD_LENGTH = 4096;
@@ -26,7 +29,7 @@ export function* isShorterThan(length: number): RangeReader<boolean> {
 
 export const truncatedIf = (isTruncated: boolean): Structure => ({ flaw: isTruncated ? 'truncated' : null });
 
-/** For a format with an end marker in its last bytes. */
+/** Creates a check for a format that has an end marker in its last bytes. */
 export const endsWith = (marker: string): StructureCheck =>
   function* (head, size) {
     if (size === null) return { flaw: null };

@@ -1,4 +1,4 @@
-/** Whether a verified backup is recent enough: `rpo`, `max_age`, `schedule` and `keeps`. */
+/** Checks the age of a verified backup against `rpo`, `max_age`, `schedule` and `keeps`. */
 import { isProven } from '../../../contract/nightly.ts';
 import { formatDuration, formatUtcDateTime } from '../../../contract/wording.ts';
 import { ageSeconds, formatPeriod, judgeAge } from '../core/age.ts';
@@ -10,11 +10,11 @@ import type { BackupSpec } from '../core/spec.ts';
 
 export interface AgeDemands extends Pick<BackupSpec, 'rpo' | 'max_age' | 'schedule' | 'keeps'> {
   now: number;
-  /** Nothing is written after an incident began, so the RPO counts back from then. */
+  /** Incident start time. No data is written after that, so the RPO is measured back from it. */
   outageMs?: number | undefined;
 }
 
-/** The evidence keeps the levels that were verified. */
+/** The evidence retains the verified levels, even if the backup is too old. */
 export function withAge(verdict: Verdict, label: string, timing: BackupTiming | null, demands: AgeDemands): Verdict {
   if (timing === null || !isProven(verdict.outcome)) return verdict;
   const { rpo, max_age: maxAge, schedule, now } = demands;
@@ -32,7 +32,7 @@ export function withAge(verdict: Verdict, label: string, timing: BackupTiming | 
   return copies.warnings.length === 0 ? { ...verdict, summary, evidence } : warn(summary, evidence);
 }
 
-/** With an RPO and a WAL archive, the age is that of the last commit, never that of the base backup. */
+/** With an RPO and a WAL archive, the age is measured from the last commit, not from the base backup. */
 function findTooOld({ evidence }: Verdict, label: string, timing: BackupTiming, demands: AgeDemands): Verdict | null {
   const { rpo, max_age: maxAge, now, outageMs = now } = demands;
   const wal = rpo === undefined ? undefined : timing.recoverable;

@@ -1,4 +1,4 @@
-/** What the changes since the previous backup mean for the verdict. */
+/** Applies the changes since the previous backup to the verdict. */
 import {
   type Comparison,
   describeAlarm,
@@ -14,13 +14,13 @@ import type { NodeVerdict } from './node-verdict.ts';
 
 const FAILED_CONTENT = { level: 'asserted', ok: false, by: 'comparison', detail: RANSOMWARE.toLowerCase() };
 
-/** The level of the content must not stay green beside the alarm. */
+/** The content level must not show as passed while there is a ransomware alarm. */
 const withFailedContent = (rungs: readonly LevelRecord[]): LevelRecord[] => [
   ...rungs.filter(({ level }) => level !== FAILED_CONTENT.level),
   FAILED_CONTENT,
 ];
 
-/** @param name of the backup that was tested */
+/** @param name name of the tested backup */
 export function judgeComparison(verdict: NodeVerdict, comparison: Comparison, name: string): NodeVerdict {
   const { id, before, changes, left_out: leftOut = [] } = comparison;
   const emptied = describeLeftOut(leftOut.filter((table) => hasLostMuch(table.before, table.now)));

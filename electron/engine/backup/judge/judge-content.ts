@@ -1,4 +1,6 @@
-/** What the counts and the answers of a restored backup mean: the level `asserted`, and the sentences on what was restored. */
+/**
+ * Evaluates the counts and query results of a restored backup: sets the `asserted` level and summarises the content.
+ */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { forPeople } from '../contents/count-tables.ts';
@@ -13,11 +15,14 @@ const ANSWERS_SHOWN = 3;
 const DATABASES_SHOWN = 5;
 
 export interface JudgedCounts extends ContentCounts {
-  /** It has only the roles and databases that every server has. Such a dump belongs beside those of the databases. */
+  /** True if the dump contains only roles and system databases. Such a dump normally accompanies per-database dumps. */
   isOnlyRoles: boolean;
 }
 
-/** A runbook's check is decided by its own queries, so an empty backup does not fail it. @returns null if nothing was asked */
+/**
+ * A runbook check is decided by its own queries, so an empty backup does not fail it. Returns null if there were no
+ * queries.
+ */
 export function judgeAsserted(content: NodeContent, counts: JudgedCounts, { isCheck }: Wording): LevelResult | null {
   const { answers, cut } = content;
   if (counts.isEmpty && !counts.isOnlyRoles && isCheck !== true)
@@ -41,7 +46,7 @@ export function judgeAsserted(content: NodeContent, counts: JudgedCounts, { isCh
   return levelProven(pluralize(asked.length, 'query', 'queries'), detail);
 }
 
-/** Only the answers before the first failure count. */
+/** Only results before the first failure are included. */
 export function factsOfAnswers({ answers }: NodeContent): BackupFacts {
   if (answers.length === 0) return {};
   const failedAt = answers.findIndex(({ ok }) => !ok);
@@ -52,7 +57,7 @@ export function factsOfAnswers({ answers }: NodeContent): BackupFacts {
   return { asserted: passed.length, ...(captures.length === 0 ? {} : { captures: Object.fromEntries(captures) }) };
 }
 
-/** For a restore test: says what was restored, and which queries were left out. */
+/** Appends the content summary and any skipped queries to the verdict of a restore test. */
 export function withCounts(verdict: Verdict, counts: JudgedCounts, leftOut: string[]): Verdict {
   const { amount, isOnlyRoles, databases, roots } = counts;
   const { outcome } = verdict;

@@ -1,4 +1,4 @@
-/** `rows` and `holds`: what a backup must have, at whatever depth. */
+/** Evaluates `rows` and `holds`, which specify what a backup must contain at any nesting depth. */
 import type { ProbeOf } from '../../../contract/check.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import { countOf } from '../../../contract/wording.ts';
@@ -7,7 +7,7 @@ import { isTable, matchesPath } from '../names/selection.ts';
 
 type Demands = Pick<ProbeOf<'backup'>, 'rows' | 'only' | 'database'>;
 
-/** The paths that no level of a backup has shown so far. */
+/** Tracks required paths that have not yet been found at any level of the backup. */
 export class WantedPaths {
   #left: readonly string[];
 
@@ -15,18 +15,18 @@ export class WantedPaths {
     this.#left = paths.flatMap((path) => (path === undefined || path === '.' ? [] : [path]));
   }
 
-  /** @param above the path of the archive that holds them, with its slash */
+  /** @param above path of the enclosing archive, with a trailing slash */
   see(files: readonly { name: string }[], above = ''): void {
     this.#left = this.#left.filter((path) => !files.some(({ name }) => matchesPath(path, `${above}${name}`)));
   }
 
-  /** A sentence; null when all were seen. */
+  /** Returns a sentence that lists the missing paths, or null if all were found. */
   describeMissing(): string | null {
     return this.#left.length === 0 ? null : `It does not hold ${listSome(this.#left)}.`;
   }
 }
 
-/** @returns a sentence; null when every table has enough rows */
+/** Returns a description of the shortfall, or null if every table has enough rows. */
 export function describeFewRows(
   { rows = [], only, database = '' }: Demands,
   all: readonly CountedTable[],
@@ -42,5 +42,5 @@ export function describeFewRows(
   return sentences.length === 0 ? null : sentences.join(' ');
 }
 
-/** A part may be a database inside the dump that `only` names. */
+/** A part can be a database inside the dump that `only` selects. */
 const isInside = (only: string, part: string): boolean => only === '.' || matchesPath(only, part);

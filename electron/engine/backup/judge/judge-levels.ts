@@ -1,4 +1,4 @@
-/** Turns the levels of one backup into its outcome and summary. */
+/** Derives a backup's outcome and summary from its verification levels. */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { ProofLevel } from '../../../contract/vocabulary.ts';
 import { toSentence } from '../../../contract/wording.ts';
@@ -8,15 +8,15 @@ import { pass, type Verdict, warn } from '../core/outcome.ts';
 import type { OpenedNode } from '../tree/node.ts';
 
 export interface Wording {
-  /** Its name is shown beside the summary, so a failure does not repeat it. */
+  /** A part's name is shown next to its summary, so failure messages omit it. */
   isPart?: boolean | undefined;
-  /** A runbook's check shows only its summary, so that must name the levels that could not be verified. */
+  /** A runbook check shows only its summary, so the summary must list any unverified levels. */
   isCheck?: boolean | undefined;
 }
 
 type Climb = Pick<OpenedNode, 'label' | 'wanted' | 'levels' | 'facts'>;
 
-/** Each completes "The backup is …". */
+/** Each phrase completes the sentence "The backup is …". */
 const describeLevels = (done: string): Readonly<Record<ProofLevel, string>> => ({
   seen: 'there',
   listed: 'readable as an archive',
@@ -26,7 +26,7 @@ const describeLevels = (done: string): Readonly<Record<ProofLevel, string>> => (
   'key-proven': `${done}, its content is as expected, and the key opens it`,
 });
 
-/** The highest verified level with no failed one below it. */
+/** Returns the highest verified level that has no failed level below it. */
 function highestLevel(levels: Levels): ProofLevel | null {
   const failed = PROOF_LEVELS.findIndex((level) => levels[level]?.ok === false);
   return PROOF_LEVELS.slice(0, failed < 0 ? undefined : failed).findLast((one) => levels[one]?.ok === true) ?? null;
@@ -41,7 +41,7 @@ export function factsWithLevels({ wanted, levels, facts }: Climb): BackupFacts {
   return { ...facts, level: highestLevel(levels), wanted, rungs };
 }
 
-/** It passes, perhaps with a warning, if the wanted level holds and none failed. */
+/** Passes, possibly with a warning, if the requested level was reached and no level failed. */
 export function judgeLevels(climb: Climb, wording: Wording): Verdict {
   const { label, wanted, levels, facts } = climb;
   const evidence = factsWithLevels(climb);

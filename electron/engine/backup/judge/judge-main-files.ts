@@ -1,11 +1,11 @@
-/** What the checks of the main files mean for the backup. */
+/** Derives a fault, warning or note from the checks of a backup's main files. */
 import { capitalize, countOf } from '../../../contract/wording.ts';
 import type { FoundFault } from '../core/fault.ts';
 import type { MainFiles } from '../parts/main-files.ts';
 
 const MOST_SHOWN = 2;
 
-/** @param onlyWarns no file can fail the backup, for example because its purpose is a database among the files */
+/** @param onlyWarns never fail the backup on a file, for example because its main content is an embedded database */
 export function judgeMainFiles(
   mainFiles: MainFiles | undefined,
   onlyWarns: boolean,

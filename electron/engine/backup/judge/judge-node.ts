@@ -1,4 +1,4 @@
-/** The verdict on one node of the tree, including what its parts mean for it. */
+/** Computes the verdict for one tree node, including the effect of its parts. */
 import { isProven } from '../../../contract/nightly.ts';
 import { toSentence } from '../../../contract/wording.ts';
 import { holdsOnlyServersOwn } from '../contents/servers-own.ts';
@@ -16,7 +16,7 @@ import { type NodeVerdict, withoutContent } from './node-verdict.ts';
 
 const NOT_COUNTED = { tables: [], amount: '', isEmpty: false, databases: [], roots: [], isOnlyRoles: false };
 
-/** @param age only the outermost backup has an age of its own */
+/** @param age age limits, which only apply to the outermost backup */
 export function judgeNode(node: BackupNode, wording: Wording = { isPart: true }, age?: AgeDemands): NodeVerdict {
   if (node.state !== 'opened')
     return withoutContent(
@@ -51,7 +51,7 @@ export function judgeNode(node: BackupNode, wording: Wording = { isPart: true },
   };
 }
 
-/** Restored files are not yet restored data if some of them are backups themselves. */
+/** If some of the restored files are backups themselves, the data only counts as restored once they are too. */
 function judgeRestored(
   node: OpenedNode & { content: NodeContent },
   counts: JudgedCounts,
@@ -89,7 +89,7 @@ function judgeRestored(
   }
   const { restored } = node.levels;
   if (restored !== undefined) setRestored(withWarnings(restored, [ofFiles.warning, ...content.gaps, ofParts?.text]));
-  // If this laptop could restore only some of the content, a failed query says nothing about the backup.
+  // After a partial restore on this laptop, a failed query is not evidence of a bad backup.
   if (unproven?.isPartial !== true) {
     const asserted = judgeAsserted(content, counts, wording);
     if (asserted !== null) climb.levels.asserted = { ...asserted, ms: content.ms };
@@ -115,7 +115,7 @@ function withWarnings(level: LevelResult, more: readonly (string | undefined)[])
   return warnings.length === 0 ? level : { ...level, warning: warnings.map(toSentence).join(' ') };
 }
 
-/** The age is judged last, because it is useful to know how far an old backup was verified. */
+/** The age is checked last, so that the result still shows how far an old backup was verified. */
 function withSeries(verdict: Verdict, node: OpenedNode, age: AgeDemands | undefined): Verdict {
   const aged = age === undefined ? verdict : withAge(verdict, node.label, node.timing, age);
   const warnings = isProven(aged.outcome) ? node.seriesWarnings : [];

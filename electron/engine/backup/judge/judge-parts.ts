@@ -1,4 +1,4 @@
-/** What the parts of a backup mean for the whole. */
+/** Aggregates the results of a backup's parts into a verdict for the whole backup. */
 import { posix } from 'node:path';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { ProofNode, ProofOutcome } from '../../../contract/proof-tree.ts';
@@ -15,13 +15,13 @@ import type { NodeVerdict } from './node-verdict.ts';
 import { MOST_SHARE } from '../parts/role-of-part.ts';
 
 export interface JudgedPart extends PartNode {
-  /** Null if it was not opened. */
+  /** Null if the part was not opened. */
   content: Content | null;
   isDatabase: boolean;
   result: NodeVerdict;
 }
 
-/** What the parts mean for the backup around them. `notRestored` counts the databases that stayed closed. */
+/** Effect of the parts on the enclosing backup. `notRestored` is the number of databases that could not be opened. */
 export interface PartsVerdict {
   outcome: 'warn' | 'unknown' | 'fail';
   text: string;
@@ -31,11 +31,11 @@ export interface PartsVerdict {
 }
 
 export interface JudgedParts extends Pick<NodeVerdict, 'tables' | 'hasRows'> {
-  /** Those that are worth showing. */
+  /** The parts to display. */
   listed: (JudgedPart & { shown: ProofNode })[];
-  /** Null if they are all sound. */
+  /** Null if no part has a problem. */
   verdict: PartsVerdict | null;
-  /** Those that also hold for the whole backup. */
+  /** Facts that also apply to the whole backup. */
   facts: Pick<BackupFacts, 'server_isolated'>;
 }
 
@@ -80,7 +80,7 @@ function findWorst(listed: JudgedParts['listed'], hasData: boolean): PartsVerdic
   return null;
 }
 
-/** The job that packs the files may go on long after the one that dumps the database has stopped. */
+/** Detects a stale dump. The archive job can keep running long after the dump job has stopped. */
 function judgeLag(opened: readonly JudgedPart[]): PartsVerdict | null {
   const [freshest] = opened
     .filter(({ result }) => result.hasRows)
@@ -103,7 +103,7 @@ function describePart({ name, outcome, summary }: ProofNode): string {
   return `Its part ${name} ${state}. ${toSentence(summary)}`;
 }
 
-/** @param hasData whether some database of the backup has rows */
+/** @param hasData whether any database in the backup has rows */
 function toNode(part: JudgedPart, hasData: boolean): ProofNode | null {
   const { name, title, result } = part;
   const { amount, parts } = result;
@@ -124,31 +124,31 @@ function toNode(part: JudgedPart, hasData: boolean): ProofNode | null {
   return empty && node(empty.outcome, empty.summary ?? result.summary);
 }
 
-/** @returns null if the empty part is not worth showing */
+/** Returns null if the empty part should be hidden. */
 function judgeEmpty(part: JudgedPart, hasData: boolean): { outcome: ProofOutcome; summary?: string } | null {
   const { found, name, content } = part;
   const holds = content === null ? null : content.isFiles === true ? 'files' : 'database';
   if (found.mayBeUnused)
     return { outcome: 'pass', summary: 'It has no rows. That is normal for an unused database or a cache.' };
-  // A dump without any text is a job that failed, wherever it is.
+  // A zero-length dump indicates a failed job, regardless of its location.
   if (found.role !== 'main') return content === null && found.named === 'dump' ? { outcome: 'fail' } : null;
   const isArchive = holds === 'files' && repositoryOf(found.folder?.engine) === null;
-  // GitLab packs an archive for each of its features, also for unused ones. A git repository may be new.
+  // GitLab creates an archive for every feature, even unused ones. A git repository may simply be new.
   if (isArchive && found.share < 1)
     return found.layout === undefined && found.folder === undefined
       ? { outcome: 'warn', summary: 'It holds no file. Check that its folder was mounted when it was packed.' }
       : { outcome: 'pass', summary: 'It holds no file.' };
   if (holds === 'database' && hasData && isPassingTable(posix.basename(name)))
     return { outcome: 'pass', summary: 'It holds no rows.' };
-  // An empty dump is a job that failed. An empty database beside a full one may never have been used.
+  // An empty dump indicates a failed job. An empty database next to a populated one may just be unused.
   const isBesideData = hasData && found.layout === undefined && (holds === 'database' || found.named === 'database');
   return { outcome: isBesideData ? 'warn' : 'fail' };
 }
 
-/** The main content decides the whole; of a side part it is enough to warn. */
+/** Main content determines the overall outcome. A side part can only cause a warning. */
 function meaningOf({ found, isDatabase, result }: JudgedPart, { outcome }: ProofNode, hasData: boolean): ProofOutcome {
   if (found.role === 'listed') return 'pass';
-  // The schema or the seed data of a program need not load alone. Only truncation is a fault there.
+  // An application's schema or seed data does not have to load on its own, so only truncation counts as a fault.
   if (found.mayBeUnused && found.sniffed === 'dump' && result.evidence.fault !== 'cut-off') return 'pass';
   if (outcome === 'pass' || outcome === 'warn') return outcome;
   const isMain = found.share > MOST_SHARE || found.layout?.isLocked === true || (isDatabase && !hasData);

@@ -1,4 +1,4 @@
-/** The verdict on an opened backup. It is a pure function, shared by `prove`, a runbook's checks and the nightly run. */
+/** Computes the verdict for an opened backup. Pure, and shared by `prove`, runbook checks and the nightly run. */
 import { isProven } from '../../../contract/nightly.ts';
 import { backupFailed } from '../core/fault.ts';
 import { unknown, type Verdict } from '../core/outcome.ts';
@@ -11,11 +11,11 @@ import { judgeNode } from './judge-node.ts';
 import type { NodeVerdict } from './node-verdict.ts';
 
 export interface Demands extends AgeDemands, Pick<BackupSpec, 'rows' | 'only' | 'database'> {
-  /** A runbook's check is decided by its own queries, and its summary has no counts. */
+  /** A runbook check is decided by its own queries, and its summary omits counts. */
   isCheck?: boolean | undefined;
-  /** A sentence on the paths of `holds` and `only` that the backup lacks. */
+  /** A sentence that lists the `holds` and `only` paths missing from the backup. */
   missingPaths?: string | null;
-  /** What the backup's rows, files and keys say about each other. */
+  /** Results of the consistency checks between rows, files and keys. */
   together?: readonly Judged[];
 }
 
@@ -33,7 +33,7 @@ export function judge(tree: BackupNode, demands: Demands): NodeVerdict {
   };
 }
 
-/** What seems to be missing may be in a part that this laptop could not open. */
+/** An item that appears to be missing may be in a part that this laptop could not open. */
 function withMissing(verdict: Verdict, missing: readonly (string | null)[]): Verdict {
   const sentences = missing.filter((one) => one !== null);
   if (sentences.length === 0 || !isProven(verdict.outcome)) return verdict;

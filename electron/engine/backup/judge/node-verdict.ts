@@ -2,14 +2,14 @@ import type { ProofNode } from '../../../contract/proof-tree.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { Verdict } from '../core/outcome.ts';
 
-/** The verdict on a backup, with what was counted in it and in its parts. */
+/** The verdict for a backup, with the counts for the backup and its parts. */
 export interface NodeVerdict extends Verdict, Pick<BackupProof, 'tables' | 'checks'> {
-  /** "3 tables with 1,204 rows" */
+  /** For example "3 tables with 1,204 rows". */
   amount: string;
-  /** Whether it is a database with rows, or contains one. */
+  /** True if the backup is, or contains, a database with rows. */
   hasRows: boolean;
   parts: ProofNode[];
-  /** The database that took the queries, if the backup names it. */
+  /** The database that was queried, if the backup names it. */
   database: string | undefined;
 }
 

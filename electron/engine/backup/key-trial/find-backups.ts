@@ -1,4 +1,4 @@
-/** The backups in a place, for the question whether a key opens them. Nothing is decrypted here. */
+/** Finds the backups at a location for key verification. Nothing is decrypted here. */
 import type { BackupEngine } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupInSet } from '../../../contract/escrow-register.ts';
@@ -26,13 +26,16 @@ export interface FoundBackup extends CopySeries {
 
 export interface FoundBackups {
   backups: FoundBackup[];
-  /** Why these may not be all, as sentences without their full stop. */
+  /** Reasons why the list may be incomplete, without a trailing full stop. */
   obstacles: string[];
-  /** Signs that a newer copy is missing. */
+  /** Warnings that a newer backup may be missing. */
   warnings: string[];
 }
 
-/** Notes and scripts are passed over. @throws EngineError `not-found` when there is no backup */
+/**
+ * Notes and scripts are skipped.
+ * @throws EngineError `not-found` if there is no backup
+ */
 export async function findBackups(
   { at, isOneBackup }: BackupPlace,
   place: Place,

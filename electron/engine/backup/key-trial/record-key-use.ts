@@ -1,4 +1,4 @@
-/** After a proof: if its key is an enrolled one, the register learns whether that version opens the backup. */
+/** After a restore test with an enrolled key, records in the register whether that key version decrypts the backup. */
 import type { BackupPlace } from '../../escrow/register/backup-access.ts';
 import { findEnrolledVersion } from '../../escrow/register/match-key.ts';
 import { readRegister, toEscrowEvent } from '../../escrow/register/register.ts';
@@ -8,14 +8,14 @@ import { tryKeyAt } from './try-key.ts';
 import { type NamedBackup, sourcesOf } from '../recognise/recognise-named.ts';
 
 export interface UsedKey {
-  /** Its name among the secrets of the context. */
+  /** Name of the key in the context's secrets. */
   secret: string;
   place: BackupPlace;
-  /** An older copy may be of an older version, so that a refusal says nothing. */
+  /** An older backup may use an older key version, so a failure on it is inconclusive. */
   isNewest: boolean;
 }
 
-/** The key is tried once more, since a proof also passes when the backup is not encrypted at all. */
+/** The key is tested separately, because a restore test also passes if the backup is not encrypted. */
 export async function recordKeyUse(
   journal: Journal,
   { secret, place, isNewest }: UsedKey,
@@ -25,7 +25,7 @@ export async function recordKeyUse(
   const handle = secrets.get(secret);
   if (handle === null || signal.aborted) return;
   const key = { secret: handle.bytes(), passphrase: secrets.get(`${secret}_passphrase`)?.bytes() };
-  // The proof stands, whatever becomes of this comparison.
+  // A failure of this lookup must not affect the test result.
   const enrolled = await findEnrolledVersion(readRegister(journal), key, { nodePath, signal }).catch(() => null);
   if (enrolled === null) return;
   const { backups } = await tryKeyAt(place, { positions: ['newest'], secrets: [secret] }, context);

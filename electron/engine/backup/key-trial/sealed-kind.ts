@@ -1,22 +1,22 @@
-/** A kind of encrypted file that a key can be tried on. */
+/** Interface for encrypted file types that a key can be tested against. */
 import { type SampleVerdict, sampleUndecided } from '../../escrow/proof/judge-plain.ts';
 import type { BackupContext } from '../core/context.ts';
 
 export interface SealedFile {
-  /** On this laptop. */
+  /** Local path. */
   path: string;
-  /** False when `path` holds only the beginning of the copy. */
+  /** False if `path` contains only the start of the backup. */
   isWhole: boolean;
-  /** Private; it is removed afterwards. */
+  /** Private working folder, which is removed afterwards. */
   folder: string;
 }
 
 export interface SealedKind {
-  /** "age", "LUKS" */
+  /** For example "age" or "LUKS". */
   name: string;
-  /** How much of a copy's beginning is needed. */
+  /** Number of bytes needed from the start of the backup. */
   bytes: number;
-  /** @param secret its name among the secrets of the context */
+  /** @param secret name of the key in the context's secrets */
   tryKey(file: SealedFile, secret: string, context: BackupContext): Promise<SampleVerdict>;
 }
 

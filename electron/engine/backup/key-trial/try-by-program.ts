@@ -1,4 +1,4 @@
-/** Encrypted files that are no backups of data, each opened by its maker's program: LUKS, Ansible Vault and SOPS. */
+/** Tests a key on LUKS, Ansible Vault and SOPS files, which are not data backups, using each format's own tool. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { devNull } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -14,9 +14,9 @@ import { InconclusiveError } from '../core/outcome.ts';
 
 const MIB = 1024 * 1024;
 
-/** @param head the first bytes, as latin1 */
+/** @param head the first bytes, decoded as latin1 */
 export function detectProgramKind(head: string): SealedKind | null {
-  // The key slots of LUKS end at 16 MiB, unless more room was asked for.
+  // LUKS key slots end at 16 MiB, unless a larger header was requested.
   if (head.startsWith('LUKS\xba\xbe')) return { name: 'LUKS', bytes: 32 * MIB, tryKey: tryLuks };
   if (head.startsWith('$ANSIBLE_VAULT;')) return { name: 'Ansible Vault', bytes: Infinity, tryKey: tryAnsibleVault };
   const isSops = /[:=#;] ?"?ENC\[AES256_GCM,data:/u.test(head) && !head.includes('\0');
@@ -24,7 +24,7 @@ export function detectProgramKind(head: string): SealedKind | null {
 }
 
 function requireMakersProgram(name: string, install: string, { env }: BackupContext): string {
-  // The PATH of an ordinary account has no sbin.
+  // A non-root user's PATH does not include sbin.
   const path = findProgramPath(name, { ...env, PATH: [env['PATH'] ?? '', '/usr/sbin', '/sbin'].join(delimiter) });
   if (path !== null) return path;
   throw new InconclusiveError('tool-missing', `This laptop does not have the program ${name}. Install ${install}.`);
@@ -78,8 +78,8 @@ async function tryAnsibleVault(
 const WRAPPED_KEY = /-----BEGIN (AGE ENCRYPTED FILE|PGP MESSAGE)-----.*?-----END \1-----/gsu;
 
 /**
- * With a key that does not fit, sops goes on to the key services that the file names, and these might open it. So the key
- * is first tried on the file's data key, and sops is asked only when it needs no service.
+ * If the key does not match, sops falls back to the key services listed in the file, which might decrypt it instead.
+ * The key is therefore tested on the file's data key first, and sops only runs if no service is needed.
  */
 async function trySops(file: SealedFile, secret: string, context: BackupContext): Promise<SampleVerdict> {
   const text = readFileSync(file.path, 'utf8');

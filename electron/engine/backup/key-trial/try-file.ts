@@ -1,4 +1,4 @@
-/** Tries a key on one copy that is a file. Of a large one, only as much is fetched as its kind needs. */
+/** Tests a key on a single-file backup. For large files, only as many bytes as the format needs are downloaded. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createPrivateTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
@@ -31,12 +31,12 @@ async function detectKind(copy: FileCopy, place: Place, context: BackupContext):
   });
 }
 
-/** An archive shows only to 7-Zip whether it has a password. */
+/** Only 7-Zip can detect whether an archive is password-protected. */
 export async function nameEncryption(copy: FileCopy, place: Place, context: BackupContext): Promise<string | null> {
   return (await detectKind(copy, place, context))?.name ?? null;
 }
 
-/** @param secrets names of the ways to write the key */
+/** @param secrets secret names of the key's alternative encodings */
 export async function tryKeyOnFile(
   copy: FileCopy,
   place: Place,

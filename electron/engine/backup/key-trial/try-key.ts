@@ -1,4 +1,4 @@
-/** Does this key open the backups in this place? Nothing is restored, and nothing here throws. */
+/** Tests whether a key decrypts the backups at a location. Nothing is restored, and these functions never throw. */
 import type { BackupsInSet } from '../../../contract/escrow-register.ts';
 import { sampleUndecided } from '../../escrow/proof/judge-plain.ts';
 import type { BackupPlace, CopyPosition, TriedCopy } from '../../escrow/register/backup-access.ts';
@@ -12,13 +12,13 @@ import { describeObstacle } from './try-spellings.ts';
 
 export interface KeyTrial {
   positions: readonly CopyPosition[];
-  /** Names of the ways to write the key, among the secrets of the context. */
+  /** Names of the key's alternative encodings in the context's secrets. */
   secrets: readonly string[];
 }
 
 export interface TriedBackups {
   backups: { pattern: string; newestAt: string; copies: TriedCopy[] }[];
-  /** What was not reached. */
+  /** Backups that could not be reached. */
   missed: TriedCopy[];
   warnings: string[];
 }

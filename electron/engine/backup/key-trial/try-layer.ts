@@ -1,4 +1,4 @@
-/** Tries a key on the encryption of age, gpg or `openssl enc`, and on the password of a zip or 7z archive. */
+/** Tests a key on age, gpg and `openssl enc` files, and on password-protected zip and 7z archives. */
 import { openSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
@@ -20,7 +20,7 @@ import { NOT_ENCRYPTED, type SealedFile, type SealedKind } from './sealed-kind.t
 
 const BEGINNING_BYTES = 4 * 1024 * 1024;
 
-/** @param head a file with the first bytes of the copy */
+/** @param head path of a file with the first bytes of the backup */
 export function detectLayer(head: string): SealedKind | null {
   const bytes = firstBytes(head);
   const type = detectCompression(bytes);
@@ -31,7 +31,7 @@ export function detectLayer(head: string): SealedKind | null {
   const { program, needs, answers } = encryption;
   return {
     name: program,
-    // A text form can only be read as a whole.
+    // ASCII-armored files can only be read in full.
     bytes: /^(?:-----BEGIN AGE|U2Fs)/u.test(bytes.toString('latin1')) ? Infinity : BEGINNING_BYTES,
     async tryKey(file, secret, context) {
       if (program === 'openssl') return tryOpenssl(answers, file, secret, context);
@@ -60,7 +60,7 @@ async function decrypt(
   return { isClean: ok === true, plain };
 }
 
-/** Nothing in the file says whether the passphrase is right, so what comes out has to make sense. */
+/** The format has no passphrase check, so the decrypted output must be recognisable. */
 async function tryOpenssl(
   answers: readonly KnownAnswer[],
   file: SealedFile,
@@ -81,7 +81,7 @@ async function tryOpenssl(
     : sampleRefused('the passphrase does not open it with the usual options of openssl enc, or the file is damaged');
 }
 
-/** In noise, 256 bytes have about 162 different values. */
+/** 256 random bytes contain about 162 distinct values. */
 function makesSense(plain: Buffer): boolean {
   const isRegular = plain.length >= 256 && new Set(plain.subarray(0, 256)).size < 110;
   const isKnown =

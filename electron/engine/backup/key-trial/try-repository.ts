@@ -1,4 +1,4 @@
-/** Tries a key on a repository. Its own program needs the key to list the copies. */
+/** Tests a key on a repository by listing its backups with the repository's own tool, which requires the key. */
 import { posix } from 'node:path';
 import { sampleOpened, sampleRefused, sampleUndecided, type SampleVerdict } from '../../escrow/proof/judge-plain.ts';
 import type { CopyPosition } from '../../escrow/register/backup-access.ts';
@@ -11,7 +11,7 @@ import { NOT_ENCRYPTED } from './sealed-kind.ts';
 import { tryKeyOnFile } from './try-file.ts';
 import { trySpellings } from './try-spellings.ts';
 
-/** No secret has this name. */
+/** A name that never matches a real secret. */
 const NO_SECRET = 'no key';
 
 export interface CopyVerdict extends SampleVerdict {
@@ -28,7 +28,7 @@ interface RepositoryTrial {
   context: BackupContext;
 }
 
-/** The stanzas of pgBackRest may have different passphrases, so each is tried. */
+/** pgBackRest stanzas can have different passphrases, so each one is tested. */
 export async function tryKeyOnRepository(repository: FoundRepository, trial: RepositoryTrial): Promise<CopyVerdict[]> {
   if (repository.engine === 'duplicity') return tryManifests(repository.source.at, trial);
   const closed = await listRepository(repository, trial.place, trial.context, NO_SECRET);
@@ -73,7 +73,7 @@ async function listWithKey(
   return { ...verdict, copies: [] };
 }
 
-/** Duplicity lists its sets by their names alone, and encrypts each by itself with gpg. */
+/** Duplicity lists backup sets by file name alone, and encrypts each set separately with gpg. */
 async function tryManifests(
   at: string,
   { place, positions, secrets, context }: RepositoryTrial,

@@ -1,9 +1,9 @@
-/** One answer from the ways to write a key. What goes wrong on this laptop never counts as a wrong key. */
+/** Tries each encoding of a key and combines the results. Local errors never count as a wrong key. */
 import { sampleUndecided, type SampleVerdict } from '../../escrow/proof/judge-plain.ts';
 import { findingOf } from '../core/finding-of.ts';
 import type { BackupContext } from '../core/context.ts';
 
-/** As part of a longer sentence. */
+/** Describes an error without a trailing full stop, for use inside a longer sentence. */
 export function describeObstacle(thrown: unknown, { signal, redactor }: BackupContext): string {
   return redactor.text(findingOf(thrown, signal).summary).replace(/\.$/u, '');
 }
@@ -19,6 +19,6 @@ export async function trySpellings<T extends SampleVerdict>(
     if (verdict.opens === true) return verdict;
     failed.push(verdict);
   }
-  // A spelling that could not be tried may be the right one.
+  // An encoding that could not be tested may be the correct one.
   return failed.find(({ opens }) => opens === null) ?? failed[0] ?? sampleUndecided('the key is empty');
 }

@@ -1,4 +1,7 @@
-/** What file names say about a chain of full and incremental backups. Names only suggest candidates; the content decides. */
+/**
+ * Infers chains of full and incremental backups from file names. Names only suggest candidates, which are then
+ * confirmed by content.
+ */
 import { DAY_MS, HOUR_MS } from '../../../contract/wording.ts';
 import { parseTimeInName } from '../../base/files/date-in-name.ts';
 import { isDated, LEVEL_WORD, withoutDates } from './series.ts';
@@ -9,16 +12,22 @@ const ENDINGS = /\.(?:tar|t[gbx]z2?|tzst|bundle)(?:\.[a-z][a-z\d]*)*$/iu;
 
 export const mayBeInChain = (name: string): boolean => ENDINGS.test(name);
 
-/** Equal for www-full-2026-01-04.tar.gz and inc/www-2026-01-05.tgz. Empty if the name has only a date or a level. */
+/**
+ * Returns the same value for www-full-2026-01-04.tar.gz and inc/www-2026-01-05.tgz, or an empty string if the name is
+ * only a date or level.
+ */
 export function chainName(path: string): string {
   const bare = withoutDates(path.replace(ENDINGS, '')).replace(LEVEL, '').replace(FILLER, '');
-  // Next to a date, a number names a host. Without a date, it counts the backups.
+  // In a dated name, a number identifies a host. In an undated name, it is a sequence number.
   return (isDated(path) ? bare.replace(/(?<=^|\/)\d+(?=\/|$)/gu, '') : bare.replace(/\d/gu, ''))
     .replace(/[^\p{L}\d]/gu, '')
     .toLowerCase();
 }
 
-/** @returns 0 for a full backup, the number of an increment (1 if it has none), or null if the name does not say */
+/**
+ * Returns 0 for a full backup, the level of an incremental backup (1 by default), or null if the name does not indicate
+ * one.
+ */
 export function levelInName(path: string): number | null {
   const word = withoutDates(path).match(LEVEL)?.at(-1);
   if (word === undefined) return null;
@@ -33,13 +42,14 @@ const numberOf = (name: string): number =>
 const stepsOf = (values: readonly number[]): number[] =>
   values.slice(1).map((value, index) => Math.abs(value - (values[index] ?? value)));
 
-/** @param names the latest first */
+/** @param names latest first */
 export const areConsecutiveDays = (names: readonly string[]): boolean =>
   stepsOf(names.map(timeOf)).every((step) => Math.round(step / DAY_MS) === 1);
 
 /**
- * Finds a skipped number, or a skipped turn of a regular schedule. A weekend is not a gap.
- * @param names of the whole series, the latest first @param count only this many of them are searched
+ * Finds a skipped sequence number or a missed run in a regular schedule. Weekends do not count as gaps.
+ * @param names the whole series, latest first
+ * @param count number of names to search
  * @returns the names before and after the gap
  */
 export function findGapInNames(names: readonly string[], count: number): [string, string] | null {

@@ -1,4 +1,7 @@
-/** Sessions, caches, queues and logs fill and empty on ordinary days. Their names are all that tells them from data. */
+/**
+ * Identifies transient data, such as sessions, caches, queues and logs. It can only be told apart from real data by
+ * name.
+ */
 
 const TABLE =
   /(?<![a-z])(?:(?:sessions?|caches?|te?mp|queues?|logs?|outbox|nonces?|transients?)(?![a-z])|(?:jobs?|locks?|tokens?|notifications?|attempts?)$)/iu;
@@ -7,6 +10,6 @@ const FOLDER =
 const FILE = /(?:\.(?:log|lock|pid|tmp|swp)(?:[.-][\d.-]+)?(?:\.gz)?|-(?:wal|shm|journal)|\.(?:git)?keep)$/iu;
 
 export const isPassingTable = (name: string): boolean => TABLE.test(name.replace(/(?<=[a-z])(?=[A-Z])/gu, '_'));
-/** @param path of a folder with its final slash, or of a file in it */
+/** @param path a folder with a trailing slash, or a file in that folder */
 export const isInPassingFolder = (path: string): boolean => FOLDER.test(path);
 export const isPassingFile = (name: string): boolean => FILE.test(name);

@@ -1,6 +1,6 @@
 /** Groups files by name, so that each group can be sampled and compared separately. */
 
-/** Files of these types never consist of random bytes from the first byte on. */
+/** Valid files of these types never start with random bytes. */
 const DOCUMENTS = 'pdf jpg jpeg png gif webp docx xlsx pptx odt ods odp txt csv'.split(' ');
 const OTHER_TYPES =
   'doc xls ppt rtf tif tiff heic svg psd mp3 mp4 mov wav eml md json xml yml yaml html css js ts php py sql zip'.split(
@@ -21,7 +21,7 @@ export const READMES = 'readme';
 export const NO_EXTENSION = 'none';
 export const OTHER_FILES = 'other';
 
-/** An appended suffix does not change the group: `invoice.pdf.locked` is a PDF. */
+/** An appended extension does not change the group: `invoice.pdf.locked` is a PDF. */
 export function groupOfFile(name: string): string {
   const base = name.slice(name.lastIndexOf('/') + 1);
   const dot = base.lastIndexOf('.');
@@ -36,7 +36,7 @@ export function groupOfFile(name: string): string {
 
 export const isDocumentName = (name: string): boolean =>
   DOCUMENTS.includes(name.slice(name.lastIndexOf('.') + 1).toLowerCase());
-/** Only ransomware uses these suffixes. */
+/** Matches extensions that only ransomware uses. */
 export const hasRansomSuffix = (name: string): boolean => RANSOM_SUFFIX.test(name);
-/** Ransomware uses these suffixes, but so do people who encrypt files on purpose. */
+/** Matches extensions used both by ransomware and for legitimate encryption. */
 export const hasCipherSuffix = (name: string): boolean => CIPHER_SUFFIX.test(name);

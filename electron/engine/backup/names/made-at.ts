@@ -1,40 +1,47 @@
-/** The one rule that dates a backup: by its own content, else by its name, else by its file's time, which copying may reset. */
+/**
+ * Determines a backup's creation time from its content, then its name, and finally its modification time, which copying
+ * can reset.
+ */
 import { parseTimeInName } from '../../base/files/date-in-name.ts';
 import { HOUR_MS } from '../../../contract/wording.ts';
 
-/** As `dated_by` in the evidence says it. */
+/** Value of `dated_by` in the evidence. */
 export const BY_FILE_TIME = "its file's time";
 
-/** What a backup states of its own time. */
+/** A creation time recorded in the backup itself. */
 export interface StatedBackupTime {
-  at: number; // milliseconds since 1970
-  /** Who says so, after "according to": "its last line". */
+  at: number; // Epoch milliseconds.
+  /** Source of the time, phrased to follow "according to", such as "its last line". */
   by: string;
-  /** It came without a time zone, and `at` was read in this laptop's. */
+  /** True if the time had no time zone, so `at` was parsed as local time. */
   local?: boolean;
 }
 
 export interface BackupTime {
   at: number;
-  /** The latest instant that is possible as well, where a time zone is missing; else the same as `at`. */
+  /** Latest possible time if the time zone is unknown. Otherwise equal to `at`. */
   atLatest: number;
   by: string;
   source: 'content' | 'name' | 'file';
-  /** Whether somebody who looks at the file's time would be mistaken. */
+  /** True if the file's modification time is misleading. */
   isOtherThanFile: boolean;
 }
 
-/** From the end of a dump to the last write of its file, and back for coarse times. */
+/**
+ * Tolerance between the end of a dump and the last write to its file. It applies in both directions, to allow for
+ * coarse timestamps.
+ */
 const SLACK_MS = 120_000;
-/** Clocks on Earth are at most so far behind UTC, and so far ahead of it. */
+/** Largest UTC offsets in either direction. */
 const [BEHIND_MS, AHEAD_MS] = [12 * HOUR_MS, 14 * HOUR_MS];
-/** A backup that began late in the day may have ended on the next. */
+/** A backup that started late in the day may have finished the next day. */
 const NIGHT_MS = 6 * HOUR_MS;
 
 /**
- * The date can be in the name of a folder below the series, or in folders around it whose names are only a date. Other folders
- * around it do not count: `release-2019-01-01/db.sql` may be overwritten every night.
- * @param at its whole path @param name its path below the folder of its series
+ * The date can come from a folder within the series, or from parent folders whose names are only a date. Other parent
+ * folders are ignored, because `release-2019-01-01/db.sql` may be overwritten every night.
+ * @param at full path
+ * @param name path relative to the series folder
  */
 export function nameWithDate(at: string, name: string): string {
   const own = name.replaceAll('/', '-');
@@ -42,7 +49,7 @@ export function nameWithDate(at: string, name: string): string {
   return parseTimeInName(own) === null ? `${around.replaceAll('/', '-')}${at.slice(at.lastIndexOf('/') + 1)}` : own;
 }
 
-/** @param fileMs when the file was last written, or stored */
+/** @param fileMs modification or upload time of the file */
 export function dateBackup(about: { name: string; fileMs: number; stated?: StatedBackupTime | undefined }): BackupTime {
   const made = decide(about);
   return { ...made, isOtherThanFile: Math.abs(about.fileMs - made.at) > HOUR_MS };
@@ -56,8 +63,9 @@ function decide({ name, fileMs, stated }: Parameters<typeof dateBackup>[0]): Dec
 }
 
 /**
- * Without a time zone, the same words mean up to half a day earlier or later than here. The file was last written when the backup
- * ended, or when it was copied: an end before the stated time shows another zone, a later one may be either.
+ * Without a time zone, the stated time can be off by about half a day in either direction. The file was last modified
+ * when the backup finished or when it was copied. A modification time before the stated time therefore implies another
+ * zone, while a later one is ambiguous.
  */
 function byContent({ at, by, local }: StatedBackupTime, fileMs: number): Decision {
   const said = { at, by, source: 'content' } as const;
@@ -72,19 +80,22 @@ function byContent({ at, by, local }: StatedBackupTime, fileMs: number): Decisio
   };
 }
 
-/** @param at what the words mean in this laptop's time zone */
+/** @param at the time, parsed in this laptop's time zone */
 function inAnyZone(at: number): { earliest: number; latest: number } {
   const inUtc = at - new Date(at).getTimezoneOffset() * 60_000;
   return { earliest: inUtc - AHEAD_MS, latest: inUtc + BEHIND_MS };
 }
 
-/** Nothing is younger than its file, so that a later time in the name means something else, or another time zone. */
+/**
+ * A backup cannot be newer than its file, so a later time in the name is either not a creation time or in another time
+ * zone.
+ */
 function byName(name: string, fileMs: number): Decision | null {
   const named = parseTimeInName(name);
   if (named === null || named.from > fileMs + SLACK_MS) return null;
   const said = { by: 'its name', source: 'name' } as const;
   const isDay = named.until > named.from;
-  // It stays within its day, so that a copy of it never passes the backup of the next.
+  // Clamp to the named day, so that a copied backup never sorts after the next day's backup.
   if (isDay && fileMs <= named.until + NIGHT_MS)
     return { ...said, at: Math.min(fileMs, named.until), atLatest: fileMs, by: `${said.by} and ${BY_FILE_TIME}` };
   const latest = named.local ? Math.min(fileMs, inAnyZone(named.until).latest) : named.until;

@@ -1,15 +1,15 @@
-/** What the name of a file suggests about its role in a backup. */
+/** Infers a file's role in a backup from its name. */
 import { posix } from 'node:path';
 import { anyEnding, kindOfEnding } from './endings.ts';
 import { FOREIGN_FOLDERS } from './folders.ts';
 
 export const BACKUP_WORD = /backup|dump|_databases\//iu;
-/** A quick test that most names fail. */
+/** Fast prefilter that rejects most names. */
 export const MAY_BE_PART = new RegExp(
   `${BACKUP_WORD.source}|stdin|${anyEnding('dump', 'database', 'ambiguous', 'archive')}`,
   'iu',
 );
-/** `restic --stdin` and borgmatic give their dumps no ending. */
+/** `restic --stdin` and borgmatic store dumps without an extension. */
 export const UNNAMED_DUMP = /(?:^|\/)(?:stdin|[a-z]+_databases\/[^/]+\/[^/]+)$/u;
 
 const SOURCE_SQL =
@@ -17,14 +17,17 @@ const SOURCE_SQL =
 const MANIFEST_OF_PROJECT =
   /^(?:manage\.py|pyproject\.toml|setup\.py|requirements\.txt|package\.json|Gemfile|composer\.json|go\.mod|Cargo\.toml|pom\.xml|build\.gradle(?:\.kts)?|mix\.exs|.+\.csproj)$/u;
 
-/** Programs ship SQL under such names. */
+/** Matches the names of SQL files that ship with applications. */
 export const hasSourceName = (name: string): boolean =>
   SOURCE_SQL.test(posix.basename(name)) && !BACKUP_WORD.test(name);
 
-/** @param base the name of a file without its folder */
+/** @param base file name without its folder */
 export const marksProject = (base: string): boolean => MANIFEST_OF_PROJECT.test(base);
 
-/** While an archive streams, a file that is plainly a part is written at once. That saves a second pass. */
+/**
+ * Predicts from its name whether a streamed file is a part, so that it can be extracted immediately without a second
+ * pass.
+ */
 export function foreseePart(name: string): 'content' | 'head' | null {
   if (!MAY_BE_PART.test(name)) return null;
   const kind = kindOfEnding(name);

@@ -1,6 +1,6 @@
-/** What `--only` means: a path or a pattern at any depth, a table, or a table behind the path of its dump. */
+/** Interprets `--only`: a path or pattern at any depth, a table, or a table prefixed with the path of its dump. */
 
-/** `*` and `?` stay inside one name, and `**` does not. A folder brings all that is below it. */
+/** `*` and `?` match within a path segment, and `**` matches across segments. A folder matches everything below it. */
 export function matchesPath(only: string, path: string): boolean {
   const signs: Record<string, string> = { '**/': '(?:.*/)?', '**': '.*', '*': '[^/]*', '?': '[^/]' };
   const body = only
@@ -9,7 +9,10 @@ export function matchesPath(only: string, path: string): boolean {
   return new RegExp(`(?:^|/)${body}(?:/|$)`, 'su').test(path);
 }
 
-/** @param part the path of a dump inside the backup @returns the table that is asked of it, or null */
+/**
+ * @param part path of a dump inside the backup
+ * @returns the table selected from that dump, or null
+ */
 export function tableAskedOf(only: string, part: string): string | null {
   const slash = only.lastIndexOf('/');
   const table = only.slice(slash + 1);
@@ -18,7 +21,7 @@ export function tableAskedOf(only: string, part: string): string | null {
 }
 
 export function isTable(asked: string, table: string, database: string): boolean {
-  // Earlier releases saved the name of a table without the double quotes that it contains.
+  // Earlier releases saved table names with any double quotes removed.
   return [table, table.replaceAll('"', '')].some((name) =>
     [name, `public.${name}`, `${database}.${name}`].includes(asked),
   );

@@ -1,21 +1,21 @@
-/** Which of the things in one place are copies of the same backup: those whose names differ only in their date. */
+/** Backups in one location belong to the same series if their names differ only by date. */
 import { posix } from 'node:path';
 import { BACKUP_ENDINGS } from './endings.ts';
 
 const YEAR = String.raw`(?:19|20)\d\d`;
 const DATE = String.raw`${YEAR}[-_./]?[01]\d[-_./]?[0-3]\d|[0-3]\d[-_.]?[0-3]\d[-_.]?${YEAR}|(?:[23]\d[-_.]?(?:0[1-9]|1[0-2])[-_.]?[0-3]\d|[0-3]\d[-.][0-3]\d[-.][23]\d)(?![-_.]?${YEAR}[-_.]?[01]\d[-_.]?[0-3]\d)|${YEAR}-W?\d\d|20[23]\d(?:_?[WK]W?|_)?(?:[0-4]\d|5[0-3])`;
-/** A version such as 17.5.1 is no hour. */
+/** A version number such as 17.5.1 must not match as a time. */
 const TIME = String.raw`(?:[T_. -]|at)*(?!\d\d\.(?:\d\.\d|\d\d\.\d(?!\d)))[0-2]\d(?:[-_:.h]?[0-5]\dm?){0,2}(?:[.,]\d{3,9})?(?:Z|[+-][01]\d:?[0-5]\d)?`;
 const WEEKDAY = '(?<![a-z])(?:(?:mon|tues|wednes|thurs|fri|satur|sun)day|mon|tue|wed|thu|fri|sat|sun)(?![a-z])';
-/** A date, seconds since 1970, a weekday, or the number of a rotated folder. */
+/** Matches a date, a Unix timestamp, a weekday, or the number of a rotated folder. */
 const STAMP = String.raw`(?<!\d)(?:1\d{9}(?:\d{3})?|(?:${DATE})(?:${TIME})?)(?!\d)|${WEEKDAY}|(?<=(?:hourly|daily|weekly|monthly|yearly|alpha|beta|gamma|delta)\.)\d+`;
-/** With logrotate's shop.sql.1 and shop.sql.2.gz. */
+/** Also matches logrotate suffixes, as in shop.sql.1 and shop.sql.2.gz. */
 const STAMPS = new RegExp(String.raw`(?:${STAMP})(?:[-_. ]?(?:${STAMP}))*|(?<=\.[a-z]{2,6}\.)\d{1,3}(?=$|\.)`, 'giu');
-/** The version of the application, or a random id, which some programs put beside the date. */
+/** Matches an application version or random ID, which some tools add next to the date. */
 const TAGS =
   /(?<![a-z\d]|\d\.)(?:(?:v|pg)\d+(?:\.\d+)*|\d+\.\d+\.\d+|(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{6,})(?![a-z\d]|\.\d)/giu;
 
-/** Says whether a backup is a full one or an increment. */
+/** Matches words that mark a backup as full or incremental. */
 export const LEVEL_WORD = String.raw`(?<![a-z])(?:full|base|inc(?:r(?:ement(?:al)?)?)?s?|diff(?:erential)?s?|(?:level|lvl|l)[-_]?\d)(?![a-z])`;
 const LEVEL_OF_CHAIN = new RegExp(String.raw`(?!base)${LEVEL_WORD}(?=[^/]*\.(?:tar|tgz|bundle)\b)`, 'giu');
 
@@ -23,7 +23,10 @@ export const isPattern = (text: string): boolean => /[*?[{]/u.test(text);
 export const escapePattern = (text: string): string => text.replace(/[*?[]/gu, '[$&]').replace(/[{}]/gu, '?');
 export const isDated = (name: string): boolean => name.search(STAMPS) >= 0;
 
-/** The same for all copies of a backup: `shop-*.dump`. The full archives and increments of a chain are one series. */
+/**
+ * Returns the pattern shared by all backups in a series, such as `shop-*.dump`. The full and incremental archives of a
+ * chain form one series.
+ */
 export function seriesPattern(name: string): string {
   const pattern = withoutDates(escapePattern(name));
   return isDated(name) ? pattern.replace(LEVEL_OF_CHAIN, '*').replace(/\*{2,}/gu, '*') : pattern;
@@ -32,18 +35,21 @@ export function seriesPattern(name: string): string {
 export const withoutDates = (pattern: string): string =>
   pattern.replace(STAMPS, (stamp) => stamp.replace(/[^/]+/gu, '*'));
 
-/** Also without a version or an id. Whether these name another backup, only the times of the copies can tell. */
+/**
+ * Like `seriesPattern`, but also wildcards versions and IDs. Only the backup times can show whether those denote a
+ * different series.
+ */
 export function untaggedPattern(name: string): string {
   const pattern = seriesPattern(name);
   return isDated(name) ? pattern.replace(TAGS, '*').replace(/\*{2,}/gu, '*') : pattern;
 }
 
-/** Every digit of the date in its place. */
+/** Returns a pattern that matches the date digit by digit. */
 export function exactPattern(name: string): string {
   return escapePattern(name).replace(STAMPS, (stamp) => stamp.replace(/[a-z]{3,}/giu, '*').replace(/\d/gu, '[0-9]'));
 }
 
-/** The shortest pattern that finds the copies of `name`, and none of `others`. */
+/** Returns the shortest pattern that matches the series of `name` but none of `others`. */
 export function distinctPattern(name: string, others: readonly string[]): string {
   const wide = seriesPattern(name);
   if (!isDated(name)) return wide;
@@ -54,7 +60,7 @@ export function distinctPattern(name: string, others: readonly string[]): string
   return [untaggedPattern(name), wide, wide.replaceAll('*', '[0-9]*')].find(fits) ?? exactPattern(name);
 }
 
-/** "shop" of /nas/shop-2026-10-01.sql.gz, and of /nas/shop/2026-10-01.sql.gz. */
+/** Returns "shop" for both /nas/shop-2026-10-01.sql.gz and /nas/shop/2026-10-01.sql.gz. */
 export function backupName(path: string): string {
   const names = path
     .replace(STAMPS, '')

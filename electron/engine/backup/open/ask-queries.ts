@@ -1,4 +1,4 @@
-/** Runs the user's queries on a restored backup. An answer is quoted only if the caller may see data. */
+/** Runs the user's queries on a restored backup. Results are quoted only if the caller is allowed to see data. */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import { judgeQueryAssertion } from '../../base/assertion/judge.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -7,7 +7,7 @@ import { queryFaultWithoutValues } from '../core/without-values.ts';
 import type { QueryAnswer } from '../tree/node.ts';
 import { describeAnswer, faultOfAnswer } from './describe-answer.ts';
 
-/** A file that contains a marker can also contain passwords. */
+/** File content is never quoted, because a file with the expected marker can also contain passwords. */
 const FILE_CONTENT = /^\s*read\s/u;
 
 export async function answerOrError(query: RestoredContent['query'], sql: string): Promise<string | QueryFailed> {
@@ -19,7 +19,7 @@ export async function answerOrError(query: RestoredContent['query'], sql: string
   }
 }
 
-/** @param madeMs `max_age` of a query counts from the time of the backup */
+/** @param madeMs creation time of the backup, which a query's `max_age` is relative to */
 export async function askQuery(
   assertion: QueryAssertion,
   query: RestoredContent['query'],

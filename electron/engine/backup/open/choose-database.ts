@@ -1,17 +1,20 @@
-/** Which database of a restored server takes the queries. */
+/** Selects the database on a restored server that queries run against. */
 import { InconclusiveError } from '../core/outcome.ts';
 import type { RestoredDatabase } from '../core/restored.ts';
 
 export interface DatabaseChoice {
-  /** As the user named it. */
+  /** The database requested by the user. */
   wanted: string | undefined;
-  /** Queries that name no database are meant for the application's. */
+  /** Queries that specify no database run against the application database. */
   hasQueries: boolean;
-  /** A runbook's check must not guess, or it would test another database once that grows larger. */
+  /** A runbook check must not guess, or it would switch to another database once that one grows larger. */
   mustBeClear: boolean;
 }
 
-/** @param all the largest first @returns undefined if the backup is a single database */
+/**
+ * @param all largest first
+ * @returns undefined if the backup is a single database
+ */
 export function chooseDatabase(all: readonly RestoredDatabase[], choice: DatabaseChoice): string | undefined {
   const { wanted, hasQueries, mustBeClear } = choice;
   if (all.length === 0) return undefined;

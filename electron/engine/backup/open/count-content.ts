@@ -1,4 +1,4 @@
-/** Counts the tables, collections or folders of a restored backup. Only counts and dates leave this file. */
+/** Counts the tables, collections or folders in a restored backup. Reports counts and dates only, never data. */
 import type { CountedTable } from '../../../contract/prove.ts';
 import { type Content, summarizeTables } from '../contents/content.ts';
 import { forPeople } from '../contents/count-tables.ts';
@@ -10,9 +10,9 @@ import type { ContentCounts, NodeContent } from '../tree/node.ts';
 
 export interface CountRequest {
   content: Content;
-  /** With the `query` of the chosen database. */
+  /** Its `query` runs against the selected database. */
   restored: RestoredContent;
-  /** Of a server with several, the database that takes the queries. `isNamed`: the user asked for it. */
+  /** The selected database, if the server has several. `isNamed` is true if the user requested it. */
   chosen: { name: string; isNamed: boolean } | null;
   madeMs: number;
 }
@@ -27,7 +27,7 @@ export async function countContent(request: CountRequest, context: BackupContext
   }
 }
 
-/** The backup is empty only if all its databases are, or the one that the user named. */
+/** The backup is empty only if all databases are empty, or if the requested database is. */
 async function countDatabases(request: CountRequest, { clock, tracker }: BackupContext): Promise<ContentCounts> {
   const { content, restored, chosen, madeMs } = request;
   const { files, databases = [] } = restored;

@@ -1,11 +1,14 @@
-/** What a proof may say about the answer to a query. The query decides: a salary looks like a count, a birthday like an age. */
+/**
+ * Decides how much of a query result can be shown. This depends on the query, not the value: a salary looks like a
+ * count, and a birthday like an age.
+ */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import { parseStoredTime } from '../../base/assertion/stored-time.ts';
 import type { BackupFault } from '../../../contract/readiness.ts';
 import { isNoSuchObject } from '../core/without-values.ts';
 import type { QueryFailed } from '../core/restored.ts';
 
-/** Of files or documents, or SQL that selects one count and nothing else. */
+/** Matches file and document counts, and SQL that selects only a single count. */
 const COUNT_QUERY =
   /^\s*(?:(?:count|size)\s|select\s+count\s*\((?:[^()]|\([^()]*\))*\)(?:::\w+)?(?:\s+as\s+\w+)?\s+from\b(?!.*(?:\bunion\b|;\s*\S)))/isu;
 
@@ -17,7 +20,7 @@ export function describeAnswer({ query, max_age: maxAge }: QueryAssertion, answe
   return ok ? 'the expected value' : 'another value';
 }
 
-/** Of an answer that is not the expected one: `empty` for a copy without a row, or without the table that is asked for. */
+/** Classifies an unexpected result. Returns `empty` if there are no rows or the queried table does not exist. */
 export function faultOfAnswer(answer: string | QueryFailed): BackupFault {
   const isNothing = typeof answer === 'string' ? ['', '0', '\\N'].includes(answer) : isNoSuchObject(answer);
   return isNothing ? 'empty' : 'wrong-content';

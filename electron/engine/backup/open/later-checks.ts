@@ -1,10 +1,12 @@
-/** A copy that is older than a check may lack the table or the planted value that it asks for, and still be sound. */
+/** A backup that predates a check may lack the table or canary that the check queries, and still be valid. */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { RestoredQuery } from '../contents/count-tables.ts';
 import { isNoSuchObject } from '../core/without-values.ts';
 import { QueryFailed, NoSuchFile } from '../core/restored.ts';
 
-/** Of a folder, a collection or one value. An SQL table that is there and empty is a fault on any day. */
+/**
+ * Matches a count of a folder, a collection or a single value. An SQL table that exists but is empty is always a fault.
+ */
 const COUNTS_PRESENCE = /^count |\bWHERE\s+(?:[\w.]|"[^"]*"|`[^`]*`)+\s*=\s*(?:'(?:[^']|'')*'|\d+)[\s;]*$/iu;
 
 export async function isSubjectAbsent({ query, number, stdout }: QueryAssertion, ask: RestoredQuery): Promise<boolean> {

@@ -1,4 +1,7 @@
-/** Opens a backup and every backup inside it, once, into a tree. It counts and asks; `judge` decides what the results mean. */
+/**
+ * Opens a backup and all nested backups once, into a tree. It collects counts and query results, which `judge` then
+ * evaluates.
+ */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { Tally } from '../comparison/tally.ts';
@@ -30,11 +33,11 @@ import { tryKey } from './try-key.ts';
 const BLOCK_BYTES = 4096;
 
 export interface RestoredQuestions {
-  /** Default: those of the specification, if its level asks for them. */
+  /** Defaults to the spec's assertions, if its level requires them. */
   assert?: readonly QueryAssertion[] | undefined;
-  /** Those of `assert` that are newer than the backup. They are left out if it lacks their subject. */
+  /** The subset of `assert` that is newer than the backup. These are skipped if the queried data does not exist. */
   laterChecks?: readonly QueryAssertion[] | undefined;
-  /** Runs while the backup takes queries. Its results count like those of `assert`. */
+  /** Called while the backup can be queried. Its results are treated like those of `assert`. */
   whileRestored?:
     | ((
         query: RestoredContent['query'],
@@ -45,28 +48,30 @@ export interface RestoredQuestions {
 }
 
 export interface OpenRequest extends RestoredQuestions {
-  /** The name of the backup as the user knows it. Default: its address. */
+  /** Display name of the backup. Defaults to its address. */
   name?: string | undefined;
-  /** A runbook's check must name the database if the backup has several. */
+  /** A runbook check must specify the database if the backup has several. */
   isCheck?: boolean | undefined;
-  /** Other backups are tested beside it, so the inventory needs the file names and keys in its rows. */
+  /**
+   * True if other backups are tested along with this one, so the inventory needs the file names and keys from its rows.
+   */
   isOneOfSeveral?: boolean | undefined;
   /** Collects the counts for the comparison with the previous backup. */
   tally?: Tally | undefined;
-  /** Is told of every file path at every depth. */
+  /** Receives every file path at every nesting depth. */
   wantedPaths?: WantedPaths | undefined;
 }
 
 export interface OpenedBackup {
   tree: BackupNode;
-  /** It holds file names, values and keys, so it must stay in memory. */
+  /** Contains file names, values and keys, so it must never be persisted. */
   inventory: Inventory;
 }
 
 interface Nesting extends Pick<PartOpener, 'depth' | 'opened'> {
-  /** The path of this part in the whole, with its slash. */
+  /** Path of this part within the outermost backup, with a trailing slash. */
   above: string;
-  /** The time of the outermost backup. */
+  /** Creation time of the outermost backup. */
   madeMs?: number;
 }
 
@@ -79,7 +84,7 @@ interface Opening extends Nesting {
   madeMs: number;
 }
 
-/** Never throws: what goes wrong is recorded in the tree. */
+/** Never throws. Errors are recorded in the tree. */
 export async function openBackup(
   spec: BackupSpec,
   given: BackupContext,
@@ -168,7 +173,7 @@ async function openInner(opening: Opening, files: RestoredFiles): Promise<PartNo
   const parts = await openParts(files, await taker.takeFiles(files, context.signal), { depth, opened, open }, context);
   const { listed } = judgeParts(parts, judgeNode);
   const names = listed.flatMap(({ found, shown }) => (found.role === 'listed' ? [] : shown.name));
-  // A database of 0 bytes is not opened. It still counts as emptied if it had rows before.
+  // A zero-byte database is not opened, but must still be reported as emptied if it had rows before.
   for (const { found, name, node } of listed)
     if (found.mayBeUnused && node.state === 'broken' && node.fault === 'empty')
       tally?.part(name).noteTables(SQLITE_TABLES, []);

@@ -1,4 +1,4 @@
-/** Opens one backup for a restore. Nothing is counted or queried, and the caller opens only the parts that it needs. */
+/** Opens a backup for a restore. Nothing is counted or queried, and the caller opens only the parts that it needs. */
 import { toSentence } from '../../../contract/wording.ts';
 import { prefixFault, type FoundFault } from '../core/fault.ts';
 import { firstFailed } from '../core/ladder.ts';
@@ -17,7 +17,7 @@ import { RANSOMWARE } from '../../../contract/comparison.ts';
 import { measureFiles } from '../comparison/measure-files.ts';
 import { findSignsInFirstBackup } from '../comparison/ransomware-signs.ts';
 
-/** @param extract takes the data out while the backup is open. If it throws RestoreFailed, the backup has failed */
+/** @param extract extracts the data while the backup is open; throwing RestoreFailed marks the backup as failed */
 export async function openForRestore(
   { replacesData = false, ...request }: Pick<ReadRequest, 'spec' | 'context' | 'isPart'> & { replacesData?: boolean },
   extract: (copy: OpenCopy) => Promise<void> = async () => {},
@@ -48,7 +48,10 @@ export async function openForRestore(
   return { ...node, levels: { ...node.levels, restored: { ...node.levels.restored, warning } } };
 }
 
-/** A damaged main file stops only a restore that replaces live data. In a new folder, the other files may still be of use. */
+/**
+ * A corrupt main file only blocks a restore that replaces live data. In a new folder, the other files may still be
+ * useful.
+ */
 async function examineFiles(
   files: RestoredFiles,
   replacesData: boolean,

@@ -1,4 +1,4 @@
-/** Opens the dumps, databases and archives among the files of a backup, with the same code as the backup itself. */
+/** Opens the dumps, databases and archives inside a backup, using the same code as for the outer backup. */
 import type { FoundLayout } from '../applications/find-layouts.ts';
 import { forPeople } from '../contents/count-tables.ts';
 import { checkUnopened } from '../copies/check-unopened.ts';
@@ -20,29 +20,29 @@ import { BACKUP_WORD } from '../names/part-names.ts';
 import { isDated } from '../names/series.ts';
 import { MOST_SHARE } from '../parts/role-of-part.ts';
 
-/** Nested archives, counting the backup itself. */
+/** Maximum nesting depth, including the backup itself. */
 const DEEPEST = 6;
-/** Per backup, at any depth. */
+/** Maximum number of parts per backup, across all depths. */
 const MOST_PARTS = 100;
-/** Further dumps that are not opened are only counted. */
+/** Unopened dumps beyond this limit are counted but not listed. */
 const MOST_LISTED = 20;
 
 export interface PartOpener {
-  /** Of the backup that contains the parts: 1 for the outermost. */
+  /** Depth of the backup that contains the parts, where 1 is the outermost. */
   depth: number;
-  /** How many parts have been opened so far. */
+  /** Number of parts opened so far. */
   opened: { count: number };
   open(spec: BackupSpec, part: FoundPart): Promise<BackupNode>;
 }
 
-/** A part whose format is known, and that can be opened. */
+/** A part with a known format that can be opened. */
 export interface IdentifiedPart extends Omit<PartNode, 'node'> {
   spec: BackupSpec;
   layers: IdentifiedCopy['layers'];
   cipher: IdentifiedCopy['cipher'];
 }
 
-/** Parts are opened one at a time, so that the disk needs space for only one. */
+/** Parts are opened sequentially, so that only one needs disk space at a time. */
 export async function openParts(
   files: RestoredFiles,
   layouts: readonly FoundLayout[],
@@ -97,7 +97,7 @@ function listOnly(all: readonly FoundPart[]): PartNode[] {
 async function openPart(part: IdentifiedPart, opener: PartOpener): Promise<PartNode> {
   const { found, name, title, looksLikeDatabase, spec } = part;
   const node = await opener.open(spec, found);
-  // Only the restore of a Duplicity chain shows that the key is wrong.
+  // For Duplicity, a wrong key is only detected when the chain is restored.
   const isLocked =
     'repository' in FORMATS[spec.engine] && node.state === 'opened' && firstFailed(node.levels)?.fault === 'wrong-key';
   return isLocked
@@ -105,7 +105,9 @@ async function openPart(part: IdentifiedPart, opener: PartOpener): Promise<PartN
     : { found, name, title, looksLikeDatabase, node };
 }
 
-/** @returns none for a file that is no backup after all, and several for a repository with several backups */
+/**
+ * Returns no parts if the file turns out not to be a backup, and several for a repository with several backup series.
+ */
 async function identifyPart(
   found: FoundPart,
   opener: Pick<PartOpener, 'depth' | 'opened'>,
@@ -116,7 +118,7 @@ async function identifyPart(
     const why = `${name} has encrypted it in its own way. To prove it, download the backup from ${name} without encryption.`;
     return [closedPart(found, unknown('unsupported', why), 'Encrypted archive')];
   }
-  // The key of the backup is tried on its parts too.
+  // The backup's key is also tried on its parts.
   const secret = context.passwordSecret ?? BACKUP_SECRET;
   const kind = await identifyCopy(found, THIS_LAPTOP, context, secret);
   const { engine, title, layers, cipher } = kind;
@@ -143,7 +145,7 @@ async function identifyPart(
   });
 }
 
-/** A name alone does not make a part of a text file or of a file deep in the tree: its bytes must show a format or a fault. */
+/** A text file or deeply nested file is not a part by name alone. Its content must show a known format or a fault. */
 function isReported(found: FoundPart, { engine, advice, needs, fault }: IdentifiedCopy): boolean {
   const { name, role, named, layout, sniffed, share } = found;
   if (engine !== null || advice !== undefined || needs !== undefined || layout !== undefined) return true;
@@ -152,7 +154,7 @@ function isReported(found: FoundPart, { engine, advice, needs, fault }: Identifi
   return role === 'main' && named !== null && (sniffed !== 'text' || isOfJob);
 }
 
-/** An application writes its parts in a known format, so one of no format is corrupt. */
+/** Applications write their parts in known formats, so an unrecognised part is corrupt. */
 function withoutFormat(found: FoundPart, kind: IdentifiedCopy): PartNode {
   const isOdd = found.layout !== undefined && kind.advice === undefined;
   const fault =

@@ -1,15 +1,15 @@
-/** A repository inside a backup. The key of the backup is tried on it, and each backup that it holds is a part. */
+/** Opens a repository nested in a backup, using the outer backup's key. Each backup series in it becomes a part. */
 import type { BackupContext } from '../core/context.ts';
 import { type FoundRepository, listRepository } from '../copies/list-repository.ts';
 import { THIS_LAPTOP } from '../copies/this-laptop.ts';
 import { unknown, type Verdict } from '../core/outcome.ts';
 import type { BackupSpec } from '../core/spec.ts';
 
-/** The key of the backup need not be the key of a part, so a part that it does not open is not called damaged. */
+/** A part may use a different key than the outer backup, so a decryption failure is not reported as corruption. */
 export const hasOwnKey = (): Verdict =>
   unknown('secret-missing', 'It has a key of its own. Restore the backup, and prove this part with its key.');
 
-/** @returns the check that proves the newest copy of each backup in it, or why there is none */
+/** Returns a spec for the latest backup of each series, or a verdict that explains why there is none. */
 export async function specsOfRepository(
   found: FoundRepository,
   context: BackupContext,

@@ -1,4 +1,4 @@
-/** Tries the application's key on encrypted values of a restored backup. */
+/** Tests the application's key against encrypted values in a restored backup. */
 import { proveKnownAnswer, toSample } from '../../escrow/proof/known-answer.ts';
 import type { BackupContext } from '../core/context.ts';
 import { faultUnproven, NOT_SHOWN } from '../core/fault.ts';
@@ -9,7 +9,7 @@ import type { BackupSpec } from '../core/spec.ts';
 import type { KeyTrial } from '../tree/node.ts';
 import { answerOrError } from './ask-queries.ts';
 
-/** More values verify nothing further, and each costs a key derivation. */
+/** More samples add no confidence, and each one costs a key derivation. */
 const MOST_SAMPLES = 1_000;
 const BY = 'known answer';
 

@@ -1,4 +1,4 @@
-/** Finds the restored files that are dumps, databases or archives themselves, and gives each its role. */
+/** Finds the restored files that are themselves dumps, databases or archives, and assigns each a role. */
 import { posix } from 'node:path';
 import { toSlashes } from '../../base/platform/paths.ts';
 import { type FoundLayout, isRebuilt, layoutOfPart } from '../applications/find-layouts.ts';
@@ -19,31 +19,31 @@ import { type Sniffed, sniffPart } from './sniff-part.ts';
 export interface FoundPart extends FoundCopy, Pick<PartSigns, 'named' | 'share'> {
   role: PartRole;
   sniffed: Sniffed;
-  /** Having no rows is not a fault. */
+  /** True if having no rows is not a fault. */
   mayBeUnused: boolean;
-  /** A later dump of the same series is beside it, so it is not the one that would be restored. */
+  /** True if a later dump from the same series exists next to it, so this one would not be restored. */
   isSuperseded?: boolean;
-  /** Of a dump: how much older it is than the latest file of the backup. */
+  /** For a dump, how much older it is than the latest file in the backup. */
   lagMs?: number;
-  /** Of the application that names it as one of its parts. */
+  /** Layout of the application that declares this part. */
   layout?: FoundLayout | undefined;
 }
 
-/** A fault in it is a fault of the backup. */
+/** Returns true if a fault in this part fails the backup. */
 export const isEssential = ({ role, mayBeUnused: isOptional }: FoundPart): boolean => role === 'main' && !isOptional;
 
-/** A top folder with more entries is a collection of somebody's files. */
+/** A top-level folder with more entries is treated as a collection of user files. */
 const MOST_AT_TOP = 50;
-/** Of the files whose names say nothing, the first bytes of this many of the largest are read. */
+/** Number of large files with inconclusive names whose first bytes are sniffed. */
 const MOST_SNIFFED = 200;
 const SOURCE_FILE = endsIn('source');
 
 type Item = JoinedItem & Pick<FoundPart, 'name' | 'sniffed' | 'named'>;
 
-/** The files of all parts except the `listed` ones are put on the disk. @returns the largest first */
+/** Writes all parts except the `listed` ones to disk, and returns the parts, largest first. */
 export async function findParts(files: RestoredFiles, layouts: readonly FoundLayout[]): Promise<FoundPart[]> {
   const names = files.list.map(({ name }) => name);
-  // Only their bytes distinguish the pieces of a split file from numbered copies.
+  // Pieces of a split file can only be distinguished from numbered backups by their content.
   const root = toSlashes(await files.onDisk(possiblePieces(names)));
   const parts = chooseParts(files, root, layouts);
   const chosen = new Set(parts.flatMap(({ name, role }) => (role === 'listed' ? [] : name)));
@@ -100,7 +100,7 @@ const isWrittenSql = ({ named, sniffed }: Item): boolean => named === 'dump' && 
 function roleOfFolder(item: Item, signs: PartSigns): PartRole | null {
   const { path, sniffed } = signs;
   const engine = item.folder?.engine;
-  // Package managers keep hundreds of git repositories in their caches, and those are not worth listing.
+  // Package managers cache hundreds of git repositories, which are not worth listing.
   const isNumerous = engine != null && FORMATS[engine].content.isNumerous === true;
   if (FOREIGN_FOLDERS.test(path) && (sniffed !== 'dump' || isNumerous)) return null;
   if (isDoubtful(item)) return 'side';
@@ -124,9 +124,9 @@ function nameSays({ name, folder, split, sniffed }: Omit<Item, 'named'>): FoundP
 }
 
 interface SourceTrees {
-  /** Folders with the manifest of a project, each with its final slash. */
+  /** Folders that contain a project manifest, with a trailing slash. */
   projects: Set<string>;
-  /** Folders with source files. */
+  /** Folders that contain source files. */
   withCode: Set<string>;
 }
 
@@ -154,7 +154,7 @@ function withTimes(parts: readonly FoundPart[], { list }: RestoredFiles): FoundP
   const series = Map.groupBy(dumps, ({ name }) => seriesPattern(name));
   return parts.map((part) => {
     const isSuperseded = series.get(seriesPattern(part.name))?.some(({ mtimeMs }) => mtimeMs > part.mtimeMs) === true;
-    // Deeper in the tree, an old dump may be one that somebody made by hand.
+    // Deeper in the tree, an old dump may be a manual one-off.
     const isOfJob =
       part.named === 'dump' &&
       !part.mayBeUnused &&
@@ -163,7 +163,7 @@ function withTimes(parts: readonly FoundPart[], { list }: RestoredFiles): FoundP
   });
 }
 
-/** A part has its own file, the files below it if it is a folder, and those beside it such as `-wal` and `.sha256`. */
+/** A part includes its own file, its content if it is a folder, and companion files such as `-wal` and `.sha256`. */
 function belongsTo(parts: ReadonlySet<string>, name: string): boolean {
   return (
     parts.has('.') ||

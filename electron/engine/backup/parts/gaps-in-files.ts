@@ -1,4 +1,4 @@
-/** Restored is not yet usable: what the files of a backup show to be missing. Of single files, only their number leaves here. */
+/** Finds evidence in a backup's files that data is missing from it. Individual files are reported by count only. */
 import { join, posix } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -12,20 +12,20 @@ import { listSome } from '../contents/list-some.ts';
 const DATA_FOLDER =
   /(?:^|\/)(?:uploads?|attachments?|filestore|media|documents|storage|files|data|wp-content|photos)$/iu;
 const DEEPEST_LINK = 4;
-/** A stream has to write what it checks against a list. */
+/** Limited because a streamed backup must write files to disk to verify them against a checksum list. */
 const MOST_CHECKED_BYTES = 256 * 1024 * 1024;
 
-/** @returns warnings, each without its last full stop */
+/** Returns warnings without a trailing full stop. */
 export async function findGapsInFiles(files: RestoredFiles, context: BackupContext): Promise<string[]> {
   const common = commonFolder(files.list);
   return [...findLinksOut(files, common), ...(await holdAgainstLists(files, common, context))];
 }
 
-/** Most programs pack a link, and not what it leads to. */
+/** Most backup tools store a symlink itself rather than its target. */
 function findLinksOut(files: RestoredFiles, common: string): string[] {
   const isHeld = (name: string, target: string): boolean => {
     if (!posix.isAbsolute(target)) return !posix.join(posix.dirname(name), target).startsWith('..');
-    // The folders at the beginning of a whole path need not be in the backup.
+    // The backup may not include the leading folders of an absolute path.
     const end = `/${target.split('/').filter(Boolean).slice(-2).join('/')}`;
     return files.list.some((file) => `/${file.name}/`.includes(`${end}/`));
   };
@@ -37,7 +37,9 @@ function findLinksOut(files: RestoredFiles, common: string): string[] {
   return [`It holds only a link, and not the files, for ${listSome(names)}. Back up the folder that the link leads to`];
 }
 
-/** A list at the top was written by the backup's job. One that names none of its files is of something else. */
+/**
+ * A top-level checksum list is assumed to come from the backup job. A list that matches none of the files is ignored.
+ */
 async function holdAgainstLists(files: RestoredFiles, common: string, { signal }: BackupContext): Promise<string[]> {
   const lists = files.list.filter(({ name }) => !name.includes('/', common.length) && isChecksumList(name));
   if (lists.length === 0) return [];

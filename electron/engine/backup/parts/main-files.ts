@@ -1,4 +1,4 @@
-/** Finds the main files of a backup that are not what they claim to be. A few odd files among many are not reported. */
+/** Finds main files whose content does not match their file type. A few outliers among many files are not reported. */
 import { posix } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
 import { forPeople } from '../contents/count-tables.ts';
@@ -15,19 +15,19 @@ import { anyEnding, withoutWrapping } from '../names/endings.ts';
 import { NOT_OWN_DATA } from '../names/folders.ts';
 
 export interface FileFinding extends FoundFault {
-  /** `purpose`: the backup exists for these files. `large`: they are a large share of it, or may be its purpose. */
+  /** `purpose`: these files are the reason for the backup. `large`: they make up much of it, or may be its purpose. */
   role: 'purpose' | 'large';
 }
 
 export interface MainFiles {
   findings: FileFinding[];
-  /** The main content that no check covers: the name of a file, or "12 documents and pictures". */
+  /** Main content that no check covers: a file name, or a phrase such as "12 documents and images". */
   onlyRead: string | null;
 }
 
 const FEWEST_IN_GROUP = 3;
 const FEWEST_IDENTICAL = 5;
-/** A backup with more files is not about a single small one. */
+/** In a backup with more files than this, a single small file is not the main content. */
 const MOST_IN_SMALL_BACKUP = 50;
 const MOST_DECOMPRESSED = 200;
 const LARGE_SHARE = 0.1;
@@ -38,13 +38,13 @@ const SOURCE_CODE = new RegExp(String.raw`(?:${anyEnding('source')}|\.html|\.css
 
 interface Backup {
   list: readonly RestoredFile[];
-  /** Without dependencies, caches and fixtures. Only small backups have this list. */
+  /** Files excluding dependencies, caches and fixtures. Null for large backups. */
   few: readonly RestoredFile[] | null;
   bytes: number;
   common: string;
 }
 
-/** @param parts the names of the dumps and archives that were tested on their own */
+/** @param parts names of the dumps and archives that were tested separately */
 export async function checkMainFiles(
   files: RestoredFiles,
   parts: readonly string[],
@@ -86,7 +86,7 @@ const bytesOf = (files: readonly RestoredFile[]): number => files.reduce((sum, {
 const isSourceTree = ({ few }: Backup): boolean => few?.some(({ name }) => SOURCE_CODE.test(name)) ?? true;
 const isDiskImage = ({ type, checkedAs }: ScannedFile): boolean => (checkedAs ?? type?.family) === 'disk-image';
 
-/** Whether the files of this family are at least half of the backup, by number or by size. */
+/** Returns true if this file family makes up at least half of the backup, by count or by size. */
 function isMainFamily({ type }: ScannedFile, { list, bytes }: Backup): boolean {
   const family = list.filter(
     ({ name }) =>
@@ -116,7 +116,7 @@ function judgeFile(file: ScannedFile, scanned: readonly ScannedFile[], backup: B
   return isBrokenShard || mayBeMain(file, backup) ? { ...fault, role: 'large' } : null;
 }
 
-/** Terraform leaves an empty local state after it has moved the state to a remote backend. */
+/** Terraform leaves an empty local state file after migrating the state to a remote backend. */
 function isMovedState({ name, size }: ScannedFile, { list }: Backup): boolean {
   const backend = posix.join(posix.dirname(name), '.terraform/terraform.tfstate');
   return size === 0 && name.endsWith('.tfstate') && list.some((one) => one.name === backend);
@@ -128,18 +128,18 @@ function isMainState({ name }: ScannedFile, { list, common }: Backup): boolean {
   return own.filter((one) => TERRAFORM.test(withoutWrapping(one.name))).length * 4 >= own.length;
 }
 
-/** An overlay or a truncated image can be small, so its own share does not decide. */
+/** An overlay or truncated image can be small, so its own size is not decisive. */
 function isMainDisk(file: ScannedFile, scanned: readonly ScannedFile[], backup: Backup): boolean {
   const isOfMachine = file.checkedAs === 'disk-image' || (isDiskImage(file) && file.type?.hasSignature !== undefined);
   if (!isOfMachine || file.name.endsWith('.iso')) return false;
   return !isSourceTree(backup) || bytesOf(scanned.filter(isDiskImage)) * 2 > backup.bytes;
 }
 
-/** A document may have been broken long before the backup, so it never fails one. */
+/** A document may have been corrupt long before the backup, so it never fails the backup. */
 function isMainContent(file: ScannedFile, backup: Backup): boolean {
   if (file.type?.family === 'document') return false;
   const isMost = file.size * 2 > backup.bytes;
-  // Truncation makes a file smaller, so its share understates its role.
+  // A truncated file is smaller than the original, so its size understates its importance.
   const isLargeExport =
     file.type?.family === 'json' && file.flaw === 'truncated' && file.size >= backup.bytes * LARGE_SHARE;
   if (isLargeExport && !isSourceTree(backup)) return true;
@@ -149,13 +149,13 @@ function isMainContent(file: ScannedFile, backup: Backup): boolean {
 function mayBeMain({ name, size, flaw, type }: ScannedFile, backup: Backup): boolean {
   const { few, bytes, common } = backup;
   if (few === null || type?.family === 'document') return size * 2 > bytes || few?.length === 1;
-  // An export of a table without rows is empty.
+  // An export of an empty table is an empty file.
   const mayBeEmpty = type?.family === 'text' || /\.(?:jsonl|ndjson)$/u.test(withoutWrapping(name));
   if (isSourceTree(backup) || (flaw === 'empty' && mayBeEmpty)) return false;
   return EXPORT.test(name.slice(common.length)) || few.length <= FEWEST_IN_GROUP || size >= bytes * LARGE_SHARE;
 }
 
-/** A later file of the same series is the one that would be restored. */
+/** Only the latest file in a series would be restored. */
 function isSuperseded({ name }: ScannedFile, scanned: readonly ScannedFile[]): boolean {
   const series = withoutDates(name);
   return series !== name && scanned.some((one) => one.name > name && withoutDates(one.name) === series);
@@ -165,7 +165,7 @@ function faultOf({ name, flaw, compression, refersTo }: ScannedFile, { list }: B
   const subject = `its file ${forPeople(name)}`;
   if (compression != null) return faultDamaged(`${subject} cannot be read: ${compression.detail}`);
   if (flaw !== null) return { fault: FLAWS[flaw].fault, detail: `${subject} ${FLAWS[flaw].one}` };
-  // The path in the image is the one on its host, so a file with the same name anywhere in the backup counts.
+  // The path in the image refers to its original host, so accept a file with the same name anywhere in the backup.
   const isThere = (base: string): boolean =>
     list.some((one) => one.name !== name && one.size > 0 && posix.basename(withoutWrapping(one.name)) === base);
   const missing = refersTo.map((path) => path.replace(/^.*[/\\]/su, '')).find((base) => !isThere(base));
@@ -182,7 +182,7 @@ function judgeGroup(group: readonly ScannedFile[], backup: Backup): FileFinding 
   const flaw = usual?.[0]?.flaw;
   if (first?.type === undefined || flaw == null || flawed.length < FEWEST_IN_GROUP) return null;
   const isMain = isMainFamily(first, backup);
-  // Documents and pictures are never generated or broken on purpose, so they count in any backup.
+  // Documents and images are never generated or intentionally invalid, so they count in any backup.
   const counts = isMain || first.type.family === 'document';
   if (!counts || flawed.length * (isMain && flaw === 'error-message' ? 4 : 2) <= group.length) return null;
   const all = countOf(group.length, ...first.type.called);
@@ -195,9 +195,9 @@ function judgeGroup(group: readonly ScannedFile[], backup: Backup): FileFinding 
   };
 }
 
-/** Exports of different objects never have the same content. Dated copies of one object may. */
+/** Exports of different objects never have identical content, but dated exports of the same object can. */
 function findIdentical(group: readonly ScannedFile[], backup: Backup): FileFinding | null {
-  // Only the first bytes are compared, and larger files of a binary format may differ later.
+  // Only the first bytes are compared, and larger binary files may differ after that.
   const comparable = group.filter(
     ({ size, head, type }) => size > 0 && (size === head.length || type?.family === 'json'),
   );

@@ -1,4 +1,7 @@
-/** Content decides what a file is. Its role in the backup decides how much a fault in it counts. Pure. */
+/**
+ * Assigns each part a role, which determines the severity of a fault in it. The file type itself is determined by
+ * content. Pure.
+ */
 import { BACKUP_WORD, hasSourceName } from '../names/part-names.ts';
 import { inFolderOf } from '../names/folders.ts';
 import { isDated } from '../names/series.ts';
@@ -6,42 +9,45 @@ import type { Sniffed } from './sniff-part.ts';
 import { endsIn } from '../names/endings.ts';
 
 /**
- * - `main`: the backup job produced it, or it is the point of the backup. If it is broken, the backup fails.
- * - `side`: if it is broken, the backup gets a warning.
- * - `listed`: a dump that belongs to somebody's files. It is named, but not opened, and has no effect on the verdict.
+ * - `main`: produced by the backup job, or the reason for the backup. A fault fails the backup.
+ * - `side`: a fault causes a warning.
+ * - `listed`: a dump among user files. It is listed but not opened, and does not affect the verdict.
  */
 export type PartRole = 'main' | 'side' | 'listed';
 
 export interface PartSigns {
-  /** Below the folder that all files have in common. */
+  /** Path relative to the common folder. */
   path: string;
   sniffed: Sniffed;
   named: 'dump' | 'database' | 'archive' | null;
-  /** Of all restored bytes, from 0 to 1. */
+  /** Fraction of all restored bytes, from 0 to 1. */
   share: number;
-  /** It is in a project with source code. */
+  /** True if the file is inside a source code project. */
   isInSourceTree: boolean;
-  /** It is beside other SQL files that are not dumps. */
+  /** True if the file is next to other SQL files that are not dumps. */
   isAmongSql: boolean;
-  /** `bundle`: dumps and archives near the top are most of the backup. `collection`: the top folder has somebody's files. */
+  /**
+   * `bundle`: dumps and archives near the top make up most of the backup. `collection`: the top-level folder contains
+   * user files.
+   */
   top: 'bundle' | 'collection' | 'other';
 }
 
-/** Levels below the common folder. */
+/** Maximum depth below the common folder. */
 const NEAR_TOP = 3;
-/** A part with this share of the bytes matters wherever it is. */
+/** A part with this fraction of the total size is significant regardless of its location. */
 export const LARGE_SHARE = 0.1;
 export const MOST_SHARE = 0.5;
 
 const [OF_USERS, OF_PROGRAMS, OF_STATE] = [inFolderOf('users'), inFolderOf('programs'), inFolderOf('state')];
-/** People make these by hand. A job on a server makes tar archives. */
+/** These archives are usually created manually. Server jobs create tar archives. */
 const HANDMADE = endsIn('zip');
 
 const depthOf = (path: string): number => path.split('/').length;
 const isInBackupFolder = (path: string): boolean => BACKUP_WORD.test(path.replace(/[^/]*$/u, ''));
 export const isNearTop = (path: string): boolean => depthOf(path) <= NEAR_TOP || BACKUP_WORD.test(path);
 
-/** @returns null for a file that is not a part */
+/** Returns null if the file is not a part. */
 export function roleOfPart(signs: PartSigns): PartRole | null {
   const { sniffed, named } = signs;
   const kind = sniffed === 'dump' || sniffed === 'database' || sniffed === 'archive' ? sniffed : named;
@@ -49,7 +55,7 @@ export function roleOfPart(signs: PartSigns): PartRole | null {
   if (kind === 'archive') return roleOfArchive(signs);
   if (sniffed === 'dump' || (kind === 'dump' && sniffed === 'hidden')) return roleOfDump(signs);
   if (kind === 'dump') return roleOfNamedDump(signs);
-  // Only opening it shows whether it is a dump. If it is not, it is dropped.
+  // The file must be opened to tell whether it is a dump. If it is not, it is dropped later.
   const mayMatter = sniffed === 'hidden' && (signs.share >= LARGE_SHARE || BACKUP_WORD.test(signs.path));
   const role = mayMatter ? roleOfDump(signs) : null;
   return role === 'listed' ? null : role;
@@ -62,7 +68,10 @@ function roleOfDump({ path, share }: PartSigns): PartRole {
   return isNearTop(path) || share >= LARGE_SHARE ? 'main' : 'side';
 }
 
-/** It has the name of a dump, and other content: what a failed job leaves, or SQL that somebody wrote. */
+/**
+ * Handles a file that is named like a dump but contains something else, such as the output of a failed job or
+ * handwritten SQL.
+ */
 function roleOfNamedDump(signs: PartSigns): PartRole | null {
   const { path, sniffed, share, isInSourceTree, isAmongSql } = signs;
   const role = roleOfDump(signs);
@@ -72,7 +81,7 @@ function roleOfNamedDump(signs: PartSigns): PartRole | null {
   if (sniffed === 'failed-job') return role;
   if (sniffed !== 'text') return role === 'main' ? role : null;
   if (isOfJob || (share > MOST_SHARE && !isInSourceTree)) return role;
-  // A short text may be the error message of a program that we do not know.
+  // Short text may be an error message from an unknown dump tool.
   return isInSourceTree || !isNearTop(path) ? null : role;
 }
 
@@ -93,8 +102,8 @@ function roleOfArchive({ path, share, named, top }: PartSigns): PartRole | null 
 }
 
 /**
- * Whether a database or a dump may have no rows without being a fault: an unused file in a project, an idle cache, the schema
- * of a program. If it had rows in the previous backup, the comparison reports that.
+ * Returns true if a database or dump may legitimately have no rows, such as an unused file in a project, an idle cache
+ * or an application schema. If it had rows in the previous backup, the comparison still reports the loss.
  */
 export function mayBeUnused({ path, sniffed, named, share, isInSourceTree }: PartSigns): boolean {
   if (sniffed === 'dump') return hasSourceName(path) && (isInSourceTree || share <= MOST_SHARE);

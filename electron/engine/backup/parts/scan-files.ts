@@ -1,4 +1,4 @@
-/** Collects the scans of a backup's files. A streamed backup was scanned during its pass. */
+/** Collects the scan results for a backup's files. Streamed backups were already scanned during their pass. */
 import { join } from 'node:path';
 import { attempt } from '../../base/platform/attempt.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -14,7 +14,7 @@ import { withoutWrapping } from '../names/endings.ts';
 
 export interface ScannedFile extends RestoredFile, FileScan {
   type: ClaimedType | undefined;
-  /** Of a compressed file that was read to its end: its fault, or null if it is intact. */
+  /** For a compressed file that was read in full: its fault, or null if it is intact. */
   compression?: FoundFault | null;
 }
 
@@ -35,7 +35,10 @@ export async function scanFiles(files: RestoredFiles, signal: AbortSignal): Prom
   return all;
 }
 
-/** Updates each file with the scan of its content. One that this laptop cannot decompress stays as it is. */
+/**
+ * Updates each file with the scan of its decompressed content. Files that this laptop cannot decompress are left
+ * unchanged.
+ */
 export async function scanBelowCompression(
   chosen: readonly ScannedFile[],
   files: RestoredFiles,

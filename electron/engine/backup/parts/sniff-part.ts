@@ -1,4 +1,4 @@
-/** What a restored file is, by its first bytes. Nothing is written to the disk for this. */
+/** Classifies a restored file by its first bytes, without writing to disk. */
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { JoinedItem } from '../copies/join-folders.ts';
 import { FILES } from '../contents/content.ts';
@@ -10,9 +10,9 @@ import { endsIn, kindOfEnding } from '../names/endings.ts';
 import { BACKUP_WORD } from '../names/part-names.ts';
 
 /**
- * - `database`: files that a server or a program uses as they are.
- * - `failed-job`: nothing at all, or the error message of a dump program.
- * - `hidden`: it is encrypted, or under a compression that needs more than the first bytes.
+ * - `database`: a file that a server or application uses directly.
+ * - `failed-job`: an empty file, or the error message of a dump tool.
+ * - `hidden`: encrypted, or compressed in a format that needs more than the first bytes.
  */
 export type Sniffed = 'dump' | 'database' | 'archive' | 'failed-job' | 'text' | 'hidden' | 'other';
 
@@ -26,18 +26,18 @@ export function sniffPart({ size, folder, split }: JoinedItem, name: string, fil
     return folder.engine !== null ? kindOf(folder.engine) : folder.unopened?.isDatabase === true ? 'dump' : 'archive';
   if (size === 0) return 'failed-job';
   const outer = files.head(name);
-  // A streamed backup keeps the first bytes of only its largest files.
+  // A streamed backup only keeps the first bytes of its largest files.
   if (outer === null) return WRAPPED.test(name) ? 'hidden' : 'text';
   const compression = detectCompression(outer);
   const whole = split?.name ?? name;
-  // Office documents are zip files, and people encrypt their own files.
+  // Office documents are zip files, and users encrypt their own files.
   if (ENCRYPTED.test(whole) || compression === 'zip' || compression === '7z' || compression === 'rar')
     return kindOfEnding(whole) !== null || (ENCRYPTED.test(whole) && BACKUP_WORD.test(whole)) ? 'hidden' : 'other';
   const head = uncompressedHead(outer);
   return head === null ? 'hidden' : sniffHead(head, size <= outer.length);
 }
 
-/** @param isAll the head was taken from the whole file */
+/** @param isAll whether `head` covers the whole file */
 function sniffHead(head: Buffer, isAll: boolean): Sniffed {
   const text = head.toString('latin1');
   if (MESSAGE_OF_DUMP.test(text) || (text === '' && isAll)) return 'failed-job';

@@ -1,4 +1,7 @@
-/** The stock commands that fetch a backup and open it, level by level, as far as the content of the last level. */
+/**
+ * Plans the standard commands that download a backup and unpack it level by level, down to the content of the last
+ * level.
+ */
 import { posix } from 'node:path';
 import type { BackupSource } from '../../../contract/prove.ts';
 import { joinSplitFiles } from '../copies/split-file.ts';
@@ -11,13 +14,13 @@ import type { Level, OpenedPath } from './opened-path.ts';
 export const SPARE_DATABASE = 'restored';
 
 export interface LastLevel {
-  /** They must run first. */
+  /** Commands that must run first. */
   commands: StockCommand[];
   level: Level;
   places: StockPlaces;
 }
 
-/** @returns null for an empty path */
+/** Returns null for an empty path. */
 export function planOpen({ at, source, way, hasPassphrase }: OpenedPath): LastLevel | null {
   const keyFile = source.key_file ?? source.passphrase_file ?? (hasPassphrase ? 'PASSPHRASE_FILE' : null);
   const [first] = way;
@@ -29,7 +32,7 @@ export function planOpen({ at, source, way, hasPassphrase }: OpenedPath): LastLe
     const { isFolder, name: copy, evidence } = level;
     const open = (path: string): StockInput => openLayers(level, path, { ...source, keyFile }, commands);
     const earlier = (evidence.depends_on ?? []).map((link, number) => {
-      // The links of a part were found in a temporary folder.
+      // A part's chain links were found in a temporary folder, so their paths must be rebased.
       if (index > 0) return open(posix.join(file, posix.relative(evidence.path ?? link, link)));
       const local = fetchCommands(link, false, source, `${number + 1}-`);
       commands.push(...local.commands);
@@ -46,7 +49,7 @@ export function planOpen({ at, source, way, hasPassphrase }: OpenedPath): LastLe
   return null;
 }
 
-/** @param commands gets what has to run before */
+/** @param commands prerequisite commands are appended to this list */
 function openLayers(
   { engine, layers, cipher }: Level,
   file: string,
@@ -73,7 +76,7 @@ function openLayers(
 
 export const makeFolder = (path: string): StockCommand => ({ run: ['mkdir', '-p', '-m', '700', path] });
 
-/** The format's own commands, after one that creates their folder. */
+/** Returns the format's own commands, preceded by one that creates their output folder. */
 export function unpack({ engine }: Level, places: StockPlaces): StockCommand[] {
   const commands = FORMATS[engine].stockCommands(places);
   const isUsed = commands.some((command) => formatStockCommand(command).includes(places.folder));

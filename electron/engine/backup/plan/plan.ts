@@ -1,4 +1,4 @@
-/** The plan of a restore: a pure function of the opened backup and the target. */
+/** Builds a restore plan as a pure function of the opened backup and the target. */
 import { posix } from 'node:path';
 import type { StepAction } from '../../../contract/step.ts';
 import { planLoad } from '../../runbooks/format/system/restore/plan-load.ts';
@@ -10,19 +10,22 @@ import { copyFolder, formatStockCommand, type StockCommand, writePlain } from '.
 import { type OpenedPath, partOf, plainName, type RestoreTarget, type TakenDatabase } from './opened-path.ts';
 import { type LastLevel, makeFolder, planOpen, SPARE_DATABASE, unpack } from './plan-open.ts';
 
-/** Further paths are only mentioned. */
+/** Paths beyond this limit are only mentioned in a comment. */
 const MOST_PATHS = 10;
 
 export interface Plan {
-  /** The stock equivalent of what Blackstart does itself: fetch, decrypt, unpack, and write a local folder or file. */
+  /**
+   * Standard commands equivalent to what Blackstart does internally: download, decrypt, unpack and write a local folder
+   * or file.
+   */
   open: StockCommand[];
-  /** For a server: the actions that run against it, and how `open` provides the dump that they read. */
+  /** For a server target: the actions to run against it, and how `open` provides their input dump. */
   load?: { actions: StepAction[]; dump: Pick<StockDump, 'input' | 'form'> };
-  /** For a dump in a folder: the commands that a person can load it with afterwards. */
+  /** For a dump restored to a folder: the commands that the user can run to load it. */
   next?: StockCommand[];
 }
 
-/** @param isPresent the target's database exists */
+/** @param isPresent whether the target database exists */
 export function plan(path: OpenedPath, target: RestoreTarget, isPresent = false): Plan {
   const last = planOpen(path);
   if (last === null) return { open: [] };
@@ -30,7 +33,11 @@ export function plan(path: OpenedPath, target: RestoreTarget, isPresent = false)
   return { open: [...last.commands, ...open], ...rest };
 }
 
-/** Lines for a POSIX shell. @param captured by the actions that ran @param roles those that the target lacked, with their options */
+/**
+ * Formats the plan as POSIX shell lines.
+ * @param captured values captured by the actions that ran
+ * @param roles roles that were missing on the target, with their options
+ */
 export function printPlan(
   { open, load, next }: Plan,
   captured?: Values,
@@ -43,7 +50,7 @@ export function printPlan(
   ].map(formatStockCommand);
 }
 
-/** The lines that open a whole backup into a folder. */
+/** Returns the shell lines that extract a whole backup to a folder. */
 export const printOpening = (path: Omit<OpenedPath, 'taken'>, folder: string): string[] =>
   printPlan({ open: plan({ ...path, taken: null }, { kind: 'folder', at: folder }).open });
 

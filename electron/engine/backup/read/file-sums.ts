@@ -1,4 +1,4 @@
-/** A backup that is one file, against the checksums that its check gives. */
+/** Verifies a single-file backup against the checksums specified in its check. */
 import { basename } from 'node:path';
 import type { ProbeOf } from '../../../contract/check.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -19,7 +19,10 @@ import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 type Sums = Pick<ProbeOf<'backup'>, 'sums' | 'sha256'>;
 
-/** Null when no checksum was given or lies beside it. The file's own SHA-256 goes into the facts either way. */
+/**
+ * Returns null if no checksum is specified or stored next to the file. The file's SHA-256 is added to `facts` either
+ * way.
+ */
 export async function judgeFileSums(
   spec: Sums,
   fetched: FetchedBackup,
@@ -40,7 +43,7 @@ export async function judgeFileSums(
   const sums = basename(spec.sums);
   const by = `sums ${sums}`;
   const listed = findChecksum(readChecksumFile(context.resolve(spec.sums)), fetched.path, sha256);
-  if (listed === null) return levelFailed(by, faultUnproven(`${sums} has no checksum for ${basename(fetched.path)}`)); // a fault, not a gap
+  if (listed === null) return levelFailed(by, faultUnproven(`${sums} has no checksum for ${basename(fetched.path)}`)); // Fails; not merely unverified.
   const algorithm = formatAlgorithm(listed);
   if (!(await matchesChecksum(listed, fetched.path, { signal: context.signal, known: sha256 })))
     return levelFailed(

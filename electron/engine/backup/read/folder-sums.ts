@@ -1,4 +1,4 @@
-/** A backup that is a folder, against a file of checksums that lists every file of it. */
+/** Verifies a folder backup against a checksum file that lists every file in it. */
 import { basename, relative } from 'node:path';
 import type { ProbeOf } from '../../../contract/check.ts';
 import { listFiles } from '../../base/files/file-access.ts';
@@ -9,7 +9,10 @@ import { pathBelow } from '../../base/platform/paths.ts';
 import { faultDamaged, faultUnproven } from '../core/fault.ts';
 import { InconclusiveError } from '../core/outcome.ts';
 
-/** Null when no checksum was given. The sums may lie in the folder itself or beside it; a file that they do not list is a fault. */
+/**
+ * Returns null if no checksum is specified. The checksum file can be in the folder or next to it. An unlisted file is a
+ * fault.
+ */
 export async function judgeFolderSums(
   spec: Pick<ProbeOf<'backup'>, 'sums' | 'sha256'>,
   folder: string,

@@ -1,4 +1,7 @@
-/** Finds, fetches and verifies the earlier backups that a backup depends on, at the location of the backup itself. */
+/**
+ * Finds, downloads and verifies the earlier backups that an incremental backup depends on. They must be at the same
+ * location.
+ */
 import { lstatSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { countOf } from '../../../contract/wording.ts';
@@ -29,11 +32,14 @@ import type { CopyLocation, FetchedBackup } from './taken-copy.ts';
 const MOST_FOLDERS_UP = 3;
 
 export interface VerifiedChain extends Chain<BackupReader> {
-  /** Whether a checksum or authenticated encryption covers every earlier backup. */
+  /** True if every earlier backup is covered by a checksum or authenticated encryption. */
   isChecksummed: boolean;
 }
 
-/** Records a broken chain as a failure, and does not call `work` in that case. @param work gets null if the backup stands alone */
+/**
+ * If the chain is broken, records a failure and does not call `work`.
+ * @param work receives null if the backup is standalone
+ */
 export async function withChain(
   task: ReadTask & { reader: BackupReader; path: string },
   given: CopyLocation,
@@ -78,7 +84,7 @@ export async function withChain(
   }
 }
 
-/** A bundle cannot contain LFS objects, so backup jobs put them next to it. */
+/** A git bundle cannot contain LFS objects, so backup jobs store them next to it. */
 export function lfsStoreBeside({ copy, place, isPart }: CopyLocation): BackupContext['lfsStore'] {
   const pattern = `${escapePattern(posix.dirname(copy.at))}/*lfs*`;
   const list = async () =>
@@ -94,14 +100,14 @@ function describeLinks([first, ...rest]: readonly EarlierBackup[]): string {
   return `It is an increment, and was tested together with ${first.name}${more}.`;
 }
 
-/** A link such as latest.tar.gz does not have the name of its series. */
+/** Resolves a symlink such as latest.tar.gz, whose own name does not identify the series. */
 function followLink(location: CopyLocation): CopyLocation {
   const { copy, place, isPart } = location;
   const isLink = place.isLocal && !isPart && lstatSync(copy.at, { throwIfNoEntry: false })?.isSymbolicLink() === true;
   return isLink ? { ...location, copy: { ...copy, at: toSlashes(realpathSync(copy.at)) } } : location;
 }
 
-/** A chain may be spread over folders that are named after a date or a level. */
+/** A chain can span folders that are named by date or level. */
 function folderOfChain(at: string): string {
   let folder = posix.dirname(at);
   for (let up = 0; up < MOST_FOLDERS_UP; up += 1) {
@@ -128,7 +134,7 @@ async function listEarlier({ spec }: ReadTask, { copy, place }: CopyLocation, to
   return [...found.values()].filter((one) => isCandidate(one) && byAge(one, own) < 0).toSorted((a, b) => byAge(b, a));
 }
 
-/** Copying changes the time of a file, so a level in an undated name is more reliable. */
+/** Copying changes file timestamps, so for undated names the backup level is more reliable. */
 function byAge(a: FoundCopy, b: FoundCopy): number {
   const levels = (levelInName(a.name) ?? Number.NaN) - (levelInName(b.name) ?? Number.NaN) || 0;
   const byTime = a.madeMs - b.madeMs || a.mtimeMs - b.mtimeMs;
@@ -160,7 +166,10 @@ class EarlierFile implements EarlierBackup {
     return (this.#opened ??= this.#fetch());
   }
 
-  /** Compares it with the checksums of its location, of the check, and next to it. @returns null if there are none */
+  /**
+   * Verifies the file against checksums from the storage location, the check and sidecar files. Returns null if there
+   * are none.
+   */
   async verify(): Promise<LevelResult | null> {
     const { spec, context } = this.#task;
     if (this.#fetched === null) return null;

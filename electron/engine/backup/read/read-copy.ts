@@ -1,4 +1,4 @@
-/** Reads one backup, wherever it is stored and whatever its format. Restore tests and restores both start here. */
+/** Reads a backup from any location and in any format. This is the entry point for both restore tests and restores. */
 import { basename } from 'node:path';
 import { toSlashes } from '../../base/platform/paths.ts';
 import { findCopies } from '../copies/find-copies.ts';
@@ -20,11 +20,11 @@ import { takeLocalCopy } from './taken-copy.ts';
 
 export interface ReadRequest extends Omit<ReadTask, 'reading' | 'use'> {
   use(copy: OpenCopy, reading: Reading): Promise<void>;
-  /** It was found among the files of another backup. */
+  /** True if the backup is nested in another backup. */
   isPart: boolean;
 }
 
-/** Never throws: what goes wrong is recorded in the node. The node has no `content`; that is for the caller's `use` to collect. */
+/** Never throws. Errors are recorded in the node. The node has no `content`, which the caller collects in `use`. */
 export async function readCopy({ isPart, ...request }: ReadRequest): Promise<BackupNode> {
   const { spec, context } = request;
   const masked = <T>(value: T): T => mapTexts(value, (text) => context.redactor.text(text));
@@ -45,7 +45,7 @@ export async function readCopy({ isPart, ...request }: ReadRequest): Promise<Bac
   return { state: 'opened', engine: spec.engine, wanted: spec.level, timing, content: null, ...read };
 }
 
-/** @returns why there is nothing to read, if so */
+/** Returns a verdict if there is nothing to read, or null otherwise. */
 async function readByLocation(task: ReadTask, isPart: boolean): Promise<Verdict | null> {
   const { spec, context } = task;
   const format = FORMATS[spec.engine];
@@ -53,7 +53,7 @@ async function readByLocation(task: ReadTask, isPart: boolean): Promise<Verdict 
   if ('repository' in format) return format.repository.read(task);
   if (isS3Address(spec.at)) return readInS3(task, format);
   const found = await findCopies(toSlashes(context.resolve(spec.at)), THIS_LAPTOP, spec);
-  // A part has no other copies, and nothing is still writing it.
+  // A part has no series and cannot still be in progress.
   const [part] = isPart ? found.copies : [];
   if (part === undefined) return readNewest(task, { place: THIS_LAPTOP, found, take: takeLocalCopy }, format);
   const location = { copy: part, place: THIS_LAPTOP, take: takeLocalCopy, isPart };
@@ -61,7 +61,7 @@ async function readByLocation(task: ReadTask, isPart: boolean): Promise<Verdict 
   return null;
 }
 
-/** A level for which the check asks nothing would pass without verifying anything. */
+/** Rejects a level that has nothing to verify, because it would pass trivially. */
 function findRefusal({ at, level, assert, key }: BackupSpec): Verdict | null {
   if (level === 'asserted' && assert === undefined)
     return unknown('refused', 'The check asks for the proof level "asserted", but gives no queries. Add `assert`.');

@@ -26,16 +26,18 @@ export interface FoundBackup extends TakenCopy {
   name: string;
   size: number;
   mtimeMs: number;
-  /** By its name or its file. A time that the backup itself states replaces this. */
+  /** Derived from the name or modification time. A time stated in the backup itself overrides it. */
   madeAt: BackupTime;
-  /** When the other backups of its series were made. */
+  /** Creation times of the other backups in the series. */
   others: number[];
   location: CopyLocation;
 }
 
 export interface Dating {
   madeAt: BackupTime;
-  /** The backup states a time before that of the next in its series. It is not restored in that case. */
+  /**
+   * True if the backup's own timestamp is earlier than the next backup in the series. In that case it is not restored.
+   */
   isOlderThanNext: boolean;
 }
 
@@ -48,12 +50,12 @@ interface FileTask extends ReadTask {
 
 interface LocalTask extends FileTask {
   path: string;
-  /** What a checksum or authenticated encryption has verified of all its bytes. */
+  /** Result of a checksum or authenticated encryption that covers every byte. */
   outside: LevelResult | null;
   chainWarning?: string | undefined;
 }
 
-/** @param next when the next older backup of the series was made */
+/** @param next creation time of the next older backup in the series */
 export async function readFile(
   given: ReadTask,
   found: FoundBackup,
@@ -109,7 +111,7 @@ async function readFetched(task: FileTask, fetched: FetchedBackup): Promise<void
   await decrypt({ ...task, path: fetched.path, outside });
 }
 
-/** The plain text goes into a private folder that is removed afterwards. */
+/** The plaintext is written to a private folder that is removed afterwards. */
 async function decrypt(task: LocalTask): Promise<void> {
   const { spec, context, reading, found } = task;
   const { cipher } = spec;
@@ -123,7 +125,7 @@ async function decrypt(task: LocalTask): Promise<void> {
   });
 }
 
-/** Readers that seek get an unpacked file. The others decompress as they read. */
+/** Readers that need to seek get a decompressed file. All others decompress on the fly. */
 async function unpack(task: LocalTask): Promise<void> {
   const { reader, path, context, reading } = task;
   if (reader.needsPlainFile !== true) return addChain(task);
@@ -146,7 +148,7 @@ async function unpack(task: LocalTask): Promise<void> {
   if (fault !== null) reading.fail('listed', 'reading to the end', fault);
 }
 
-/** An increment is read together with the earlier backups that it needs. */
+/** An incremental backup is read together with the earlier backups that it depends on. */
 function addChain(task: LocalTask): Promise<void> {
   return withChain(task, task.found.location, (chain) => {
     if (chain === null) return inspect(task);
@@ -155,7 +157,7 @@ function addChain(task: LocalTask): Promise<void> {
   });
 }
 
-/** A preview saves one pass. Only a successful restore confirms it; otherwise the backup is inspected after all. */
+/** A preview saves one pass, but only a successful restore confirms it. Otherwise the backup is inspected in full. */
 async function inspect(task: LocalTask): Promise<void> {
   const { reader, path, context, reading } = task;
   if (shouldStream(task) && (await stream(task))) return;
@@ -183,13 +185,13 @@ async function readInspected(task: LocalTask, inspection: BackupInspection): Pro
   try {
     await withFreeSpace(context, needed, (guarded) => restore({ ...task, context: guarded }, bytes, inspection));
   } catch (thrown) {
-    // A dump can still go to its target when this laptop has no server or no space for a test restore.
+    // A dump can still be loaded into its target if this laptop lacks a server or the space for a test restore.
     if (reading.levels.restored === undefined && !context.signal.aborted) await task.use({ path, restored: null });
     throw thrown;
   }
 }
 
-/** @returns false if the backup has to be restored after all */
+/** Returns false if streaming was not possible and the backup must be restored instead. */
 async function stream(task: LocalTask): Promise<boolean> {
   const pass = task.reader.stream?.(task.path);
   if (pass === undefined) return false;
@@ -199,7 +201,10 @@ async function stream(task: LocalTask): Promise<boolean> {
   });
 }
 
-/** A checksum from outside covers every byte, so it has priority over the format's own. @returns whether to continue */
+/**
+ * An external checksum covers every byte, so it takes precedence over the format's own.
+ * @returns whether to continue
+ */
 function noteInspection(task: LocalTask, inspection: BackupInspection): boolean {
   const { reading, found, next, dating, outside } = task;
   const { listed, intact, dumpedFrom, madeAt: stated } = inspection;
@@ -221,7 +226,7 @@ async function inspectInFull(task: LocalTask): Promise<BackupInspection> {
   return nameOtherContent(task, await task.reader.inspect(task.path, task.context));
 }
 
-/** If the file is not a backup of the expected format, say what it is instead. */
+/** If the file is not in the expected format, reports what it actually contains. */
 async function nameOtherContent(
   { spec, reader, path, context }: LocalTask,
   inspection: BackupInspection,

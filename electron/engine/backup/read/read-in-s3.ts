@@ -1,4 +1,7 @@
-/** A backup in an object store: its newest copy is fetched when it is to be read, and compared with the store's checksums. */
+/**
+ * Reads a backup from an object store. The latest backup is downloaded on demand and verified against the store's
+ * checksums.
+ */
 import { mkdirSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
@@ -27,12 +30,12 @@ import type { ReadTask } from '../core/reading.ts';
 
 interface Taking {
   store: S3Store;
-  /** Of a copy that cannot be taken. */
+  /** Evidence to report if the backup cannot be downloaded. */
   unproven: BackupFacts;
   context: BackupContext;
 }
 
-/** @returns why there is nothing to read, if so */
+/** Returns a verdict if there is nothing to read, or null otherwise. */
 export async function readInS3(task: ReadTask, format: FileFormat): Promise<Verdict | null> {
   const { spec, context, reading } = task;
   const address = readS3Address(spec.at);
@@ -51,7 +54,10 @@ export async function readInS3(task: ReadTask, format: FileFormat): Promise<Verd
   });
 }
 
-/** Retention removes the oldest. A newer backup under a delete marker was removed by somebody, and can be brought back. */
+/**
+ * Retention only removes the oldest backups. A newer one behind a delete marker was deleted for another reason, and can
+ * be recovered.
+ */
 async function deletedSince(
   store: S3Store,
   address: S3Address,
@@ -89,7 +95,7 @@ async function takeObject(
     facts: { path: at, size, etag, version_id: versionId, storage_class: storageClass },
     toFetch: size,
     fetch: async (folder, guarded) => {
-      const path = join(folder, 'fetched', requireStorableName(basename(head.key))); // under its own name, since sums list names
+      const path = join(folder, 'fetched', requireStorableName(basename(head.key))); // Checksum files refer to it by name.
       mkdirSync(dirname(path), { mode: 0o700 });
       const { bytes, resumedAt, milliseconds } = await fetchObject(store, head, path, guarded);
       const facts = factsOfFetch(bytes - resumedAt, milliseconds);
@@ -116,7 +122,7 @@ async function fetchCompanion(
   }
 }
 
-/** A folder, or the pieces of a split file. */
+/** Downloads a folder or the pieces of a split file. */
 async function takeObjects(
   { at, split }: FoundCopy,
   { store, unproven, context }: Taking,
@@ -142,7 +148,7 @@ async function takeObjects(
       const proof = await mirrorObjects(store, prefix, objects, path, guarded, { open: false, choose: () => 'fetch' });
       const facts = factsOfFetch(size, context.clock.uptime() - start);
       if (split === undefined || proof.ok === false) return { path, folder: true, proof, sha256: null, facts };
-      // The checksums of the pieces do not show that the last one is there.
+      // Valid checksums for the pieces do not rule out a missing last piece.
       return { ...(await joinPieces(split, folder, guarded.signal, path)), facts };
     },
   };

@@ -1,4 +1,7 @@
-/** Reads the latest complete backup of a series. One that is still being written, or was merely copied last, is skipped. */
+/**
+ * Reads the latest complete backup in a series. It skips backups that are still being written, or that only look recent
+ * because they were copied last.
+ */
 import { basename } from 'node:path';
 import { toSentence } from '../../../contract/wording.ts';
 import { isBeingWritten } from '../../base/files/unfinished.ts';
@@ -19,7 +22,7 @@ export interface CopySource extends Pick<CopyLocation, 'place' | 'take'> {
   found: FoundCopies;
 }
 
-/** @returns why there is nothing to read, if so */
+/** Returns a verdict if there is nothing to read, or null otherwise. */
 export async function readNewest(task: ReadTask, source: CopySource, reader: BackupReader): Promise<Verdict | null> {
   const { spec, reading } = task;
   const { at, copies, unfinished, others, isNamedAlone } = source.found;
@@ -33,7 +36,7 @@ export async function readNewest(task: ReadTask, source: CopySource, reader: Bac
   if (refusal !== null || isNamedAlone || reading.isBroken) return refusal;
   const missing = await warnOfMissingCopies({ newest, copies }, unfinished, [], source.place).catch(
     (thrown: unknown) => {
-      // The credentials of a check may not allow it to list anything beside its address.
+      // A check's credentials may not permit listing anything outside its address.
       if (thrown instanceof InconclusiveError && thrown.reason === 'denied') return [];
       throw thrown;
     },
@@ -51,7 +54,7 @@ async function readFirstComplete(task: ReadTask, source: CopySource, reader: Bac
     .filter(({ mtimeMs }) => mtimeMs > (copies[0]?.mtimeMs ?? 0))
     .map(({ at }) => basename(at));
   for (;;) {
-    // Only one backup is fetched from a remote location.
+    // Download at most one backup from a remote location.
     const [first, next] = place.isLocal ? copies : copies.slice(0, 1);
     if (first === undefined) throw new Error('The last backup of the series was skipped.');
     const name = basename(first.at);
@@ -90,7 +93,7 @@ function refuseSpannedZip({ at, split }: FoundCopy, spec: BackupSpec): Verdict {
     : backupFailed(split.fault.fault, `${split.name}: ${toSentence(split.fault.detail)}`, facts);
 }
 
-/** File times are compared with the real clock, which may differ from the clock of the check. */
+/** File timestamps are compared with the system clock, which may differ from the check's clock. */
 function isStillWritten(copy: FoundCopy, { levels }: Reading): boolean {
   const fault = firstFailed(levels)?.fault;
   return (fault === 'cut-off' || fault === 'empty') && isBeingWritten(copy.at, copy, Date.now());

@@ -1,4 +1,4 @@
-/** A backup on a remote is fetched into a temporary folder, and read there like any other. */
+/** Downloads a backup from a remote to a temporary folder, and reads it like a local backup. */
 import { join, posix } from 'node:path';
 import { isCompanionFile } from '../../base/files/is-companion-file.ts';
 import { createTemporaryFolder, removeAfter } from '../../base/tool/temporary-folder.ts';
@@ -13,7 +13,7 @@ import { nothingProven } from '../core/spec.ts';
 import type { Verdict } from '../core/outcome.ts';
 import type { ReadTask } from '../core/reading.ts';
 
-/** @returns why there is nothing to read, if so */
+/** Returns a verdict if there is nothing to read, or null otherwise. */
 export async function readRemote(task: ReadTask, format: Format): Promise<Verdict | null> {
   const { spec, context, reading } = task;
   const place = new RemotePlace(spec.credentials, context);
@@ -50,7 +50,7 @@ function takeRemoteCopy(copy: FoundCopy, credentials: string | undefined): Taken
   };
 }
 
-/** A file comes with its checksums, its journal and its other pieces. */
+/** Also downloads the file's checksums, journal and other pieces. */
 async function fetchCopy(copy: FoundCopy, folder: string, place: RemotePlace): Promise<void> {
   const name = posix.basename(copy.at);
   if (copy.folder !== undefined) return place.copyFolder(copy.at, join(folder, name));

@@ -1,8 +1,8 @@
-/** The room that a restored database takes. The size of a dump does not say that. */
+/** Records the disk usage of a restored database, which cannot be derived from the dump size. */
 import type { RestoredBackup } from '../core/restored.ts';
 import type { ReadTask } from '../core/reading.ts';
 
-/** @param bytes of the backup without its compression and encryption */
+/** @param bytes size of the backup after decryption and decompression */
 export async function recordDatabaseRoom(
   { spec: { engine }, reading }: ReadTask,
   restored: RestoredBackup,
@@ -10,7 +10,7 @@ export async function recordDatabaseRoom(
 ): Promise<void> {
   if (engine === 'sqlite') reading.note({ database_bytes: bytes });
   if (!engine.startsWith('postgres-')) return;
-  // A server that does not say it leaves the room unknown, and the proof as it is.
+  // If the query fails, the size remains unknown and the test result is unaffected.
   const size = await restored
     .query('SELECT pg_catalog.pg_database_size(pg_catalog.current_database())')
     .catch(() => '');

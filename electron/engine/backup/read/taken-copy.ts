@@ -1,4 +1,4 @@
-/** A copy that was chosen for a proof, and how its bytes come to this laptop. */
+/** A backup selected for a restore test, and how to transfer it to this laptop. */
 import { basename, join } from 'node:path';
 import type { BackupContext } from '../core/context.ts';
 import type { FoundCopy } from '../copies/find-copies.ts';
@@ -9,30 +9,33 @@ import type { Place } from '../sources/place.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
 export interface FetchedBackup {
-  path: string; // on this laptop
+  path: string; // Local path.
   folder: boolean;
-  /** What the place that it came from proves of its bytes, such as a checksum of the object store. */
+  /** Integrity result from the storage location, such as an object store checksum. */
   proof: LevelResult | null;
   sha256: string | null;
-  /** Of the transfer. */
+  /** Transfer statistics. */
   facts?: BackupFacts;
 }
 
 export interface TakenCopy {
   facts: BackupFacts;
-  /** Called at most once, when more than its presence is asked for. @param folder for what has to be fetched; is removed afterwards */
+  /**
+   * Called at most once, and only if more than an existence check is requested.
+   * @param folder download folder, which is removed afterwards
+   */
   fetch(folder: string, context: BackupContext): Promise<FetchedBackup>;
-  /** Bytes that are written before anything is read. */
+  /** Number of bytes written to disk before reading can start. */
   toFetch: number;
 }
 
-/** Where a backup was found. The files that it depends on are searched there. */
+/** Where a backup was found. Its dependencies are looked up in the same location. */
 export interface CopyLocation {
   copy: FoundCopy;
   place: Place;
-  /** It was found among the files of another backup. */
+  /** True if the backup is nested in another backup. */
   isPart: boolean;
-  /** @returns a verdict if the location cannot provide this backup */
+  /** Returns a verdict if the location cannot provide this backup. */
   take(copy: FoundCopy): TakenCopy | Promise<TakenCopy | Verdict>;
 }
 
@@ -47,7 +50,7 @@ export function takeLocalCopy({ at, size, folder, split }: FoundCopy): TakenCopy
   };
 }
 
-/** @param from the folder that the pieces were fetched into, if they were */
+/** @param from folder that the pieces were downloaded to, if any */
 export async function joinPieces(
   split: SplitFile,
   into: string,

@@ -1,4 +1,4 @@
-/** From a recognised backup to the check that proves one of its copies. */
+/** Builds the spec for testing one restore point of a recognised backup series. */
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -13,19 +13,19 @@ import type { Verdict } from '../core/outcome.ts';
 
 export interface SpecRequest {
   backup: RecognisedBackup;
-  /** Its secret is among those of the context. */
+  /** Its secret must be in the context's secrets. */
   key?: BackupSpec['key'];
-  /** More of a runbook's check. Paths in it are absolute. */
+  /** Additional fields from a runbook check. Paths must be absolute. */
   check?:
     | Partial<
         Pick<BackupSpec, 'max_age' | 'rpo' | 'sums' | 'sha256' | 'restore' | 'cipher' | 'rows' | 'holds' | 'only'>
       >
     | undefined;
-  /** Of the production backup, where this is a sample: bytes, or "300GB". */
+  /** Size of the production backup if this one is a sample, in bytes or as a string such as "300GB". */
   fullSize?: number | string | undefined;
 }
 
-/** An older copy may be of another kind than the newest. @returns a result where there is nothing to restore */
+/** An older backup may have a different format than the latest. Returns a verdict if there is nothing to restore. */
 export async function buildSpec(
   request: SpecRequest,
   copy: DatedCopy,
@@ -48,7 +48,7 @@ export async function buildSpec(
   if (backup.engine !== null && repositoryOf(backup.engine) !== null)
     return { ...probeOf(backup.engine, backup.pattern, backup.cipher), restore: { ...check?.restore, set: copy.name } };
   const at = copy.at ?? backup.source.at;
-  // Plain files have no first bytes that could say what they are.
+  // A folder of plain files has no header to detect.
   const isKnown = check?.cipher !== undefined || backup.engine === 'folder';
   if (isKnown && backup.engine !== null) return probeOf(backup.engine, at, undefined);
   const kind = await withPlace(backup.source, context, async (place) => {

@@ -1,4 +1,4 @@
-/** The one line about a backup: "PostgreSQL 16 dump, 1.2 GB, made 9 h ago; 41 older copies". */
+/** Formats a one-line backup summary, such as "PostgreSQL 16 dump, 1.2 GB, created 9 h ago; 41 older backups". */
 import type { DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
 import { formatAgo, formatBytes, countOf } from '../../../contract/wording.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
@@ -10,7 +10,7 @@ export function describeBackup(title: string, [newest, ...older]: readonly Dated
   return `${title}, ${formatBytes(newest.size)}, made ${formatAgo(newest.made_at, now)}${others}`;
 }
 
-/** What the screens need to know of its format. */
+/** Returns the format properties that the UI needs. */
 export function traitsOf(
   engine: BackupEngine,
   cipher: RecognisedBackup['cipher'],

@@ -1,4 +1,4 @@
-/** The one backup that a system file names, at its first place or else at its second. */
+/** Resolves the backup specified in a system file, at its primary or fallback location. */
 import { posix } from 'node:path';
 import type { ProbeOf } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
@@ -14,13 +14,13 @@ import { InconclusiveError, unknown, type Verdict } from '../core/outcome.ts';
 
 export type NamedBackup = ProbeOf<'backup'>;
 
-/** As every backup of a system file is. */
+/** True for every backup in a system file. */
 export const isRecognisedByContent = ({ engine, or_at: other, rows }: NamedBackup): boolean =>
   engine === undefined || (other ?? rows) !== undefined;
 
 const given = (text: string | undefined): string | undefined => (text === '' ? undefined : text);
 
-/** One for each place. A value that is empty counts as not given. */
+/** Returns one source per location. Empty values count as unset. */
 export function sourcesOf({ or_at: other, ...backup }: NamedBackup): NamedBackup[] {
   return [backup, ...(other === undefined ? [] : [{ ...backup, ...other }])]
     .filter(({ at }) => at !== '')
@@ -39,7 +39,7 @@ export function sourcesOf({ or_at: other, ...backup }: NamedBackup): NamedBackup
 
 export const NO_SOURCE = unknown('refused', 'The address of the backup is empty. Give its value.');
 
-/** Whether another place may do better: this one gave no copy to judge. */
+/** Returns true if this location provided no backup to evaluate, so the fallback is worth trying. */
 export function gaveNoCopy({ outcome, evidence }: Verdict): boolean {
   if (outcome === 'fail') return evidence.fault === 'missing';
   const { reason } = evidence;
@@ -49,7 +49,10 @@ export function gaveNoCopy({ outcome, evidence }: Verdict): boolean {
 const NOT_REACHED =
   /^(?:unreachable|not-found|tls|clock|credentials(?:-missing)?|login|denied|no-permission|server-error|tool-missing|archived)$/u;
 
-/** @param context with the secret that opens it as `passwordSecret` @returns a result where it has no copy that can be opened */
+/**
+ * @param context must have the decryption secret in `passwordSecret`
+ * @returns a verdict if there is no backup that can be opened
+ */
 export async function recogniseNamed(named: NamedBackup, context: BackupContext): Promise<RecognisedBackup | Verdict> {
   const { endpoint, region, credentials, database, stanza, engine } = named;
   const at = named.at.includes('://') ? named.at : context.resolve(named.at);
@@ -77,7 +80,7 @@ function whyClosed({ needs, summary }: RecognisedBackup, { cipher }: NamedBackup
   });
 }
 
-/** The newest copy of another database would restore without a fault. */
+/** Rejects an ambiguous address, because the latest backup of the wrong database would also restore without errors. */
 function whyAmbiguous(backup: RecognisedBackup, { stanza }: NamedBackup): Verdict | null {
   const { source, copies, pattern, others, other_stanzas: stanzas = [] } = backup;
   if (stanza === undefined && stanzas.length > 0)

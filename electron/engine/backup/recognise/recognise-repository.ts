@@ -1,4 +1,4 @@
-/** A repository, listed by its own program. */
+/** Recognises a repository by listing it with its own tool. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupSource, RecognisedBackup } from '../../../contract/prove.ts';
 import { type BackupContext } from '../core/context.ts';

@@ -1,4 +1,4 @@
-/** What lies at an address. Of ten thousand copies, only the beginning of the newest is read. */
+/** Identifies the backups at an address. Only the start of the latest one is read, even if there are thousands. */
 import type { BackupEngine } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import {
@@ -33,10 +33,10 @@ import { InconclusiveError } from '../core/outcome.ts';
 import { joinPlainFolders } from '../copies/plain-folders.ts';
 import { hasBackupName } from '../names/endings.ts';
 
-/** Of files whose names say nothing, only so many are opened. */
+/** Maximum number of files with inconclusive names that are opened. */
 const MOST_OPENED = 500;
 
-/** @param engine the kind that a check names */
+/** @param engine the format specified by a check */
 export async function recogniseBackup(
   given: BackupSource,
   context: BackupContext,
@@ -84,17 +84,17 @@ async function recogniseAt(
     place.isLocal && engine === undefined ? joinPlainFolders(listed) : { ...listed, plain: [] };
   const found = await withoutGrowingCopies(joined, place);
   const isPlain = ({ newest }: CopySeries): boolean => plain.some(({ at }) => at === newest.at);
-  // A plain folder beside a dump is tested too, but the dump stays the backup that the address means.
+  // A plain folder next to a dump is also tested, but the dump remains the primary backup at this address.
   const all = (await groupSeries(found, place)).toSorted((a, b) => Number(isPlain(a)) - Number(isPlain(b)));
   const { backups, passed } = await onlyBackups(all, found, place, context);
-  // One that cannot be opened is named among the others, and says why when its turn comes.
+  // A series that cannot be opened is listed among the others, and reports its error when it is tested.
   const errors: unknown[] = [];
   for (const series of backups) {
     const backup = await recogniseOne(source, series, place, context).catch(
       (thrown: unknown) => void errors.push(thrown),
     );
     context.signal.throwIfAborted();
-    // The place itself has no turn of its own.
+    // An explicitly requested backup is not tested again later, so its error must be thrown now.
     if (backup === undefined && found.isNamedAlone) break;
     if (backup === undefined) continue;
     const isFurther = (other: CopySeries): boolean => isPlain(other) && !isPlain(series);
@@ -154,7 +154,7 @@ function recogniseOne(
     : recogniseSeries(source, series, place, context);
 }
 
-/** A script may write to the final name of a copy. */
+/** Marks growing files as incomplete, because a script may write directly to the final file name. */
 export async function withoutGrowingCopies(found: FoundCopies, place: Place): Promise<FoundCopies> {
   if (!place.isLocal || found.copies.length < 2) return found;
   const files = found.copies.filter(({ folder, split }) => (folder ?? split) === undefined);
@@ -167,7 +167,7 @@ export async function withoutGrowingCopies(found: FoundCopies, place: Place): Pr
   };
 }
 
-/** Scripts and notes are passed over. What is named like a backup stays, so that a broken one is reported. */
+/** Skips scripts and notes. Files that are named like backups are kept, so that a corrupt one is reported. */
 async function onlyBackups(
   all: readonly CopySeries[],
   { at, unfinished, others }: FoundCopies,
@@ -186,7 +186,7 @@ async function onlyBackups(
     const reason = index < MOST_OPENED ? await whyNoBackup(series, place, context) : 'too-many';
     if (reason !== null) reasons.set(series, reason);
   }
-  // Beside another backup, a disk image is only named. On its own, it is what the user means.
+  // Next to another backup, a disk image is only listed. On its own, it is the backup to test.
   if (reasons.size === all.length)
     for (const series of all) if (claimedType(series.newest.name)?.family === 'disk-image') reasons.delete(series);
   const files = [
@@ -199,7 +199,7 @@ async function onlyBackups(
   return { backups: all.filter((series) => !reasons.has(series)), passed };
 }
 
-/** @returns null for a backup */
+/** Returns the reason for skipping the series, or null if it is a backup. */
 async function whyNoBackup(
   series: CopySeries,
   place: Place,
@@ -213,7 +213,7 @@ async function whyNoBackup(
     return 'unknown-kind';
   } catch (thrown) {
     context.signal.throwIfAborted();
-    // It began as a backup does, or the place fell silent: its own proof says which.
+    // The file started like a backup, or the location stopped responding. Its restore test will report which.
     return thrown instanceof InconclusiveError ? null : 'unreadable';
   }
 }
@@ -226,7 +226,7 @@ async function recogniseSeries(
 ): Promise<Omit<RecognisedBackup, 'others'>> {
   const { newest, pattern } = series;
   const own = await identifyCopy(newest, place, context);
-  // a broken newest copy stays the newest; an older one says what it should have been
+  // A corrupt latest backup is still the latest. An older backup is only used to determine the expected format.
   let kind = own;
   for (const older of new Set([...series.copies.slice(1, 2), ...series.copies.slice(1).slice(-1)]))
     if (kind.engine === null && kind.needs === undefined) kind = await identifyCopy(older, place, context);

@@ -1,4 +1,4 @@
-/** Which of the backups inside a backup a restore has to open. */
+/** Selects the nested backups that a restore must open. */
 import { EngineError } from '../../../contract/errors.ts';
 import { findLayouts } from '../applications/find-layouts.ts';
 import { FILES } from '../contents/content.ts';
@@ -16,12 +16,12 @@ import { isEssential } from '../parts/find-parts.ts';
 import type { Level } from '../plan/opened-path.ts';
 import { type RestoreOrder, takes } from './staged.ts';
 
-/** With `node` if it cannot be opened. */
+/** Has `node` if it cannot be opened. */
 export type InnerBackup = IdentifiedPart | PartNode;
 
 const REPOSITORY = 'It is a repository, which was not opened. Restore it into a folder, then restore from there.';
 
-/** @param way to the backup that contains them */
+/** @param way path to the backup that contains the parts */
 export async function listParts(
   files: RestoredFiles,
   way: readonly Level[],
@@ -29,7 +29,7 @@ export async function listParts(
 ): Promise<InnerBackup[]> {
   const parts: InnerBackup[] = [];
   const layouts = await findLayouts(files, way.at(-1)?.name ?? '', context.signal);
-  // Only a few of the parts are opened, so their number is not limited.
+  // Only a few of the parts will be opened, so the part limit does not apply.
   const limits = { depth: way.length, opened: { count: -Infinity } };
   for await (const part of identifyParts(files, layouts, limits, context)) {
     const { found, name, title, looksLikeDatabase } = part;
@@ -44,13 +44,13 @@ export async function listParts(
 
 export const contentOf = (part: InnerBackup) => ('spec' in part ? FORMATS[part.spec.engine].content : null);
 
-/** Whether `--only` names this dump, and not a table in it. */
+/** Returns true if `--only` selects this whole dump rather than a table in it. */
 export const isWholePart = ({ only }: RestoreOrder, part: string): boolean =>
   only !== null && part !== '' && matchesPath(only, part);
 
 /**
- * @param above the path of the backup that holds them, with its slash
- * @returns the databases, then the archives, which are opened only if the databases gave nothing
+ * @param above path of the enclosing backup, with a trailing slash
+ * @returns the databases, then the archives, which are opened only if no database matched
  */
 export function chooseParts(all: readonly InnerBackup[], above: string, order: RestoreOrder): InnerBackup[][] {
   const { only, database } = order;
@@ -74,7 +74,7 @@ export function chooseParts(all: readonly InnerBackup[], above: string, order: R
   return [[...databases, ...closed], parts.filter((part) => contentOf(part) === FILES)];
 }
 
-/** @param table that each of them has */
+/** @param table a table that exists in all of them */
 export function severalDatabases(parts: readonly string[], table: string | null = null): EngineError {
   const names = parts.map(forPeople);
   return new EngineError('usage', `Several databases of the backup fit: ${listSome(names)}.`, {

@@ -1,4 +1,4 @@
-/** What a person is told of a restore. */
+/** Builds the user-facing result of a restore. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupRestore } from '../../../contract/restore.ts';
 import { countOf, formatBytes } from '../../../contract/wording.ts';
@@ -11,7 +11,7 @@ import { programOfTarget, type RestoreOrder, type Staged } from './staged.ts';
 export type RestoreResult = Omit<BackupRestore, 'id' | 'name' | 'copy' | 'to' | 'only' | 'commands'>;
 
 export interface Delivery extends Pick<BackupRestore, 'written' | 'notes'> {
-  /** Why not everything was written, as sentences. */
+  /** Sentences that explain why the restore was incomplete. */
   fault: string | null;
 }
 
@@ -23,7 +23,7 @@ export function nothingWritten(outcome: 'fail' | 'unknown', why: string, notes: 
   return { outcome, written: 'nothing', summary, parts: [], files: null, tables: [], notes };
 }
 
-/** @throws EngineError `not-found` when the backup is sound, and does not have what is asked for */
+/** @throws EngineError `not-found` if the backup is intact but does not contain the requested data */
 export function explainNothingStaged(findings: readonly LevelFinding[], { only, target }: RestoreOrder): RestoreResult {
   for (const outcome of ['fail', 'unknown'] as const) {
     const found = findings.filter((one) => one.outcome === outcome);

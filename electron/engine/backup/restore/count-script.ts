@@ -1,9 +1,12 @@
-/** SQL that compares a loaded database with its backup. It prints a line for each table that has fewer rows, and one at the end. */
+/**
+ * Generates SQL that compares a loaded database with its backup. It prints one line per table that has too few rows,
+ * followed by an end marker.
+ */
 import type { CountedTable } from '../../../contract/prove.ts';
 import { ALL_COUNTED } from '../../runbooks/format/system/restore/load-target.ts';
 import type { ServerClient } from '../contents/server-client.ts';
 
-/** @param tables one with a `part` is counted in the database of that name */
+/** @param tables a table with a `part` is counted in the database of that name */
 export function countScript(
   client: ServerClient,
   tables: readonly Pick<CountedTable, 'name' | 'rows' | 'query' | 'part'>[],

@@ -1,4 +1,7 @@
-/** The time of the newest row of a scratch copy. An answer that is no time may be data, so it is never passed on. */
+/**
+ * Queries the timestamp of the latest row in a temporary database. A result that is not a timestamp may be sensitive
+ * data, so it is never returned.
+ */
 import { parseCapturedValue } from '../../base/assertion/capture.ts';
 import { queryFaultWithoutValues } from '../core/without-values.ts';
 import type { RestoredQuery } from '../contents/count-tables.ts';

@@ -1,4 +1,4 @@
-/** A staged database becomes the files that its client reads: the dump, the roles that it needs, and the counts that must come out. */
+/** Writes the client's input files for a staged database: the dump, the required roles and the expected row counts. */
 import { renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mysqlName, sqlName, sqlText } from '../../../contract/quoting.ts';
@@ -17,7 +17,7 @@ import type { PreparedInput } from './prepared-input.ts';
 import type { Staged, StagedDatabase } from './staged.ts';
 import { writeTar } from './write-tar.ts';
 
-/** What a temporary server has dumped again. */
+/** Describes a dump that was re-exported from a temporary server. */
 const WITHOUT_OWNERS: OwnedDump = {
   ...{ form: 'sql', database: null, encoding: null },
   ...{ roles: new Map(), owners: [], mainOwner: null },
@@ -25,7 +25,7 @@ const WITHOUT_OWNERS: OwnedDump = {
 
 interface Demands {
   content: Content;
-  /** Empty for the owners that the backup names. */
+  /** Empty to keep the owners from the backup. */
   owner: string;
   rows?: StageOrder['backup']['rows'];
 }
@@ -79,7 +79,7 @@ export async function prepareDatabase(
 
 const PRIVATE = { uid: 0, gid: 0, mode: 0o700 };
 
-/** For a dump that this laptop could read, but not restore. */
+/** Returns minimum row counts for a dump that this laptop could read but not restore. */
 function leastCounts({ rows = [] }: Demands, { tableCount }: SqlDialect) {
   const quoted = (table: string): string => table.split('.').map(sqlName).join('.');
   return [
@@ -92,7 +92,9 @@ function leastCounts({ rows = [] }: Demands, { tableCount }: SqlDialect) {
   ];
 }
 
-/** A view of a view is refused while the definer of the first is missing. The accounts are quoted already. */
+/**
+ * Creating a view on another view fails if that view's definer does not exist. The account names are already quoted.
+ */
 function definerScript({ roles, databases = [] }: OwnedDump): string {
   const privileges = 'SELECT, INSERT, UPDATE, DELETE, EXECUTE, TRIGGER';
   return [...roles.keys()]
@@ -103,14 +105,14 @@ function definerScript({ roles, databases = [] }: OwnedDump): string {
     .join('');
 }
 
-/** The options with which each role is created if it is missing. The application's role must be able to log in. */
+/** Returns the options for creating each missing role. The application's role must be able to log in. */
 export function loginsOf({ roles, mainOwner }: OwnedDump, owner = ''): Map<string, string> {
   const application = owner === '' ? mainOwner : owner;
   const names = [...roles.keys(), ...(application === null ? [] : [application])];
   return new Map(names.map((role) => [role, (roles.get(role) ?? '') || (role === application ? 'LOGIN' : 'NOLOGIN')]));
 }
 
-/** Roles that exist stay as they are. An administrator who is no superuser must be a member of a role to give it anything. */
+/** Existing roles are left unchanged. A non-superuser must be a member of a role to assign objects to it. */
 function roleScript(dump: OwnedDump, owner: string): string {
   const { roles, encoding } = dump;
   const blocks = [...loginsOf(dump, owner)].map(([role, login]) => {
@@ -133,7 +135,7 @@ function roleScript(dump: OwnedDump, owner: string): string {
 
 const NOTED = "coalesce(current_setting('restore.created', true), '')";
 
-/** For `readCreatedRoles`. A capture has a limit, so of very many roles only the first are noted. */
+/** Records a created role for `readCreatedRoles`. Captures are size-limited, so a very long list is truncated. */
 function noteCreated(role: string, how: CreatedRole['how'] | typeof AS_BEFORE): string {
   const entry = ` ${how}=${Buffer.from(role, 'latin1').toString('hex')}`;
   return `IF length(${NOTED}) < 3000 THEN PERFORM set_config('restore.created', ${NOTED} || '${entry}', false); END IF;`;

@@ -1,8 +1,8 @@
-/** What the stock commands of a plan read. */
+/** Input for the standard commands in a plan. */
 import type { StageFact } from '../../../contract/stage-order.ts';
 
 export interface PreparedInput {
   facts: Partial<Record<StageFact, string>>;
-  /** Whole sentences for the operator. */
+  /** Notes for the operator, as full sentences. */
   notes: string[];
 }

@@ -1,4 +1,4 @@
-/** A folder or an SQLite file on this laptop needs no client: the staged files are moved there. */
+/** Moves staged files to a local folder or SQLite file, which needs no database client. */
 import { constants, mkdirSync, rmSync } from 'node:fs';
 import { chmod, copyFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -10,7 +10,10 @@ import type { Staged } from './staged.ts';
 
 const DONE: Delivery = { written: 'all', fault: null, notes: [] };
 
-/** The staged folders are on the same disk, so this only renames. The files of an inner archive go below its path. */
+/**
+ * The staging folders are on the same disk, so this is just a rename. Files from a nested archive are placed under that
+ * archive's path.
+ */
 export function putInFolder(staged: readonly Staged[], target: string): Delivery {
   try {
     for (const { kind, folder, way } of staged)

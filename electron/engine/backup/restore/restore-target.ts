@@ -1,4 +1,4 @@
-/** Where a restore goes, and whether that place is free. */
+/** Parses a restore target and checks that it is not in use. */
 import { lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, sep } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -7,7 +7,7 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { MYSQL, POSTGRES, SQLITE } from '../contents/sql-dialects.ts';
 import type { RestoreTarget } from '../plan/opened-path.ts';
 
-/** Inside a folder that is being restored. If a restore is killed, this name says so. */
+/** Marker inside a folder that is being restored. It remains if the restore is killed. */
 export const UNFINISHED = '.blackstart-unfinished';
 
 const SCHEMES = new Map([
@@ -18,7 +18,10 @@ const SCHEMES = new Map([
 ]);
 const FORMS = 'Write postgres://USER@HOST/NAME or mysql://USER@HOST/NAME, or name a folder or a new file NAME.sqlite.';
 
-/** @param resolve makes a path absolute @throws EngineError `usage`, which never quotes an address */
+/**
+ * @param resolve converts a path to an absolute path
+ * @throws EngineError `usage`, whose message never quotes the address
+ */
 export function parseTarget(text: string, resolve: (path: string) => string): RestoreTarget {
   if (text === '') throw new EngineError('usage', 'No place to restore into was named.', { hint: FORMS });
   if (text.includes('://')) return parseAddress(text);
@@ -28,7 +31,7 @@ export function parseTarget(text: string, resolve: (path: string) => string): Re
 }
 
 function parseAddress(text: string): RestoreTarget {
-  // URL refuses a user without a host, which is how a socket is named.
+  // `URL` rejects a user without a host, which is the syntax for a socket connection.
   const [, scheme = '', login, host = '', port, name = '', query = ''] =
     /^(\w+):\/\/(?:(.*)@)?(\[[\da-f:]+\]|[^/:?]*)(?::(\d+))?(?:\/([^?]*))?(?:\?(.*))?$/isu.exec(text) ?? [];
   const dialect = SCHEMES.get(scheme.toLowerCase());
@@ -44,7 +47,7 @@ function parseAddress(text: string): RestoreTarget {
     throw new EngineError('usage', 'The address has a setting that Blackstart does not know.', {
       hint: `After the question mark, give only these: ${client.settings.join(', ')}.`,
     });
-  // This keeps out what SQL or a connection string would read as more than a name.
+  // Reject characters that have a special meaning in SQL or in a connection string.
   if (!/^\w[\w$-]*$/u.test(name))
     throw new EngineError('usage', 'The address does not end in the name of a database.', {
       hint: 'End it with /NAME, in letters, digits, _ and -.',
@@ -54,7 +57,10 @@ function parseAddress(text: string): RestoreTarget {
   return { kind: 'server', at: text, dialect, address: { ...address, database: name, settings } };
 }
 
-/** @param backup where the backup lies @throws EngineError `refused` */
+/**
+ * @param backup location of the backup
+ * @throws EngineError `refused`
+ */
 export function requireFreePath({ kind, at }: RestoreTarget, backup: string): void {
   if (isFolder(backup) && `${realPath(at)}${sep}`.startsWith(join(realPath(backup), sep)))
     throw new EngineError('refused', `${at} lies inside the backup, which Blackstart never changes.`, {
@@ -82,7 +88,7 @@ function requireEmpty(folder: string): void {
     });
 }
 
-/** Also of a path that does not exist yet. */
+/** Also works for a path that does not exist yet. */
 function realPath(path: string): string {
   if (dirname(path) === path) return path;
   return attempt(() => realpathSync(path)) ?? join(realPath(dirname(path)), basename(path));

@@ -1,4 +1,4 @@
-/** Runs the actions of a plan without a runbook. After a failure it cleans up as the plan says, or reports what is left. */
+/** Runs a plan's actions without a runbook. On failure, it runs the plan's cleanup or reports what was left behind. */
 import { CREATED, describeAllCreated } from '../../../contract/run/created-roles.ts';
 import type { StepAction } from '../../../contract/step.ts';
 import { captureValue } from '../../base/assertion/capture.ts';
@@ -10,7 +10,10 @@ import { applies, fillArgs, type Values } from '../stock/load-commands.ts';
 import type { Delivery } from './conclude-restore.ts';
 import { ServerRefused, type TargetServer } from './target-server.ts';
 
-/** @param facts about the staged backup @returns also the facts with what the actions captured */
+/**
+ * @param facts facts about the staged backup
+ * @returns the result, and the facts extended with the captured values
+ */
 export async function runPlan(
   actions: readonly StepAction[],
   facts: Values,
@@ -44,7 +47,10 @@ export async function runPlan(
   return end('all', null);
 }
 
-/** Adds its captures to `values`. @throws ServerRefused */
+/**
+ * Runs one action and adds its captures to `values`.
+ * @throws ServerRefused
+ */
 async function runAction(
   { run = [], stdin, capture = {} }: StepAction,
   values: Record<string, string>,
@@ -60,7 +66,7 @@ async function runAction(
   return text;
 }
 
-/** @returns what is left, as sentences; null for nothing */
+/** Returns a description of what was left behind, or null if nothing was. */
 async function cleanUp({ on_failure: failure }: StepAction, values: Values, server: TargetServer) {
   if (failure === undefined) return null;
   const left = fillTemplate(failure.left, values, { in: 'text' });

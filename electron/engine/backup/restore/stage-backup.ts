@@ -1,4 +1,7 @@
-/** The first half of a restore. It reads the backup as a restore test does, and puts what is asked for aside. The target is not touched. */
+/**
+ * First half of a restore: reads the backup like a restore test and stages the requested data. The target is not
+ * modified.
+ */
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { isFolder } from '../../base/files/file-access.ts';
@@ -23,22 +26,22 @@ import { openForRestore } from '../open/open-for-restore.ts';
 import type { BackupNode } from '../tree/node.ts';
 import { isEssential } from '../parts/find-parts.ts';
 
-/** The verdict on the backup itself (`part` is empty) or on a part. */
+/** The verdict for the backup itself (`part` is empty) or for a part. */
 export interface LevelFinding extends Verdict {
   part: string;
 }
 
 export interface Staging {
   staged: Staged[];
-  /** The nodes of the tree that the restore reached, each with its path in the backup. */
+  /** The tree nodes that the restore visited, each with its path in the backup. */
   nodes: { part: string; node: BackupNode }[];
-  /** Archives inside it that were not opened. */
+  /** Number of nested archives that were not opened. */
   archivesLeft: number;
 }
 
 const judge = (node: BackupNode): Verdict => judgeNode(node, { isCheck: true });
 
-/** Each node is judged separately, because a damaged dump does not make the files around it unusable. */
+/** Each node is evaluated separately, because a corrupt dump does not make the surrounding files unusable. */
 export function judgeStaging({ nodes }: Staging): LevelFinding[] {
   return nodes.map(({ part, node }) => {
     const { outcome, summary, evidence } = judge(node);
@@ -49,11 +52,13 @@ export function judgeStaging({ nodes }: Staging): LevelFinding[] {
 interface Work extends Staging {
   order: RestoreOrder;
   context: BackupContext;
-  /** Reading turns every error into a finding. One that a person has to answer is kept here, and thrown afterwards. */
+  /**
+   * The reader converts every error to a verdict. Errors that need user action are saved here and rethrown afterwards.
+   */
   refusal: EngineError | null;
 }
 
-/** One level that is being read. */
+/** State of the level that is currently being read. */
 interface LevelInWork {
   work: Work;
   way: readonly Level[];
@@ -61,7 +66,10 @@ interface LevelInWork {
   keep(content: StagedContent, folder?: string): void;
 }
 
-/** What is staged lies in `context.scratchDir`, which the caller removes. @throws EngineError when the order does not fit the backup */
+/**
+ * Stages the data in `context.scratchDir`, which the caller must remove.
+ * @throws EngineError if the request does not match the backup
+ */
 export async function stageBackup(
   spec: BackupSpec,
   level: Level,
@@ -85,7 +93,7 @@ async function stageLevel(work: Work, spec: BackupSpec, way: readonly Level[], l
   const format = FORMATS[level.engine];
   const isCopied = format.content !== FILES && order.target.kind === 'folder' && order.only === null;
   const dataFolderTo = isCopied ? join(folder, 'data') : undefined;
-  // The database is chosen here, so the temporary server keeps the names that the backup gives.
+  // The database is selected later, so the temporary server keeps the names from the backup.
   const wanted = isCopied && format.isRestoredFirst !== true ? 'listed' : 'restored';
   const asked: BackupSpec = { ...spec, database: undefined, level: wanted };
   const request = { spec: asked, context: { ...context, dataFolderTo }, isPart: way.length > 1 };
@@ -105,7 +113,10 @@ async function stageLevel(work: Work, spec: BackupSpec, way: readonly Level[], l
   if (found.outcome === 'fail' || context.signal.aborted) work.staged.length = before;
 }
 
-/** A database goes into a folder as the file that stock programs load. A server's data folder is copied during its recovery. */
+/**
+ * For a folder target, stages a database as a file that standard tools can load. A server's data folder is copied
+ * during recovery.
+ */
 async function stagePlain({ work, folder, keep }: LevelInWork, level: Level, copy: OpenCopy): Promise<void> {
   const format = FORMATS[level.engine];
   const file = plainName(level.name);
@@ -127,7 +138,7 @@ async function stageDump({ work, way, folder, keep }: LevelInWork, level: Level,
   if (staged !== null) keep(staged);
 }
 
-/** Files that fit are taken at the outermost level that has any. Only where none does are the parts searched. */
+/** Takes matching files from the outermost level that has any. Parts are searched only if nothing matches. */
 async function stageFiles({ work, way, folder, keep }: LevelInWork, files: RestoredFiles): Promise<void> {
   const { order, context } = work;
   const above = way.length > 1 ? `${partOf(way)}/` : '';
@@ -139,7 +150,7 @@ async function stageFiles({ work, way, folder, keep }: LevelInWork, files: Resto
   const note = ({ found }: InnerBackup, node: BackupNode): void =>
     void work.nodes.push({ part: `${above}${found.name}`, node });
   if (order.target.kind === 'folder') {
-    // A dump among the files can be damaged although the archive around it is sound.
+    // A dump can be corrupt even if the enclosing archive is intact.
     for (const part of parts.filter(({ found }) => isEssential(found) && isWanted(found.name)))
       if ('node' in part) note(part, part.node);
       else note(part, await openForRestore({ spec: { ...part.spec, level: 'listed' }, context, isPart: true }));

@@ -1,4 +1,4 @@
-/** Stages one table, one database or all databases of a backup as a file that the target's client loads. */
+/** Stages one table, one database or all databases from a backup as a file that the target's client can load. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -28,7 +28,10 @@ type Counted = Database & { tables: CountedTable[] };
 const DUMP = 'database.dump';
 const UNCOUNTED = { kind: 'database', file: DUMP, database: null, table: null } as const;
 
-/** @param asked a table @returns null if the backup has no such table, or this laptop cannot take the data out */
+/**
+ * @param asked table name, if a single table is requested
+ * @returns null if the table does not exist or this laptop cannot export the data
+ */
 export async function stageDatabase(staging: DatabaseStaging, asked: string | null): Promise<StagedDatabase | null> {
   const { format, copy, order, folder, context } = staging;
   if (order.target.kind === 'all-databases') return stageAllDatabases(staging);
@@ -76,7 +79,7 @@ async function writeWithOwners(
   return undefined;
 }
 
-/** A step can load a dump that this laptop has read but has no server for. */
+/** A step can load a dump that this laptop has read, even if there is no local server to test it on. */
 async function stageUncounted(staging: DatabaseStaging): Promise<StagedDatabase | null> {
   const { format, order } = staging;
   if (order.target.kind !== 'server' || format.writeWithOwners === undefined) return null;
@@ -107,14 +110,14 @@ async function stageAllDatabases({ format, copy, order, folder, context }: Datab
 const databasesOf = ({ databases = [], exported, query }: RestoredContent): readonly Database[] =>
   databases.length > 0 ? databases : [{ name: exported?.database ?? '', query }];
 
-/** The largest first. */
+/** Returns the tables, largest first. */
 async function count(content: Content, query: Database['query']): Promise<CountedTable[]> {
   const tables: CountedTable[] = [];
   await content.count({ query, files: undefined, madeMs: 0, now: 0 }, (table) => tables.push(table));
   return tables.toSorted((a, b) => b.rows - a.rows);
 }
 
-/** @returns the databases that have what is asked for */
+/** Returns the databases that contain the requested data. */
 async function countWanted(
   content: Content,
   restored: RestoredContent,

@@ -1,4 +1,4 @@
-/** What a restore is asked for, and what it has read out of a backup before it touches the target. */
+/** Types for a restore request, and for the data that is staged before the target is modified. */
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { CountedTable, DatedCopy, RecognisedBackup } from '../../../contract/prove.ts';
 import { type Content, MONGO_COLLECTIONS } from '../contents/content.ts';
@@ -10,17 +10,20 @@ import type { Level, RestoreTarget, Taken, TakenDatabase } from '../plan/opened-
 import type { NewestRow } from './newest-row.ts';
 
 export interface RestoreOrder {
-  /** Only a `restore` step has the target `all-databases`. */
+  /** Only a `restore` step can use the target `all-databases`. */
   target: RestoreTarget | { kind: 'all-databases'; content: Content };
   only: string | null;
   /** Selects one of several databases in the backup. */
   database: string | undefined;
-  /** Whether the target can take this dump with its owners and privileges. */
+  /** Returns true if the dump can be loaded into the target with its owners and privileges. */
   takesOwners(dump: OwnedDump): boolean;
   step?: { newest: string; wanted: WantedPaths };
 }
 
-/** Whether a database with this content can go into the target. Only SQL databases are taken apart for a folder. */
+/**
+ * Returns true if this content type can be restored to the target. For a folder target, only SQL databases support
+ * partial export.
+ */
 export function takes({ target }: Pick<RestoreOrder, 'target'>, content: Content): boolean {
   if (target.kind === 'all-databases') return content === target.content;
   return content.dialect !== undefined && (target.kind === 'folder' || content.dialect === target.dialect);
@@ -36,19 +39,19 @@ export function levelOfCopy({ layers, cipher }: RecognisedBackup, { name }: Date
 }
 
 export interface StagedDatabase extends TakenDatabase {
-  /** Empty if this laptop has no server for the dump. Those of a whole server have their database as `part`. */
+  /** Empty if this laptop has no server for the dump. For a full-server dump, `part` is each table's database. */
   tables: CountedTable[];
-  /** What the target must not have. */
+  /** Names of objects that must not already exist in the target. */
   names: string[];
-  /** The answer to the query `newest`. */
+  /** Result of the `newest` query. */
   newest?: NewestRow | undefined;
 }
 
 export type StagedContent = (Exclude<Taken, TakenDatabase> & { owners?: FileOwners | undefined }) | StagedDatabase;
 
 export type Staged = StagedContent & {
-  /** The temporary folder that contains it. */
+  /** Temporary folder that contains the staged data. */
   folder: string;
-  /** From the outside in. */
+  /** Outermost level first. */
   way: readonly Level[];
 };

@@ -1,4 +1,7 @@
-/** What a sheet of an escrow says about restoring with stock programs, years later: so it names no single copy. */
+/**
+ * Restore instructions for a share sheet, using standard tools only. The sheet may be used years later, so it does not
+ * depend on a specific backup.
+ */
 import { posix } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { NewKeyKind } from '../../../contract/escrow-sheets.ts';
@@ -18,7 +21,7 @@ export type KeyKind = NewKeyKind | 'openpgp';
 const TARGET = 'restored';
 const NEWEST = 'NEWEST';
 
-/** Debian's package of each program that a system may not have. */
+/** Debian package for each program that may not be installed. */
 const PACKAGES: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     'age openssl restic duplicity pgbackrest barman rclone zstd bzip2 lz4 lzip unzip sqlite3 git'
@@ -38,10 +41,13 @@ const PACKAGES: Readonly<Record<string, string>> = {
   mbstream: 'mariadb-backup',
 };
 
-/** What a repository's program takes for its newest copy. */
+/** How each repository tool refers to its latest backup. */
 const NEWEST_COPY: Partial<Record<BackupEngine, string>> = { restic: 'latest', duplicity: 'now' };
 
-/** @param backup null while nothing at the place can be recognised @param kind what the key looks like */
+/**
+ * @param backup null if no backup at the location can be recognised yet
+ * @param kind type of the key
+ */
 export function describeStockRestore(
   source: BackupSource | null,
   backup: RecognisedBackup | null,
@@ -66,7 +72,7 @@ export function describeStockRestore(
   };
 }
 
-/** A repository that the key does not open yet is known by its files. */
+/** Detects a repository that is still locked by its marker files. */
 function lockedRepositoryAt(at: string): BackupEngine | undefined {
   return ENGINES.find((engine) => (repositoryOf(engine)?.marksIn(at).length ?? 0) > 0);
 }

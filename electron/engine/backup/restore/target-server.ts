@@ -1,4 +1,7 @@
-/** A database on a server that stays, reached through the stock client. The password goes only into the client's environment. */
+/**
+ * Accesses a database on the target server through the standard client. The password is only passed in the client's
+ * environment.
+ */
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupContext } from '../core/context.ts';
 import { runProgram } from '../core/run-program.ts';
@@ -7,30 +10,33 @@ import type { ToolInput } from '../../base/tool/tool.ts';
 import type { OwnedDump } from '../formats/format.ts';
 
 const QUESTION_MS = 60_000;
-/** The first row says whether the user is a superuser, and may create roles. Each further row has a role in hex, and whether the user can act as it. */
+/**
+ * The first row shows whether the user is a superuser and can create roles. Each later row has a hex-encoded role name
+ * and whether the user is a member.
+ */
 const ASK_ROLES = `SELECT rolsuper, rolsuper OR rolcreaterole FROM pg_roles WHERE rolname = current_user;
   SELECT encode(convert_to(rolname::text, 'UTF8'), 'hex'), pg_has_role(oid, 'MEMBER') FROM pg_roles`;
 
-/** Role names have one character a byte, as in a dump. */
+/** Role names use one character per byte, as in a dump. */
 export interface ServerRoles {
   isSuperuser: boolean;
   mayCreate: boolean;
   isMemberOf: ReadonlyMap<string, boolean>;
 }
 
-/** Whether the user can create the missing roles of a dump, and give objects to its owners. */
+/** Returns true if the user can create the dump's missing roles and assign objects to its owners. */
 export const canKeepOwners = ({ mayCreate, isMemberOf }: ServerRoles, { roles, owners }: OwnedDump): boolean =>
   [...roles.keys()].every((role) =>
     isMemberOf.has(role) ? isMemberOf.get(role) === true || !owners.includes(role) : mayCreate,
   );
 
 export interface ServerLogin {
-  /** The operator's own. */
+  /** The operator's own environment. */
   env: Readonly<Record<string, string | undefined>>;
   password: Uint8Array | undefined;
 }
 
-/** The server or its client did not do it. The message is the complaint, without values of rows. */
+/** The server or its client reported an error. The message excludes row values. */
 export class ServerRefused extends Error {
   override readonly name = 'ServerRefused';
   readonly isPassword: boolean;
@@ -61,7 +67,10 @@ export class TargetServer {
     this.#context = context;
   }
 
-  /** @returns null when the database is absent @throws EngineError, with the reason `password-needed` where one would help */
+  /**
+   * Returns null if the database does not exist.
+   * @throws EngineError, with the reason `password-needed` if a password is required
+   */
   async listNames(): Promise<string[] | null> {
     try {
       return await this.ask(this.client.names, { timeoutMs: QUESTION_MS });
@@ -72,7 +81,11 @@ export class TargetServer {
     }
   }
 
-  /** For PostgreSQL. @param isPresent the database exists @returns null if the server does not tell */
+  /**
+   * PostgreSQL only.
+   * @param isPresent whether the database exists
+   * @returns null if the roles cannot be queried
+   */
   async listRoles(isPresent: boolean): Promise<ServerRoles | null> {
     const asking = this.ask(ASK_ROLES, { database: isPresent ? this.database : null, timeoutMs: QUESTION_MS });
     const [first, ...rows] = await asking.catch(() => []);
@@ -102,7 +115,10 @@ export class TargetServer {
     });
   }
 
-  /** @returns the rows @throws ServerRefused */
+  /**
+   * Runs a query and returns its rows.
+   * @throws ServerRefused
+   */
   async ask(
     sql: string,
     { database = this.database, ...limits }: { database?: string | null; timeoutMs?: number } = {},
@@ -112,7 +128,10 @@ export class TargetServer {
     return text.split('\n').filter((row) => row !== '');
   }
 
-  /** @param isCleanup it also runs after the restore was stopped @throws ServerRefused */
+  /**
+   * @param isCleanup run even if the restore was cancelled
+   * @throws ServerRefused
+   */
   async run(
     [program = '', ...args]: readonly string[],
     { isCleanup = false, ...more }: { isCleanup?: boolean; timeoutMs?: number; stdin?: ToolInput } = {},

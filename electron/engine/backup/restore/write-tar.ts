@@ -1,4 +1,7 @@
-/** Packs a folder as a tar archive with the owners that the caller gives. GNU's long names keep every byte, and BusyBox reads them. */
+/**
+ * Writes a folder as a tar archive with caller-supplied owners. It uses GNU long names, which preserve every byte and
+ * which BusyBox can read.
+ */
 import {
   chmodSync,
   createReadStream,
@@ -17,9 +20,9 @@ const SLASH = Buffer.from('/');
 
 export interface Packing {
   top: string;
-  /** The entries of `top` that are packed; null for all. */
+  /** Entries of `top` to include, or null for all. */
   names: readonly string[] | null;
-  /** @param name below `top`, which itself has an empty one */
+  /** @param name path relative to `top`, or an empty string for `top` itself */
   ownerOf(name: string, mode: number): FileOwner;
 }
 
@@ -31,7 +34,10 @@ interface Entry extends FileOwner {
   target: Buffer;
 }
 
-/** Devices and pipes are left out. @returns how many regular files it holds, and their bytes */
+/**
+ * Devices and pipes are skipped.
+ * @returns the number and total size of the regular files
+ */
 export async function writeTar(
   packing: Packing,
   file: string,
@@ -116,7 +122,7 @@ function header({ name, mode, uid, gid, size, mtime, flag, target }: Entry): Buf
   return block;
 }
 
-/** Octal digits, or the bytes of a number that is too large for them. */
+/** Writes the number in octal, or in base-256 if it does not fit. */
 function writeNumber(field: Buffer, value: number): void {
   const digits = value.toString(8).padStart(field.length - 1, '0');
   if (digits.length < field.length) return void field.write(`${digits}\0`);

@@ -1,4 +1,4 @@
-/** The stock programs that bring a backup from another machine. */
+/** Standard commands for downloading a backup from another machine. */
 import { posix } from 'node:path';
 import type { StockCommand, StockPlaces } from './stock-command.ts';
 
@@ -12,7 +12,10 @@ export function awsCommand({ endpoint, region }: StockPlaces['source']): string[
 
 export const rcloneTarget = (address: string): string => address.replace(/^rclone:\/\/([^/]+)\/?/u, '$1:');
 
-/** @param prefix for the name of the local file @returns no commands for a path of this laptop */
+/**
+ * @param prefix prefix for the local file name
+ * @returns no commands for a local path
+ */
 export function fetchCommands(
   at: string,
   isFolder: boolean,
@@ -29,7 +32,7 @@ export function fetchCommands(
   return { commands: [{ run }], file };
 }
 
-/** For scp, a path is below the home unless it begins with a second slash. */
+/** scp resolves a path relative to the home folder unless it starts with a second slash. */
 export const scpAddress = (address: string): string =>
   address.replace(/^sftp:\/\/([^/]+)\/(~\/)?/u, (_, host: string, home?: string) =>
     home === undefined ? `scp://${host}//` : `scp://${host}/`,

@@ -1,15 +1,15 @@
-/** The stock programs that decrypt and unpack a file. Pipes keep the plain content off the disk. */
+/** Standard commands for decrypting and decompressing a file. Pipes keep the plaintext off the disk. */
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import type { StockInput } from './stock-command.ts';
 
 export const gpgUnlock = (file: string): string[] => ['--pinentry-mode=loopback', `--passphrase-file=${file}`];
 
-/** @param flag what stands before the name of the file */
+/** @param flag arguments that precede the file name */
 export function through<T extends StockInput>(input: T, argv: string[], ...flag: string[]): T {
   return { ...input, stages: [...input.stages, input.stages.length === 0 ? [...argv, ...flag, input.file] : argv] };
 }
 
-/** @param keyFile holds the passphrase or the identity; age asks a person for a passphrase */
+/** @param keyFile file with the passphrase or identity; age prompts for a passphrase instead */
 export function throughLayer<T extends StockInput>(
   input: T,
   layer: string,

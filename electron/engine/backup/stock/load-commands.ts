@@ -1,4 +1,4 @@
-/** The actions of `planLoad` as commands that a person can run on a dump. */
+/** Converts the actions from `planLoad` to commands that the user can run on a dump. */
 import { posix } from 'node:path';
 import { sqlName, sqlText } from '../../../contract/quoting.ts';
 import type { StepAction } from '../../../contract/step.ts';
@@ -10,18 +10,18 @@ import { feed, type StockCommand, type StockInput, type StockPlaces } from './st
 
 export type Values = Readonly<Record<string, string>>;
 
-/** A dump as its client reads it. */
+/** Describes how the database client reads a dump. */
 export interface StockDump {
   into: 'postgres' | 'mysql' | 'mongodb';
   form: 'sql' | 'archive';
   input: StockInput;
-  /** It creates its own databases. */
+  /** True if the dump creates its own databases. */
   isWholeServer?: boolean;
-  /** A sentence to read before loading it as it is. */
+  /** Warning to show before the dump is loaded unmodified. */
   caution?: string;
 }
 
-/** A server that the clients on this laptop reach directly. */
+/** Describes a server that local clients connect to directly. */
 export function directTarget(
   about: Pick<LoadTarget, 'into' | 'mode' | 'name'>,
   options: readonly string[] = [],
@@ -45,8 +45,8 @@ export const fillArgs = (argv: readonly string[], values: Values): string[] =>
   argv.map((arg) => fillTemplate(arg, values, { in: 'argv' }));
 
 /**
- * Actions that only read or count are left out: their results are in `values`.
- * @param roles those to create, each with its options
+ * Actions that only read or count are omitted, because their results are already in `values`.
+ * @param roles roles to create, with their options
  */
 export function loadCommands(
   actions: readonly StepAction[],
@@ -71,7 +71,10 @@ function createRole([role, options]: readonly [string, string]): string {
   return `DO ${block.includes('$') ? sqlText(block) : `$$${block}$$`};`;
 }
 
-/** The members of a format whose dumps are loaded by a server's client. Its stock commands load into the client's default server. */
+/**
+ * Returns the format members for dumps that are loaded by a database client. The commands load into the client's
+ * default server.
+ */
 export function loadedByClient(stockDump: (places: StockPlaces) => StockDump) {
   const stockCommands = (places: StockPlaces): StockCommand[] => {
     const dump = stockDump(places);

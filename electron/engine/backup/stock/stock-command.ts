@@ -1,8 +1,8 @@
-/** Commands of stock programs, as a plan prints them. */
+/** Commands for standard tools, as printed in a plan. */
 import type { BackupSource } from '../../../contract/prove.ts';
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 
-/** As a step of a runbook has it. */
+/** Has the same shape as a runbook step. */
 export interface StockProgram {
   run?: string[];
   pipe?: string[][];
@@ -12,31 +12,31 @@ export interface StockProgram {
 export type StockCommand =
   (StockProgram & { stdout?: string; cwd?: string }) | { comment: string } | { variables: Record<string, string> };
 
-/** The way to the plain content of a backup. */
+/** Describes how to read a backup's decrypted and decompressed content. */
 export interface StockInput {
   file: string;
-  /** Programs that print the content, when `file` cannot be read as it is. */
+  /** Pipeline that writes the content to stdout. Empty if `file` can be read directly. */
   stages: string[][];
 }
 
 export interface StockPlaces {
   input: StockInput;
-  /** The backups that an increment depends on, the oldest first. */
+  /** Backups that an incremental backup depends on, oldest first. */
   earlier: StockInput[];
   isFolder: boolean;
-  /** An empty folder for files. */
+  /** An empty folder to extract files to. */
   folder: string;
-  /** A new database: its name on a server, or its file. */
+  /** Name of a new database on a server, or path of a new database file. */
   database: string;
-  /** The snapshot, archive or set of a repository. */
+  /** The snapshot, archive or backup set in a repository. */
   copy: string;
   source: Pick<BackupSource, 'endpoint' | 'region' | 'stanza'>;
-  /** The file with the passphrase or the key; null where none was needed. */
+  /** File with the passphrase or key, or null if none is needed. */
   keyFile: string | null;
   evidence: BackupFacts;
 }
 
-/** Gives the content to programs that read their standard input. */
+/** Pipes the content to programs that read from stdin. */
 export function feed({ file, stages }: StockInput, first: string[], ...rest: string[][]): StockProgram {
   if (stages.length > 0) return { pipe: [...stages, first, ...rest] };
   return { ...(rest.length === 0 ? { run: first } : { pipe: [first, ...rest] }), stdin: { file } };
@@ -46,7 +46,7 @@ export function writePlain(input: StockInput, file: string): StockProgram {
   return input.stages.length === 0 ? { run: ['cp', input.file, file] } : feed(input, ['dd', 'bs=65536', `of=${file}`]);
 }
 
-/** For programs that read back and forth in a file. */
+/** Provides a plain file for programs that need to seek. */
 export function withPlainFile(
   { input }: Pick<StockPlaces, 'input'>,
   use: (file: string) => StockCommand[],
@@ -57,7 +57,7 @@ export function withPlainFile(
 
 export const copyFolder = (from: string, to: string): StockProgram => ({ run: ['cp', '-a', `${from}/.`, to] });
 
-/** One line for a POSIX shell. */
+/** Formats a command as one POSIX shell line. */
 export function formatStockCommand(command: StockCommand): string {
   if ('comment' in command) return `# ${command.comment}`;
   if ('variables' in command)

@@ -1,30 +1,33 @@
-/** What a restore would leave in its folder: the last entry of a name wins, and a hard link is the file that it names. */
+/**
+ * Models the folder that a restore would produce: the last entry for a path wins, and hard links resolve to their
+ * targets.
+ */
 import { posix } from 'node:path';
 import type { RestoredFile } from '../core/restored-files.ts';
 import type { PassedEntry } from '../core/file-pass.ts';
 
-/** Of one part of a path, on the usual file systems. */
+/** Maximum length of a path segment on common file systems. */
 const LONGEST_NAME_BYTES = 255;
 
 export interface StreamedFile extends RestoredFile {
-  /** Of the entry with its content, counted in the pass. */
+  /** Index, within the pass, of the entry that holds the content. */
   place: number;
   stored: number;
 }
 
-/** Only a real restore can tell what becomes of this backup. */
+/** Thrown if only a real restore can determine the result for this backup. */
 export class NotStreamable extends Error {
   override readonly name = 'NotStreamable';
 }
 
 export class EntryTree {
   readonly files = new Map<string, StreamedFile>();
-  /** With their targets. */
+  /** Maps each symlink to its target. */
   readonly symlinks = new Map<string, string>();
   readonly folders = new Set<string>();
   #isOdd = false;
 
-  /** @returns its name in the folder; null where it would lie outside */
+  /** Returns the entry's path in the folder, or null if it would escape the folder. */
   add({ name: given, type, target, size, stored, mtimeMs }: PassedEntry, place: number): string | null {
     const name = plainPath(given);
     const linked = type === 'link' ? (plainPath(target) ?? '') : '';
@@ -47,7 +50,10 @@ export class EntryTree {
     return name;
   }
 
-  /** @throws NotStreamable for a name that leads outside or is too long, a file without a time, a hard link to nothing, or an entry below a file or a link */
+  /**
+   * @throws NotStreamable for a path that escapes the folder or is too long, a file without a timestamp, a dangling
+   * hard link, or an entry below a file or link
+   */
   requirePlain(): void {
     const parents = foldersAround([this.files.keys(), this.symlinks.keys(), this.folders]);
     if (this.#isOdd || [...parents].some((parent) => this.files.has(parent) || this.symlinks.has(parent)))
@@ -55,10 +61,10 @@ export class EntryTree {
   }
 }
 
-/** @returns nothing for the top folder */
+/** Returns an empty string for the top-level folder. */
 export const parentOf = (name: string): string => name.slice(0, Math.max(0, name.lastIndexOf('/')));
 
-/** Up to the top folder, whose name is empty. */
+/** Returns all ancestor folders, including the top-level folder as an empty string. */
 export function foldersAround(lists: readonly Iterable<string>[]): Set<string> {
   const folders = new Set<string>();
   for (const names of lists)
@@ -66,7 +72,7 @@ export function foldersAround(lists: readonly Iterable<string>[]): Set<string> {
   return folders;
 }
 
-/** Without slashes at its ends, and without `.`. @returns null if it has `..` */
+/** Strips leading and trailing slashes and `.` segments. Returns null if the path contains `..`. */
 export function plainPath(name: string): string | null {
   if (/(?:^|[/\\])\.\.(?:[/\\]|$)|\0/u.test(name)) return null;
   const relative = name.replace(/^(?:\.?\/)+/u, '');

@@ -1,4 +1,4 @@
-/** Only root can restore files with their owners. So these are read from the backup, and travel beside the files. */
+/** Only root can restore file ownership, so owners are read from the backup and tracked separately from the files. */
 import { lstatSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BackupContext } from '../core/context.ts';
@@ -20,7 +20,7 @@ export async function ownersInPass(pass: FilePass<unknown>, context: BackupConte
   return owners;
 }
 
-/** Of what lies below `top`. */
+/** Returns the owners of everything below `top`. */
 export function ownersOnDisk(top: string): Map<string, FileOwner> {
   const owners = new Map<string, FileOwner>();
   const visit = (above: string): void => {

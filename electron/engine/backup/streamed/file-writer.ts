@@ -1,4 +1,4 @@
-/** Writes chosen files of a pass into a private folder, one after the other. */
+/** Writes selected files from a pass to a private folder, one at a time. */
 import { closeSync, ftruncateSync, futimesSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { requireStorableName } from '../core/system-limits.ts';
@@ -11,7 +11,7 @@ interface OpenFile {
 }
 
 export class FileWriter {
-  /** Names of the files that are whole. */
+  /** Names of the completely written files. */
   readonly written = new Set<string>();
   readonly #folder: string;
   #open: OpenFile[] = [];
@@ -20,7 +20,10 @@ export class FileWriter {
     this.#folder = folder;
   }
 
-  /** No file is replaced, so two names that this file system takes for one are noticed. @param names all get this content */
+  /**
+   * Never overwrites a file, so that name collisions on this file system are detected.
+   * @param names paths that all receive this content
+   */
   begin(names: readonly string[], entry: PassedEntry): ContentSink {
     for (const name of names) {
       const path = join(this.#folder, requireStorableName(name));
@@ -33,7 +36,7 @@ export class FileWriter {
     };
   }
 
-  /** All content of the last entry has come. */
+  /** Call this once all content of the current entry has been received. */
   finish(): void {
     for (let file = this.#open.at(-1); file !== undefined; file = this.#open.at(-1)) {
       const { name, handle, entry } = file;
@@ -45,7 +48,7 @@ export class FileWriter {
     }
   }
 
-  /** Removes what was begun and not finished. */
+  /** Removes partially written files. */
   abandon(): void {
     for (const { name, handle } of this.#open.splice(0)) {
       closeSync(handle);
@@ -53,7 +56,7 @@ export class FileWriter {
     }
   }
 
-  /** A later entry has taken this name. */
+  /** Removes a file that a later entry with the same name replaces. */
   remove(name: string): void {
     if (this.written.delete(name)) rmSync(join(this.#folder, name), { force: true });
   }

@@ -1,8 +1,8 @@
-/** The first bytes of those files that somebody may ask for. Their number does not grow with the backup. */
+/** Caches the first bytes of files that may be needed later. The cache size does not grow with the backup. */
 import { FileSample, type SampledFile } from '../core/file-sample.ts';
 import { HEAD_BYTES } from '../core/restored-files.ts';
 
-/** Far more than the search for parts looks at. */
+/** Well above the number of files that part detection inspects. */
 const MOST_LARGEST = 2000;
 
 interface Head {
@@ -31,7 +31,11 @@ export class KeptHeads {
   readonly #named = new LargestFiles();
   readonly #sample = new FileSample<SampledFile>();
 
-  /** @param place of the file in the pass @param isNamed its name suggests a part @returns what to fill, if its head is kept */
+  /**
+   * @param place index of the file in the pass
+   * @param isNamed whether its name suggests a part
+   * @returns the buffer to fill, or null if the file's first bytes are not cached
+   */
   offer(place: number, name: string, size: number, isNamed: boolean): Buffer | null {
     const largest = isNamed ? this.#named : this.#any;
     const sampled = this.#sample.offer(name, size);

@@ -1,4 +1,4 @@
-/** Runs the checks of `file-types/` while the files of a backup stream by, so that they need no second pass. */
+/** Runs the checks in `file-types/` while a backup is streamed, to avoid a second pass. */
 import type { PassedEntry } from '../core/file-pass.ts';
 import type { FileScan } from '../core/file-scan.ts';
 import { claimedType } from '../file-types/file-types.ts';
@@ -10,7 +10,7 @@ import { NOT_OWN_DATA } from '../names/folders.ts';
 
 const SMALLEST_FORESEEN_BYTES = 1024 * 1024;
 
-/** A compression can only be verified on the disk, so such a file is written during the first pass. */
+/** Compressed files can only be verified on disk, so candidates are written during the first pass. */
 export function mayBeMainCompressed(name: string, size: number): boolean {
   if (claimedType(name)?.family !== 'compressed' || NOT_OWN_DATA.test(name)) return false;
   return size >= SMALLEST_FORESEEN_BYTES || claimedType(withoutWrapping(name)) !== undefined;
@@ -21,7 +21,7 @@ export class PassScans {
   readonly #sample = new ScanSample();
   #running: { name: string; scan: StreamScan } | null = null;
 
-  /** @returns what must be given the content, if the entry is scanned */
+  /** Returns the scan to feed the content to, or null if the entry is not scanned. */
   begin(name: string, { type, size, target }: PassedEntry): StreamScan | null {
     this.finish();
     const linked = type === 'link' ? this.results.get(plainPath(target) ?? '') : undefined;
@@ -32,7 +32,7 @@ export class PassScans {
     return this.#running.scan;
   }
 
-  /** All content of the last entry has come. */
+  /** Call this once all content of the current entry has been received. */
   finish(): void {
     if (this.#running !== null) this.results.set(this.#running.name, this.#running.scan.finish());
     this.#running = null;

@@ -1,6 +1,6 @@
 /**
- * Reads the files of a backup without writing them. This is the fast path for a sound backup. If the pass fails, the caller
- * restores the backup instead, which shows whether the backup or this laptop is at fault.
+ * Reads a backup's files without extracting them. This is the fast path for an intact backup. If the pass fails, the
+ * caller falls back to a real restore, which shows whether the backup or this laptop is at fault.
  */
 import { countOf } from '../../../contract/wording.ts';
 import { createTemporaryFolder, removeRestoredFolder } from '../../base/tool/temporary-folder.ts';
@@ -12,13 +12,16 @@ import type { RestoredFiles } from '../core/restored-files.ts';
 import { hasRoom, withFreeSpace } from '../core/with-free-space.ts';
 import { StreamedFiles } from './streamed-files.ts';
 
-/** @param bytes what a restore would write, if known. Without space for it, only a check with `full_size` insists on a restore */
+/**
+ * @param bytes size of the restored data, if known. If it does not fit on disk, the backup is streamed unless the check
+ * sets `full_size`
+ */
 export function shouldStream({ spec, context, reading }: ReadTask, bytes?: number): boolean {
   if (!reading.wants('restored') || spec.full_size !== undefined || context.keepsFiles === true) return false;
   return context.streamsFiles === true || (bytes !== undefined && !hasRoom(context, bytes));
 }
 
-/** @returns false if the pass failed, and `work` was not called */
+/** Returns false, without calling `work`, if the pass failed. */
 export async function withStreamedFiles<Result>(
   pass: FilePass<Result>,
   task: ReadTask,
@@ -44,7 +47,10 @@ export async function withStreamedFiles<Result>(
   }
 }
 
-/** No restore time is recorded, because reading does not show how long a restore takes. @param by what read the files */
+/**
+ * No restore time is recorded, because streaming does not measure it.
+ * @param by the method used to read the files
+ */
 export async function useStreamed(task: ReadTask, files: RestoredFiles, by: string): Promise<void> {
   const count = countOf(files.list.length, 'file', 'files');
   task.reading.note({ streamed: true });

@@ -1,4 +1,4 @@
-/** Files that were read and counted without being restored. Only those that somebody asks for reach the disk. */
+/** Files that were streamed and counted but not restored. They are only written to disk on demand. */
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { freeBytes } from '../../base/files/file-access.ts';
@@ -20,13 +20,13 @@ import type { ReadTask } from '../core/reading.ts';
 import { foreseePart } from '../names/part-names.ts';
 import type { SampledFile } from '../core/file-sample.ts';
 
-/** The first pass writes at most so many files of each sort on suspicion. A further pass fetches any other. */
+/** Maximum number of files per category that the first pass writes speculatively. Any others need another pass. */
 const MOST_FORESEEN = 500;
 const MOST_FORESEEN_COMPRESSED = 20;
 const MANIFEST = /^(?:[^/]+\/){0,3}(?:manifest\.json|backup\.json|meta(?:data)?\.json|backup_information\.yml)$/u;
 const MOST_MANIFEST_BYTES = 16 * 1024 * 1024;
 
-/** Ends a further pass after the last file that it was made for. */
+/** Thrown to end a later pass early, once all requested files have been written. */
 class AllFetched extends Error {}
 
 export class StreamedFiles implements RestoredFiles {
@@ -41,9 +41,9 @@ export class StreamedFiles implements RestoredFiles {
   readonly #kept = new KeptHeads();
   readonly #writer: FileWriter;
   #heads = new Map<number, Buffer>();
-  /** What the first pass may still write on suspicion. */
+  /** Remaining budget for speculative writes in the first pass. */
   readonly #left = { bytes: 0, small: MOST_FORESEEN, parts: MOST_FORESEEN, compressed: MOST_FORESEEN_COMPRESSED };
-  /** Symbolic links and folders without files, by the nearest folder around them that has a file. */
+  /** Symlinks and empty folders, keyed by the nearest ancestor folder that contains a file. */
   #fileless = new Map<string, string[]>();
   #fetching: Promise<unknown> = Promise.resolve();
 
@@ -55,7 +55,10 @@ export class StreamedFiles implements RestoredFiles {
     this.#writer = new FileWriter(folder);
   }
 
-  /** Makes the first pass. Ask `requirePlain` before any file is fetched. @param folder empty and private */
+  /**
+   * Runs the first pass. Call `requirePlain` before fetching any file.
+   * @param folder an empty, private folder
+   */
   static async read<Result>(
     pass: FilePass<Result>,
     folder: string,
@@ -180,7 +183,10 @@ export class StreamedFiles implements RestoredFiles {
     if (wanted.size > 0) throw notReadAgain();
   }
 
-  /** A data folder or a git repository needs its empty folders and links too. Elsewhere than on Linux, a link could stand in for a folder. */
+  /**
+   * Data folders and git repositories also need their empty folders and symlinks. On platforms other than Linux, a
+   * symlink could shadow a folder.
+   */
   #makeFileless(names: readonly string[]): void {
     for (const folder of foldersAround([names])) {
       for (const name of this.#fileless.get(folder) ?? []) {

@@ -1,4 +1,4 @@
-/** Fills the inventory of one backup while its content is restored. */
+/** Populates a backup's inventory while its content is available. */
 import type { ProofNode } from '../../../contract/proof-tree.ts';
 import type { CountedTable } from '../../../contract/prove.ts';
 import type { RestoredFiles } from '../core/restored-files.ts';
@@ -12,7 +12,7 @@ import type { RestoredContent } from '../core/restored.ts';
 import type { FoundFault } from '../core/fault.ts';
 import type { FoundPart } from '../parts/find-parts.ts';
 
-/** Of one server, the largest. */
+/** Only this many databases per server are inventoried, largest first. */
 const MOST_DATABASES = 10;
 
 interface TakenPart {
@@ -26,13 +26,13 @@ export class InventoryTaker {
   readonly #copy: string;
   readonly #isAlone: boolean;
 
-  /** @param isAlone it is no part of a backup, and no other is proven beside it */
+  /** @param isAlone true if the backup is not nested and no other backup is tested with it */
   constructor(copy: string, isAlone: boolean) {
     this.#copy = copy;
     this.#isAlone = isAlone;
   }
 
-  /** @returns a fault if its application's layout shows that the dump is truncated */
+  /** Returns a fault if the application's layout shows that the dump is truncated. */
   async takeDatabase(
     { dialect }: Content,
     { query, databases = [] }: RestoredContent,

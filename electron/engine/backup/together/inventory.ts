@@ -1,39 +1,42 @@
-/** What a backup and its parts hold that others depend on. It has names of files, values and keys, so it stays in memory. */
+/**
+ * Inventory of a backup and its parts, for consistency checks. It contains file names, values and keys, so it is never
+ * persisted.
+ */
 import type { RestoredFile } from '../core/restored-files.ts';
 import type { Application, FileRows } from '../applications/application.ts';
 import type { FoundLayout } from '../applications/find-layouts.ts';
 
-/** The values of rows that may each stand for a file. */
+/** Column values that may each refer to a file. */
 export interface NamedFiles {
   table: string;
-  /** "attachments.path". It is the same in every copy of the database. */
+  /** For example "attachments.path". Stable across backups of the same database. */
   label: string;
-  /** Where an application's layout says that these are files. */
+  /** Set if an application's layout declares these values as files. */
   known: { application: Application; called: FileRows['called'] } | null;
-  /** How the names end, each once. */
+  /** Distinct path suffixes. */
   paths: readonly string[];
-  /** The table has more rows than were read. */
+  /** True if the table has more rows than were read. */
   isPartial: boolean;
-  /** Of the dump that they came from. */
+  /** Modification time of the source dump. */
   mtimeMs?: number;
 }
 
-/** Of all parts of one backup, and of all backups of one place. */
+/** Limits apply across all parts of a backup and all backups at a location. */
 const MOST_FILES = 1_000_000;
 const MOST_PATHS = 400_000;
 
-/** In each member, `at` and `root` are paths from the top of the backup. */
+/** In all members, `at` and `root` are relative to the top of the backup. */
 export class Inventory {
   readonly fileLists: (readonly RestoredFile[])[] = [];
-  /** Some files are in no list, so one that is not found may be there all the same. */
+  /** True if the file lists are incomplete, so a file that is not found may still exist. */
   hasUnlistedFiles = false;
   readonly layouts: FoundLayout[] = [];
   readonly databases: { at: string; application: Application | null }[] = [];
-  /** Parts that failed, or were not opened. */
+  /** Parts that failed or were not opened. */
   readonly unproven: { at: string; outcome: 'fail' | 'unknown'; isDatabase: boolean }[] = [];
-  /** By their label. */
+  /** Keyed by label. */
   readonly namedFiles = new Map<string, NamedFiles>();
-  /** Some values that Fernet has encrypted, and the keys for Fernet in the settings. */
+  /** Sample Fernet tokens from the database. `keys` holds the Fernet keys from the config files. */
   readonly tokens: string[] = [];
   readonly keys: string[] = [];
 
@@ -44,7 +47,7 @@ export class Inventory {
     };
   }
 
-  /** Gives up what does not fit into memory beside `others`. */
+  /** Discards data that would exceed the memory limits when combined with `others`. */
   limitBeside(others: readonly Inventory[]): void {
     const sizes = [this, ...others].map(({ size }) => size);
     if (sizes.reduce((sum, { paths }) => sum + paths, 0) > MOST_PATHS) this.namedFiles.clear();
@@ -53,7 +56,7 @@ export class Inventory {
     this.hasUnlistedFiles = true;
   }
 
-  /** Of several copies of one database only the newest counts: an older one names files that were deleted since. */
+  /** Only the latest dump of a database is used, because older dumps refer to files that have since been deleted. */
   addPart(part: Inventory, name: string, mtimeMs: number): void {
     const below = (at: string): string => (at === '' ? name : `${name}/${at}`);
     part.limitBeside([this]);

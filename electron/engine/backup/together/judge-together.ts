@@ -1,4 +1,7 @@
-/** What the parts of a system say of each other: nodes for the tree of a proof, and what they mean for its outcome. */
+/**
+ * Checks that the parts of a system are consistent with each other, and returns result tree nodes and their effect on
+ * the outcome.
+ */
 import { type ProofNode, type ProofOutcome, WORST_FIRST } from '../../../contract/proof-tree.ts';
 import type { BackupContext } from '../core/context.ts';
 import type { Application } from '../applications/application.ts';
@@ -13,7 +16,7 @@ import type { Verdict } from '../core/outcome.ts';
 
 export interface Judged {
   node: ProofNode;
-  /** Those that are not `pass`. */
+  /** Findings whose outcome is not `pass`. */
   problems: Finding[];
 }
 
@@ -21,7 +24,7 @@ export type JudgingContext = Pick<BackupContext, 'clock' | 'nodePath' | 'signal'
 
 const note = (text: string): Finding => ({ outcome: 'pass', text });
 
-/** @param beside the other backups of the same place */
+/** @param beside the other backups at the same location */
 export async function judgeTogether(
   own: Inventory,
   beside: readonly Inventory[],
@@ -44,7 +47,10 @@ export async function judgeTogether(
   ];
 }
 
-/** The problems that no other backup can mend, for a proof that is judged with others later. */
+/**
+ * Returns the problems that no other backup can resolve. Used for a backup that will be evaluated together with others
+ * later.
+ */
 export function judgeLayouts({ layouts }: Inventory): Judged[] {
   return [...Map.groupBy(layouts, ({ application }) => application.name)]
     .map(([name, all]) => toJudged(name, 'application', findingsOf(all)))
@@ -62,7 +68,7 @@ function located(finding: Finding, { root }: FoundLayout, all: readonly FoundLay
   return { ...finding, text: `In ${forPeople(root) || './'}: ${finding.text}` };
 }
 
-/** A backup that fails already keeps its own reason. */
+/** A backup that has already failed keeps its original reason. */
 export function withProblems(result: Verdict, problems: readonly Finding[]): Verdict {
   if (problems.length === 0 || result.outcome === 'fail') return result;
   const text = [...new Set([...problems.map((one) => one.text), ...problems.flatMap((one) => one.advice ?? [])])].join(
@@ -79,7 +85,10 @@ export function withProblems(result: Verdict, problems: readonly Finding[]): Ver
   return backupFailed(failed.fault, `The files came back, but the backup is not complete. ${text}`, evidence);
 }
 
-/** @param ofParts what became of the things that it speaks of; this shows in the node, and is no further problem of the proof */
+/**
+ * @param ofParts outcomes of the related parts, which affect the node's status but are not reported as additional
+ * problems
+ */
 function toJudged(name: string, title: string, findings: readonly Finding[], ofParts: ProofOutcome[] = []): Judged {
   const sorted = findings.toSorted((a, b) => WORST_FIRST.indexOf(a.outcome) - WORST_FIRST.indexOf(b.outcome));
   const outcome = WORST_FIRST.find((one) => ofParts.includes(one) || sorted[0]?.outcome === one) ?? 'pass';
@@ -118,11 +127,14 @@ function judgeApplication(
   );
 }
 
-/** One that lies in its folder is taken for its own, whatever tables it has. One that stayed closed may be its own. */
+/**
+ * Any database in the application's folder is assumed to be its own, regardless of its tables. So is a database that
+ * could not be opened.
+ */
 function isDatabaseMissing({ application, root }: FoundLayout, own: Inventory, beside: readonly Inventory[]): boolean {
   if (application.database === undefined || own.unproven.some(({ isDatabase }) => isDatabase)) return false;
   if (own.databases.some(({ at }) => at.startsWith(root))) return false;
-  // A database in the folder of another copy belongs to that copy.
+  // A database inside another instance's folder belongs to that instance.
   return ![own, ...beside].some(({ databases, layouts }) =>
     databases.some(
       (one) =>

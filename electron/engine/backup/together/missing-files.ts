@@ -1,4 +1,4 @@
-/** Rows that name files which no backup of the system has. Only their number leaves this file. */
+/** Finds rows that refer to files missing from all of the system's backups. Reports counts only. */
 import { countOf } from '../../../contract/wording.ts';
 import { comparable, type Finding } from '../applications/find-layouts.ts';
 import type { Inventory, NamedFiles } from './inventory.ts';
@@ -9,20 +9,23 @@ export interface JudgedRows {
   isCompared: boolean;
 }
 
-/** One file that is found may be chance. */
+/** A single match may be a coincidence. */
 const FEWEST_FOUND = 2;
-/** In a column that is named like files, so many of its values are no chance. A greater loss must not look better than a small one. */
+/**
+ * In a column whose name suggests files, this many matches are not a coincidence. Otherwise a large loss would look
+ * better than a small one.
+ */
 const FEWEST_OF_NAMED = { count: 3, share: 0.2 };
 const NAMES_FILES = /\.\w*(?:file|path)\w*$/iu;
 
-/** @param beside the other backups of the same place */
+/** @param beside the other backups at the same location */
 export function findMissingFiles(own: Inventory, beside: readonly Inventory[]): JudgedRows[] {
   const all = [...own.namedFiles.values()].filter(({ paths }) => paths.length > 0);
   if (all.length === 0) return [];
   const wanted = new Set(all.flatMap(({ paths }) => paths));
   const foundIn = new Map([own, ...beside].map((one) => [one, findEndings(one, wanted)]));
   const judged = all.flatMap((rows) => {
-    // A backup with the same table is another copy of the system, and its files are its own.
+    // A backup with the same table is another instance of the system, so its files do not count here.
     const system = [own, ...beside.filter(({ namedFiles }) => !namedFiles.has(rows.label))];
     const { paths, known } = rows;
     const countIn = (some: readonly Inventory[]): number =>
@@ -35,11 +38,11 @@ export function findMissingFiles(own: Inventory, beside: readonly Inventory[]): 
     const missing = paths.length - countIn(system);
     const mayLieElsewhere = (holdsThem([own]) ? [own] : system).some(({ hasUnlistedFiles }) => hasUnlistedFiles);
     const isCompared = holdsThem(system) && (missing === 0 || !mayLieElsewhere);
-    // Such files may be kept in an object store, so it is said that they were not seen, and that is no warning.
+    // These files may be in an object store, so report them as not checked rather than as a warning.
     const isWorthNaming = known !== null || (NAMES_FILES.test(rows.label) && paths.length >= FEWEST_OF_NAMED.count);
     return isCompared || isWorthNaming ? [{ rows, missing, isCompared }] : [];
   });
-  // A table often has both the name that a file was uploaded with and the name that it is stored under.
+  // Keep the best column per table, because tables often store both the upload name and the storage name.
   const best = [...Map.groupBy(judged, ({ rows }) => rows.table).values()].flatMap((columns) =>
     columns.toSorted((a, b) => Number(b.isCompared) - Number(a.isCompared) || a.missing - b.missing).slice(0, 1),
   );

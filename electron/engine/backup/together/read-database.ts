@@ -1,4 +1,4 @@
-/** Asks a restored database which files its rows name, and whether it has encrypted values. */
+/** Queries a restored database for file references and encrypted values. */
 import { parseJson } from '../../base/platform/attempt.ts';
 import type { FileRows } from '../applications/application.ts';
 import { comparable } from '../applications/find-layouts.ts';
@@ -8,12 +8,12 @@ import type { SqlDialect } from '../contents/sql-dialects.ts';
 import type { Inventory, NamedFiles } from './inventory.ts';
 import { QueryFailed } from '../core/restored.ts';
 
-/** Of one column. With their length, they stay below the largest answer that a query may have. */
+/** Maximum values per column. Together with the length limit, this keeps results below the query size limit. */
 const MOST_VALUES = 50_000;
 const LONGEST_PATH = 300;
 const LONGEST_TOKEN = 4_000;
 const MOST_TOKENS = 20;
-/** Some values are looked at of so many columns, and all values are read of so many. */
+/** Maximum number of columns that are sampled, and that are read in full. */
 const MOST_SAMPLED = 300;
 const MOST_READ = 10;
 const COLUMNS_PER_QUERY = 100;
@@ -21,7 +21,7 @@ const COLUMNS_PER_QUERY = 100;
 const TEXT = /char|text|string|uuid|^$/u;
 const SOUNDS_LIKE_FILES = /file|path|attach|upload|blob|image|photo|picture|document|media|stor|asset/iu;
 const SOUNDS_SECRET = /secret|passw|token|crypt|key|val|extra/iu;
-/** These remember files that are gone. */
+/** History tables, which can refer to deleted files. */
 const RECORDS_THE_PAST =
   /(?<![a-z])(?:logs?|audits?|history|events?|activity|caches?|queues?|sessions?|jobs?|tasks?|trash|deleted|migrations?|revisions?|versions?|imports?|exports?|te?mp)(?![a-z])/iu;
 const IS_REMOVED = /^\W?(?:deleted|removed|purged|trashed)_?(?:at|on)\W?$/iu;
@@ -32,7 +32,7 @@ const FERNET_TOKEN = /^gAAAAA[\w-]{90,}=*$/u;
 type Ask = (sql: string) => Promise<string[][] | null>;
 type Column = ReturnType<typeof chooseColumns>[number];
 
-/** A query that fails says nothing of the backup: another version of the application has other columns. */
+/** Query failures are ignored, because other versions of the application have different columns. */
 export async function readDatabase(
   into: Inventory,
   dialect: SqlDialect,
@@ -65,7 +65,7 @@ function unlessQueryFailed(thrown: unknown): null {
   throw thrown;
 }
 
-/** Without the rows that lack a value. */
+/** Rows with a missing value are dropped. */
 function parseRows(answer: string): string[][] {
   return answer
     .split('\n')
@@ -116,7 +116,7 @@ async function readKnownRows(
   ];
 }
 
-/** Those of text, the likely ones first. */
+/** Returns the text columns, most likely candidates first. */
 function chooseColumns(tables: Awaited<ReturnType<typeof listColumns>>, dialect: SqlDialect) {
   return [...tables]
     .filter(([table]) => !RECORDS_THE_PAST.test(table))
@@ -156,7 +156,7 @@ async function sampleColumns(columns: readonly Column[], dialect: SqlDialect, as
   return sampled;
 }
 
-/** A long id counts only where a name speaks of files: the ids of users are also the names of some pictures. */
+/** A long ID only counts if the column name suggests files, because some images are named after user IDs. */
 const isPath = ({ label }: Column, value: string): boolean =>
   value.length < LONGEST_PATH && (FILE_NAME.test(value) || (SOUNDS_LIKE_FILES.test(label) && STORED_NAME.test(value)));
 const mayNameFiles = (column: Sampled): boolean =>
@@ -171,7 +171,7 @@ async function readColumn(column: Column, dialect: SqlDialect, ask: Ask): Promis
   return { table, label, known: null, paths: shortestEndings(paths), isPartial: values.length === MOST_VALUES };
 }
 
-/** The folders above the files have other names in a backup, so each path keeps only the levels that tell it from the others. */
+/** Parent folders have different names in a backup, so each path is reduced to its shortest unique suffix. */
 function shortestEndings(paths: readonly string[][]): string[] {
   const endings: string[] = [];
   for (let [open, levels] = [paths, 1]; open.length > 0; levels += 1) {

@@ -1,6 +1,7 @@
 /**
- * Whether the key in the restored settings opens the restored database. Only Fernet is judged: its values and its keys show
- * what they are. Of other ciphers, a wrong key cannot be told from an unknown way to derive it.
+ * Checks whether the key in the restored config files decrypts the restored database. Only Fernet is supported, because
+ * its tokens and keys are self-identifying. With other ciphers, a wrong key is indistinguishable from an unknown key
+ * derivation.
  */
 import { join } from 'node:path';
 import { KnownAnswer } from '../../../contract/known-answer.ts';
@@ -48,7 +49,7 @@ export async function trySettingsKeys(
       text: 'The Fernet key in the settings could not be tried on the database. Prove the backup again.',
     };
   const { opened, samples } = proof;
-  // Values from before a change of the key may stay in a sound database.
+  // A healthy database can still contain values from before a key rotation.
   if (opened > 0)
     return {
       outcome: 'pass',

@@ -1,4 +1,6 @@
-/** A backup after it was opened: plain data, with no server or file left open. `judge` and `plan` are functions of this tree. */
+/**
+ * An opened backup as plain data, with no servers or files left open. `judge` and `plan` are functions of this tree.
+ */
 import type { BackupFacts } from '../../../contract/backup-facts.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { BackupProof, CountedTable } from '../../../contract/prove.ts';
@@ -14,7 +16,10 @@ import type { MainFiles } from '../parts/main-files.ts';
 
 export type BackupNode = OpenedNode | ClosedNode;
 
-/** No reader got as far as its content: it is missing or no backup (`broken`), or this laptop cannot open it (`not-opened`). */
+/**
+ * The content could not be reached: the backup is missing or invalid (`broken`), or this laptop cannot open it
+ * (`not-opened`).
+ */
 export type ClosedNode = { message: string; facts: BackupFacts } & (
   { state: 'broken'; fault: BackupFault } | { state: 'not-opened'; reason: string }
 );
@@ -22,36 +27,36 @@ export type ClosedNode = { message: string; facts: BackupFacts } & (
 export interface OpenedNode {
   state: 'opened';
   engine: BackupEngine;
-  /** The subject of the summary: "shop.sql.gz", "The snapshot 2bcca5d7". */
+  /** Subject of the summary, such as "shop.sql.gz" or "The snapshot 2bcca5d7". */
   label: string;
   wanted: ProofLevel;
-  /** Up to `restored`. The higher levels follow from `content`. */
+  /** Levels up to `restored`. Higher levels are derived from `content`. */
   levels: Levels;
   facts: BackupFacts;
   timing: BackupTiming | null;
-  /** Sentences that follow the summary, whatever the outcome. */
+  /** Sentences appended to the summary, regardless of the outcome. */
   remarks: string[];
-  /** Sentences on signs that a newer backup is missing. */
+  /** Warnings that a newer backup may be missing. */
   seriesWarnings: string[];
-  /** Why this laptop could not finish reading it. */
+  /** Why this laptop could not finish reading the backup. */
   interruption: Verdict | null;
-  /** Null if it was not restored. */
+  /** Null if the backup was not restored. */
   content: NodeContent | null;
 }
 
 export interface NodeContent {
-  /** The name of the file, or its path in the backup around it. */
+  /** File name, or path within the enclosing backup. */
   name: string;
   counts: ContentCounts | { error: string };
   answers: QueryAnswer[];
-  /** The titles of queries that are newer than this backup and ask for something that it lacks. */
+  /** Titles of queries that were skipped because they are newer than this backup and their data is missing. */
   leftOut: string[];
-  /** The application's layout shows that the dump is truncated. */
+  /** Set if the application's layout shows that the dump is truncated. */
   cut: FoundFault | null;
   key: KeyTrial | null;
-  /** Sentences on what the restored files lack. */
+  /** Warnings about data that is missing from the restored files. */
   gaps: string[];
-  /** Absent if it has no files. */
+  /** Absent if the backup has no files. */
   mainFiles?: MainFiles | undefined;
   parts: PartNode[];
   unproven: RestoredContent['unproven'];
@@ -59,41 +64,41 @@ export interface NodeContent {
 }
 
 export interface ContentCounts {
-  /** The largest first, then those of further databases, each with its database as `part`. */
+  /** Largest first, followed by the tables of other databases, which have their database name in `part`. */
   tables: CountedTable[];
-  /** "3 tables with 1,204 rows" */
+  /** For example "3 tables with 1,204 rows". */
   amount: string;
   isEmpty: boolean;
-  /** Of a server, the database that takes the queries first. */
+  /** The server's databases, starting with the one that was queried. */
   databases: { name: string; amount: string }[];
-  /** Of files, the paths that can each have their own target. */
+  /** For file backups, the paths that can each have their own target. */
   roots: string[];
 }
 
 export type QueryResult = BackupProof['checks'][number];
 
 export interface QueryAnswer extends QueryResult {
-  /** Of a query that did not pass. `detail` also says what was expected. */
+  /** Set if the query did not pass. `detail` includes the expected value. */
   failure?: FoundFault;
   capture?: { name: string; value: string };
 }
 
 export type KeyTrial = { result: LevelResult; facts: BackupFacts; ms: number };
 
-/** A dump, database or archive among the files of a backup. */
+/** A dump, database or archive nested in a backup. */
 export interface PartNode {
-  /** Its role among the files. */
+  /** The part as it was detected, including its role. */
   found: FoundPart;
-  /** As it is shown. */
+  /** Display name. */
   name: string;
-  /** "PostgreSQL 16 dump" */
+  /** For example "PostgreSQL 16 dump". */
   title: string;
-  /** For a part that was not opened: whether its name or first bytes suggest a database. */
+  /** For an unopened part, true if its name or first bytes suggest a database. */
   looksLikeDatabase: boolean;
   node: BackupNode;
 }
 
-/** @param verdict `fail` or `unknown`, from the code that looked for the backup or its format */
+/** @param verdict a `fail` or `unknown` verdict from backup discovery or format detection */
 export function closedNode({ outcome, summary: message, evidence }: Verdict): ClosedNode {
   const { fault = 'damaged', reason = 'unsupported', ...facts } = evidence;
   return outcome === 'fail'

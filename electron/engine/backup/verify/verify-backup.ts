@@ -1,4 +1,7 @@
-/** A restore test: open the backup, judge it, and compare it with the previous one. `prove`, checks and the nightly run call this. */
+/**
+ * Runs a restore test: opens the backup, evaluates it, and compares it with the previous one. Used by `prove`, checks
+ * and the nightly run.
+ */
 import type { Comparison } from '../../../contract/comparison.ts';
 import { isProven } from '../../../contract/nightly.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -19,12 +22,15 @@ import { judgeLayouts, judgeTogether } from '../together/judge-together.ts';
 import type { BackupNode } from '../tree/node.ts';
 
 export interface VerifyRequest extends RestoredQuestions, Pick<OpenRequest, 'name' | 'isCheck'> {
-  /** Finds all backups of the series: its pattern or its repository. Default: the address of the backup. */
+  /** Pattern or repository that identifies the whole series. Defaults to the address of the backup. */
   pattern?: string | undefined;
-  /** Default: the last earlier backup that was verified here. With any other value, the counts are not stored. */
+  /**
+   * Baseline. Defaults to the last earlier backup that was verified here. With any other value, the counts are not
+   * stored.
+   */
   against?: CountedCopy | 'nothing' | undefined;
   onCounted?: ((copy: CountedCopy) => void) | undefined;
-  /** For a caller that judges the backup together with others later. */
+  /** For callers that will evaluate this backup together with others. */
   onInventory?: ((inventory: Inventory) => void) | undefined;
 }
 
@@ -44,7 +50,7 @@ export async function verifyBackup(
   const { outcome, evidence } = verdict;
   const counts = tally?.counts;
   if (counts === undefined || (counts.database ?? counts.files) === undefined || context.signal.aborted) return verdict;
-  // A failed backup has incomplete counts, so it is only searched for signs of ransomware.
+  // A failed backup has incomplete counts, so it is only checked for signs of ransomware.
   const isComplete = isProven(outcome);
   if (isComplete && isCheck === true && spec.assert === undefined && isEmpty(counts))
     return {

@@ -1,4 +1,4 @@
-/** The check of a backup that is recognised by its content, as `prove` does it. */
+/** Runs a check on a backup whose format is detected from its content, as `prove` does. */
 import { isProven } from '../../../contract/nightly.ts';
 import { findingOf } from '../core/finding-of.ts';
 import type { BackupContext } from '../core/context.ts';
@@ -31,7 +31,7 @@ async function proveSource(named: NamedBackup, context: BackupContext, prove: Pr
   if (copy === undefined) throw new Error('a backup was recognised without a copy');
   const found = await buildSpec({ backup }, copy, context);
   if ('outcome' in found) return found;
-  // The schedule is judged on all copies, unless one file was named.
+  // The schedule is checked against the whole series, unless a single file was requested.
   const at = copy.at === backup.source.at ? copy.at : backup.pattern;
   const spec: BackupSpec = {
     ...named,

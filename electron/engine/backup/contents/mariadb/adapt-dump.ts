@@ -1,23 +1,24 @@
 /**
- * The text of a dump as this laptop's server takes it, line by line. Left out is what only concerns the server that it was taken
- * from: its place in a replication, which must not begin here, its accounts, and the tables of its own system, where they are of another version.
- * For MariaDB, names of MySQL's collations are replaced by the nearest, and its indexes on expressions are left out. Rows are passed on as they are.
+ * Rewrites a dump line by line for the local server. It drops statements that only apply to the source server: the
+ * replication position (replication must not start here), accounts, and system tables from a different version. For
+ * MariaDB, it also maps MySQL collations to the closest match and drops functional indexes. Row data is passed through
+ * unchanged.
  */
 import { Transform } from 'node:stream';
 import { type MysqlServer, isSameSystem, parseServerVersion } from './mysql-server.ts';
 
-/** Until the end of their statement. */
+/** Matching lines are dropped through to the end of the statement. */
 const LEFT_OUT =
   /^(?:\/\*M?![\d ]*)?\s*(?:SET @@GLOBAL\.GTID_PURGED|CHANGE (?:MASTER|REPLICATION SOURCE) |(?:START|STOP) (?:ALL )?(?:SLAVE|REPLICA)|SET GLOBAL (?:gtid_slave_pos|innodb_stats_auto_recalc)|FLUSH PRIVILEGES|(?:CREATE|ALTER|DROP|RENAME) (?:OR REPLACE )?(?:USER|ROLE)\b|GRANT\b|REVOKE\b|SET (?:DEFAULT )?ROLE\b|SET PASSWORD\b)|^\/\*M?!999999\\- /iu;
 const ROWS = /^(?:INSERT|REPLACE)\b/iu;
-/** A line of CREATE TABLE. Only MySQL has such indexes. */
+/** Matches a functional index in CREATE TABLE. Only MySQL supports these. */
 export const INDEX_ON_EXPRESSION =
   /^ {2}(?:UNIQUE )?KEY `(?:[^`]|``)+` \((?:`(?:[^`]|``)+`(?:\(\d+\))?(?: DESC)?,)*\(/u;
-/** Longer lines are rows, or something that no rule here is about. */
+/** Longer lines are row data, or at least nothing that these rules apply to. */
 const LONGEST = 4 * 1024 * 1024;
 const NEWLINE = 0x0a;
 
-/** @param laptop the server that takes the dump */
+/** @param laptop the local server that will load the dump */
 export function adaptDump(laptop: MysqlServer): Transform {
   const text = new DumpText(laptop);
   return new Transform({
@@ -33,14 +34,14 @@ export function adaptDump(laptop: MysqlServer): Transform {
 class DumpText {
   readonly #laptop: MysqlServer;
   #begun = Buffer.alloc(0);
-  /** What becomes of the lines until the statement ends. */
+  /** How lines are handled until the current statement ends. */
   #statement: 'none' | 'rows' | 'left out' = 'none';
-  /** A line whose beginning was passed on already. */
+  /** True if the start of the current line has already been emitted. */
   #isInside = false;
   #last = 0;
   #server: MysqlServer | null = null;
   #inSystem = false;
-  /** Between `DELIMITER ;;` and `DELIMITER ;`. */
+  /** True between `DELIMITER ;;` and `DELIMITER ;`. */
   #inRoutine = false;
 
   constructor(laptop: MysqlServer) {
@@ -75,7 +76,7 @@ class DumpText {
     return this.#begun.length === 0 ? this.#begun : this.#line(this.#begun);
   }
 
-  /** A whole line, or a further piece of a long one. */
+  /** Processes a complete line, or the next chunk of a long line. */
   #line(bytes: Buffer): Buffer {
     const isWhole = bytes.at(-1) === NEWLINE;
     if (!this.#isInside && this.#statement === 'none') this.#begin(bytes);
@@ -87,7 +88,7 @@ class DumpText {
         : bytes;
     const body = bytes.toString('latin1', Math.max(0, bytes.length - 4)).trimEnd();
     if (body !== '') this.#last = body.charCodeAt(body.length - 1);
-    // rows have their line ends escaped, so that one at the end of a line is no part of a value
+    // Newlines in row data are escaped, so a terminator at the end of a line is never part of a value.
     if (isWhole && (this.#last === 0x3b || this.#last === 0x2f)) this.#statement = 'none';
     return result;
   }
@@ -105,18 +106,18 @@ class DumpText {
     if (database !== undefined)
       this.#inSystem =
         database === 'mysql' && (this.#server?.kind !== 'MariaDB' || !isSameSystem(this.#server, this.#laptop));
-    // what ends the dump gives the session its settings back
+    // The dump's trailer restores the session settings.
     if (/^(?:\/\*!\d+ SET (?:TIME_ZONE|SQL_MODE)=@OLD|-- Dump completed)/u.test(head)) this.#inSystem = false;
   }
 
   #translate(bytes: Buffer): Buffer {
     const text = bytes.toString('latin1');
-    // MySQL 8 no longer knows this mode, with which MySQL 5 dumps every trigger and routine
+    // MySQL 5 dumps every trigger and routine with this SQL mode, which MySQL 8 removed.
     if (this.#laptop.kind === 'MySQL')
       return /^\/\*!\d+ SET sql_mode /u.test(text)
         ? Buffer.from(text.replace(/NO_AUTO_CREATE_USER,?|,NO_AUTO_CREATE_USER/u, ''), 'latin1')
         : bytes;
-    // a rule that always holds takes its place, because the line before it ends with a comma
+    // Substitute an always-true constraint, because the previous line ends with a comma.
     if (INDEX_ON_EXPRESSION.test(text)) return Buffer.from(`  CHECK (1)${text.trimEnd().endsWith(',') ? ',' : ''}\n`);
     if (!text.includes('_0900_')) return bytes;
     const has1400 = this.#laptop.version >= 10_10;

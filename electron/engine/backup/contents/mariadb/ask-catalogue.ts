@@ -1,4 +1,4 @@
-/** Names out of the catalogue of a scratch MariaDB or MySQL. */
+/** Queries names from the catalogue of a temporary MariaDB or MySQL server. */
 import { z } from 'zod';
 import type { ScratchMariaDb } from './scratch-mariadb.ts';
 
@@ -8,7 +8,7 @@ export const IS_OF_A_TABLE =
 
 const Names = z.tuple([z.string(), z.string(), z.string()], z.string());
 
-/** @param sql answers a JSON array of three texts or more in each row */
+/** @param sql must return a JSON array of at least three strings per row */
 export async function askNames(scratch: ScratchMariaDb, sql: string): Promise<z.infer<typeof Names>[]> {
   const rows = (await scratch.query(sql, 'mysql')).split('\n').filter((row) => row !== '');
   return rows.map((row) => Names.parse(JSON.parse(row)));

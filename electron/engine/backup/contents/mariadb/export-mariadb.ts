@@ -1,4 +1,4 @@
-/** A database of a scratch server, or one of its tables, as SQL that names no database and no account. */
+/** Exports a database or table from a temporary server as SQL without database or account names. */
 import { dirname } from 'node:path';
 import type { BackupContext } from '../../core/context.ts';
 import { lastErrorLine, runProgram } from '../../core/run-program.ts';
@@ -7,7 +7,10 @@ import type { ScratchMariaDb } from './scratch-mariadb.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import type { DatabaseExport } from '../../core/restored.ts';
 
-/** Views and routines then run as the user who restores. The first line of newer dumps stops other clients. Rows stay as they are. */
+/**
+ * Strips definers so that views and routines run as the restoring user, and drops the first line of newer dumps, which
+ * breaks other clients. Row data is unchanged.
+ */
 const PORTABLE = String.raw`1{/999999\\-/d;};/^ALTER DATABASE /d;/^(\/\*!5[0-9]{4} |CREATE DEFINER)/s/DEFINER=${'`[^`]*`(@`[^`]*`)?'} ?//`;
 
 export function exportMariaDb(

@@ -1,4 +1,4 @@
-/** Restored is not yet usable: what the databases of a MariaDB refer to and do not have. Only names leave this file. */
+/** Finds missing dependencies that make a restored MariaDB database unusable. Reports object names only, never data. */
 import { queryFaultWithoutValues } from '../../core/without-values.ts';
 import { listSome } from '../list-some.ts';
 import { MYSQL } from '../sql-dialects.ts';
@@ -7,7 +7,10 @@ import { findRowsWithoutParent, findSpoiledBytes } from './find-spoiled-rows.ts'
 import type { ScratchMariaDb } from './scratch-mariadb.ts';
 import { QueryFailed } from '../../core/restored.ts';
 
-/** @param charset in which the rows were dumped, if the dump says @returns warnings, each without its last full stop */
+/**
+ * @param charset character set of the dumped rows, or null if the dump does not state it
+ * @returns warnings without a trailing full stop
+ */
 export async function findMariaDbGaps(scratch: ScratchMariaDb, charset: string | null): Promise<string[]> {
   try {
     return [
@@ -23,7 +26,7 @@ export async function findMariaDbGaps(scratch: ScratchMariaDb, charset: string |
   }
 }
 
-/** The server writes "?" for a character that the client's character set lacks. So a column without one has lost nothing. */
+/** The server substitutes "?" for characters that the client character set lacks, so a column without "?" is intact. */
 async function findLostText(scratch: ScratchMariaDb, charset: string | null): Promise<string[]> {
   if (charset === null || charset === 'utf8mb4' || charset === 'binary') return [];
   const wider = charset.startsWith('utf8') ? '^utf(8mb4|16|32)' : '^(utf|ucs)';
@@ -47,7 +50,7 @@ async function findLostText(scratch: ScratchMariaDb, charset: string | null): Pr
   ];
 }
 
-/** A dump turns the checks of foreign keys off, so it restores without the tables that they refer to. */
+/** Dumps disable foreign key checks, so the restore succeeds even if referenced tables are missing. */
 async function findAbsentTables(scratch: ScratchMariaDb): Promise<string[]> {
   const absent = await askNames(
     scratch,
@@ -64,12 +67,15 @@ async function findAbsentTables(scratch: ScratchMariaDb): Promise<string[]> {
 
 const TEXTS_AND_COMMENTS = /'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|(?:#|-- )[^\n]*|\/\*.*?\*\//gsu;
 const PROCEDURE_CALL = /\bCALL\s+(?:`?\w+`?\.)?`?(\w+)/giu;
-/** A name before a parenthesis, where a value stands. */
+/** Matches a name followed by a parenthesis in an expression. */
 const FUNCTION_CALL = /(?:[=(]|\b(?:IF|SELECT|RETURN|AND|OR|NOT)\b)\s*`?(\w+)`?(?=\()/giu;
-/** The error that says that there is no such function. */
+/** Error code for "function does not exist". */
 const NO_FUNCTION = '1305';
 
-/** mysqldump writes triggers, but routines only with --routines. A view that lacks one is refused by the restore itself. */
+/**
+ * mysqldump includes triggers by default, but routines only with --routines. Views need no check, because a view that
+ * calls a missing routine fails the restore.
+ */
 async function findAbsentRoutines(scratch: ScratchMariaDb): Promise<string[]> {
   const triggers = await askNames(
     scratch,
@@ -91,7 +97,10 @@ async function findAbsentRoutines(scratch: ScratchMariaDb): Promise<string[]> {
   ];
 }
 
-/** The server reads a call of each name, and runs none. @param names only of letters, digits and `_` */
+/**
+ * Prepares a call to each name without executing it.
+ * @param names must contain only letters, digits and `_`
+ */
 async function notBuiltIn(scratch: ScratchMariaDb, names: readonly string[]): Promise<string[]> {
   if (names.length === 0) return [];
   const tries = names.map((name) => `SET @tried = '${name}'; PREPARE reading FROM 'DO ${name}()';`);

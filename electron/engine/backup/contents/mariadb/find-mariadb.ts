@@ -1,4 +1,7 @@
-/** Where the MariaDB programs lie; the server's is often outside an operator's PATH. And which MySQL of `kit add` takes a dump. */
+/**
+ * Locates the MariaDB binaries (the server is often not on the user's PATH), and selects the MySQL server from `kit
+ * add` for a dump.
+ */
 import { delimiter, isAbsolute } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import { mariaDbAdvice } from '../../servers/install-advice.ts';
@@ -25,7 +28,7 @@ const FOLDERS = [
   '/usr/local/opt/mariadb/bin',
 ];
 
-/** EngineError `not-found` in words when a program is missing. */
+/** Throws EngineError `not-found` if a binary is missing. */
 export function requireMariaDb(env: Readonly<Record<string, string>>): MariaDbPrograms {
   const path = [env['PATH'] ?? '', ...FOLDERS].filter((folder) => folder !== '').join(delimiter);
   const find = (name: string): string | null => {
@@ -43,7 +46,11 @@ export function requireMariaDb(env: Readonly<Record<string, string>>): MariaDbPr
   );
 }
 
-/** The oldest that is new enough, else the newest. MariaDB is closer to MySQL 5 than MySQL 8 is. @param series of the dump */
+/**
+ * Returns the oldest MySQL server that is recent enough, or else the latest. MariaDB is preferred for MySQL 5 dumps,
+ * because it is more compatible with them than MySQL 8.
+ * @param series release series of the dump
+ */
 export function findMySqlFor(
   series: string | null,
   { env, dataDir }: { env: Readonly<Record<string, string>>; dataDir: string },

@@ -1,4 +1,7 @@
-/** Rows that a MariaDB or MySQL takes from a dump without an error, although they are not what the server held. Only names and counts leave this file. */
+/**
+ * Finds rows that MariaDB or MySQL loads without error although they differ from the source data. Reports names and
+ * counts only.
+ */
 import { pluralize } from '../../../../contract/wording.ts';
 import { listSome } from '../list-some.ts';
 import { MYSQL } from '../sql-dialects.ts';
@@ -7,7 +10,7 @@ import type { ScratchMariaDb } from './scratch-mariadb.ts';
 
 const { quote } = MYSQL;
 
-/** @param queries each answers one number */
+/** @param queries each must return a single number */
 async function askNumbers(scratch: ScratchMariaDb, queries: readonly string[]): Promise<number[]> {
   if (queries.length === 0) return [];
   const numbered = queries.map((query, index) => `SELECT ${index} AS place, (${query})`);
@@ -15,7 +18,7 @@ async function askNumbers(scratch: ScratchMariaDb, queries: readonly string[]): 
   return rows.split('\n').map((row) => Number(row.split('\t')[1]));
 }
 
-/** A dump turns the checks of foreign keys off. If it read its tables at different moments, they no longer fit together. */
+/** Dumps disable foreign key checks, so tables that were read at different times can be inconsistent and still load. */
 export async function findRowsWithoutParent(scratch: ScratchMariaDb): Promise<string[]> {
   const columns = await askNames(
     scratch,
@@ -46,12 +49,12 @@ export async function findRowsWithoutParent(scratch: ScratchMariaDb): Promise<st
 }
 
 const SAMPLED_VALUES = 200;
-/** In so few random bytes, the three bytes of the replacement character stand by chance in one value of 65,000. */
+/** In this many random bytes, the three-byte replacement character occurs by chance in 1 of 65,000 values. */
 const SAMPLED_BYTES = 256;
-/** Some programs keep text in binary columns, and a little of it may have been spoiled before. */
+/** Some applications store text in binary columns, and a small fraction of it may already be corrupt at the source. */
 const SPOILED_SHARE = 0.3;
 
-/** A program that takes the dump for text puts the replacement character U+FFFD in place of bytes that are no UTF-8. */
+/** A tool that treats the dump as text replaces invalid UTF-8 bytes with U+FFFD. */
 export async function findSpoiledBytes(scratch: ScratchMariaDb): Promise<string[]> {
   const columns = await askNames(
     scratch,

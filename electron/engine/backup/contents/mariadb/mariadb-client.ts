@@ -1,4 +1,4 @@
-/** The client of MariaDB or MySQL. */
+/** Client commands for MariaDB and MySQL. */
 import { mysqlName } from '../../../../contract/quoting.ts';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { mostTellingLine } from '../../core/run-program.ts';
@@ -15,7 +15,7 @@ export const MARIADB_CLIENT: ServerClient = {
   passwordFile: '~/.my.cnf',
   passwordRefused: /^ERROR 1045 /mu,
   connect({ user, host, port, settings: { socket } }) {
-    // With the host localhost, the client would take its usual socket whatever the port is.
+    // For localhost, the client would otherwise ignore the port and use its default socket.
     const protocol = socket === undefined ? port && 'tcp' : 'socket';
     const given = Object.entries({ host, port, user, socket, protocol });
     return { options: given.flatMap(([name, value]) => (value == null ? [] : `--${name}=${value}`)), variables: {} };

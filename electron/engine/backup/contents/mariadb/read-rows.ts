@@ -1,9 +1,9 @@
-/** What `mariadb --xml` prints, as rows LF, columns TAB, NULL `\N`. */
+/** Converts `mariadb --xml` output to LF-separated rows with TAB-separated columns and `\N` for NULL. */
 
 const ENTITIES: Readonly<Record<string, string>> = { '&lt;': '<', '&gt;': '>', '&quot;': '"', '&amp;': '&' };
 const FIELD = /<field name="[^"]*"(?: xsi:nil="true" \/>|>([^<]*)<\/field>)/gu;
 
-/** Of several answers only the last counts, as with a script whose last statement asks. */
+/** Only the last result set is used, because a script's query is its last statement. */
 export function parseXmlRows(xml: string): string {
   const last = xml.slice(Math.max(0, xml.lastIndexOf('<resultset ')));
   return last

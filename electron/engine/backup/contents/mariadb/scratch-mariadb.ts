@@ -1,8 +1,9 @@
 /**
- * A MariaDB or MySQL server of our own for a restore: an empty data folder, a private socket, no TCP, gone afterwards.
+ * Runs a temporary MariaDB or MySQL server for a restore, with an empty data folder, a private socket and no TCP.
  *
- * No account may change the server itself, whose log could otherwise be any file of this laptop, and none can be given that right:
- * the accounts that a dump of all databases brings lie in their table, and are never read. Definers are made before the dump comes.
+ * No account may reconfigure the server, because its log could then be pointed at any file on this laptop. The
+ * privilege cannot be granted either: accounts in an all-databases dump are written to their table but never loaded.
+ * Definer accounts are created before the dump is loaded.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,23 +33,35 @@ const QUERY_MS = 30 * 60_000;
 export interface ScratchMariaDb {
   server: MysqlServer;
   isIsolated: boolean;
-  /** A file for `--defaults-file`, with which a client reaches this server and reads no other settings. */
+  /** Path for `--defaults-file`, which connects a client to this server and bypasses all other option files. */
   options: string;
-  /** What to start, so that this server's own program dumps a database. */
+  /** Returns the command that dumps a database with this server's own dump tool. */
   dumpCommand(args: readonly string[]): RuntimeCommand;
-  /** Runs SQL text, stopping at the first error and printing every warning. The client's own commands (`\!`, `source`, `tee`) are not obeyed. */
+  /**
+   * Runs SQL, printing all warnings and stopping at the first error. Client commands (`\!`, `source`, `tee`) are
+   * disabled.
+   */
   feed(text: ToolInput, database: string): Promise<ToolOutcome>;
-  /** Makes the accounts that views and routines run as. @param accounts each quoted, as the dump writes it */
+  /**
+   * Creates the definer accounts for views and routines.
+   * @param accounts quoted as in the dump
+   */
   provideDefiners(accounts: readonly string[]): Promise<void>;
-  /** Rows LF, columns TAB, NULL `\N`, blobs `0x…`; EngineError `bad` with the server's message when the query fails. */
+  /**
+   * Returns LF-separated rows with TAB-separated columns, `\N` for NULL and `0x…` for blobs. Throws EngineError `bad`
+   * with the server's message if the query fails.
+   */
   query(sql: string, database: string): Promise<string>;
-  /** Databases that are not the server's own. */
+  /** Lists all databases except the system databases. */
   databases(): Promise<string[]>;
   log(): string;
   stop(): Promise<void>;
 }
 
-/** Brings the data files of a backup, in place of an empty server. @returns the options that a server needs for them */
+/**
+ * Populates the data folder from a backup instead of initialising an empty server.
+ * @returns the server options that these files require
+ */
 export type FillDataFolder = (account: SystemAccount | null, folder: ScratchFolder) => Promise<string[]>;
 
 interface Parts {
@@ -60,7 +73,10 @@ interface Parts {
   sandbox: Sandbox | undefined;
 }
 
-/** @param dataParent where the data lies, on a disk with room. EngineError `not-found` without MariaDB, `bad` when the server does not come up. */
+/**
+ * Throws EngineError `not-found` if MariaDB is not installed, or `bad` if the server fails to start.
+ * @param dataParent parent folder for the data, on a disk with enough free space
+ */
 export async function startScratchMariaDb(
   host: ScratchHost & { dataDir?: string },
   dataParent: string,
@@ -86,7 +102,8 @@ export async function startScratchMariaDb(
     const parts = { host, flavour, account, folder, runtime, sandbox };
     for (const path of [plugins(folder), files(folder)]) makeFolderFor(account, path);
     if (fill === undefined) await install(parts);
-    // Nobody here knows the passwords of a copied server, and the plugins and functions that it lists are not loaded.
+    // Skip the grant tables: the source server's passwords are unknown, and its plugins and functions must not be
+    // loaded.
     const server = await startServer(
       parts,
       fill === undefined ? [] : [...(await fill(account, folder)), '--skip-grant-tables'],
@@ -166,11 +183,11 @@ function startServer(parts: Parts, more: readonly string[]): Promise<ScratchServ
     '--skip-name-resolve',
     '--default-time-zone=+00:00',
     '--lc-messages=en_US',
-    // a dump from elsewhere must not read or write files, or load a library
+    // An untrusted dump must not be able to read or write files, or load a library.
     '--local-infile=OFF',
     `--secure-file-priv=${files(folder)}`,
     `--plugin-dir=${plugins(folder)}`,
-    // the data lives for minutes
+    // The data is thrown away within minutes, so durability is not needed.
     '--innodb-flush-log-at-trx-commit=0',
     '--innodb-doublewrite=OFF',
     '--loose-debug-no-sync',
@@ -194,7 +211,7 @@ function startServer(parts: Parts, more: readonly string[]): Promise<ScratchServ
   });
 }
 
-/** Without `--no-defaults` as the first argument, a password file of the operator's would be read. */
+/** `--no-defaults` must be the first argument, or the client reads the user's password file. */
 function client(
   parts: Parts,
   args: readonly string[],
@@ -217,7 +234,10 @@ function client(
   });
 }
 
-/** As XML, since only there NULL and the text "NULL" are told apart. The query goes through standard input: it may be longer than an argument. */
+/**
+ * Uses XML output, the only format that distinguishes NULL from the string "NULL". The query is sent on stdin because
+ * it may exceed the argument length limit.
+ */
 async function ask(parts: Parts, sql: string, database = 'mysql'): Promise<string> {
   const outcome = await client(parts, ['--binary-mode', '--xml', '--binary-as-hex', `--database=${database}`], {
     stdin: { bytes: Buffer.from(sql, 'utf8') },
@@ -228,7 +248,10 @@ async function ask(parts: Parts, sql: string, database = 'mysql'): Promise<strin
   return parseXmlRows(outcome.stdout.text);
 }
 
-/** Older servers have one right for this and for making views of others, which dumps need. */
+/**
+ * Revokes server administration privileges. Older servers are skipped, because there the same privilege is needed to
+ * create views for other definers, which dumps do.
+ */
 async function limitAccounts(parts: Parts, { kind, version }: MysqlServer): Promise<void> {
   if (kind === 'MySQL') return limitMySqlRoot((sql) => ask(parts, sql));
   if (version < 1005) return;
@@ -255,7 +278,7 @@ async function databases(parts: Parts): Promise<string[]> {
   return rows.split('\n').filter((name) => name !== '');
 }
 
-/** `ERROR 1064 (42000) at line 3: …`, among the echo of the statement that failed. */
+/** Extracts the `ERROR 1064 (42000) at line 3: …` line from output that also echoes the failed statement. */
 export function mariaDbComplaint(outcome: ToolOutcome): string {
   const line = outcome.stderr.text.split('\n').find((one) => /^ERROR\b/u.test(one));
   return (line ?? lastErrorLine(outcome)).slice(0, 300);
@@ -265,7 +288,7 @@ const socket = (folder: ScratchFolder): string => join(folder.socketDir, 'sock')
 const plugins = (folder: ScratchFolder): string => join(folder.socketDir, 'plugins');
 const files = (folder: ScratchFolder): string => join(folder.socketDir, 'files');
 
-/** Messages in English, since they are shown and matched. */
+/** Forces English messages, because they are displayed and matched against patterns. */
 function environment(host: ScratchHost, folder: ScratchFolder): Record<string, string> {
   return { PATH: host.env['PATH'] ?? '', HOME: folder.base, LC_ALL: 'C', TZ: 'UTC', TMPDIR: files(folder) };
 }

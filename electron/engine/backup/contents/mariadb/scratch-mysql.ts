@@ -1,4 +1,4 @@
-/** What a scratch server does differently when it is a MySQL of `kit add`, and not MariaDB. */
+/** Differences that apply when the temporary server is a MySQL from `kit add` rather than MariaDB. */
 import { join } from 'node:path';
 import type { AddedServer } from '../../servers/added-servers.ts';
 import { mirrorServer } from '../../servers/relocate.ts';
@@ -12,7 +12,7 @@ export interface ServerFlavour {
   serverOptions: readonly string[];
 }
 
-/** All that a dump needs. Any other right could change the server, or reach a file or another machine. */
+/** The privileges needed to load a dump. Any other could reconfigure the server or access files or other hosts. */
 const KEPT_RIGHTS =
   `SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, REFERENCES, INDEX, ALTER, SHOW DATABASES, PROCESS, LOCK TABLES,
   CREATE TEMPORARY TABLES, CREATE TABLESPACE, EXECUTE, CREATE VIEW, SHOW VIEW, CREATE ROUTINE, ALTER ROUTINE, SHOW_ROUTINE, EVENT,
@@ -20,7 +20,7 @@ const KEPT_RIGHTS =
     /,\s+/u,
   );
 
-/** An added server lies in the data folder, which no other account may enter. */
+/** Servers from `kit add` are stored in the data folder, which other accounts cannot access. */
 export function mySqlFlavour(
   added: AddedServer,
   account: SystemAccount | null,
@@ -43,9 +43,9 @@ export function mySqlFlavour(
       ...options,
       '--partial-revokes=ON',
       '--skip-replica-start',
-      // Otherwise a dump of this server would set the place of another one in its replication.
+      // Otherwise a dump from this server would overwrite the target's replication position.
       '--gtid-mode=OFF',
-      // MySQL 8.0 allowed such keys, and its dumps have them.
+      // MySQL 8.0 allowed foreign keys on non-standard keys, so its dumps can contain them.
       '--loose-restrict-fk-on-non-standard-key=OFF',
     ],
   };

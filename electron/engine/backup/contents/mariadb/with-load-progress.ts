@@ -1,4 +1,6 @@
-/** The client says nothing while it loads a dump, but the server counts the bytes that it has received. */
+/**
+ * The client reports no progress while loading a dump, so progress is taken from the server's count of received bytes.
+ */
 import { statSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { BackupContext } from '../../core/context.ts';
@@ -20,7 +22,7 @@ export async function withLoadProgress<T>(
       context.progress('restoring into a scratch server', Math.min(size, Number(received)), size, 'bytes');
     }
   };
-  // a server that does not answer this costs the progress, not the restore
+  // If this query fails, only progress reporting is lost. The restore continues.
   const watching = watch().catch(() => {});
   try {
     return await loading;

@@ -1,4 +1,4 @@
-/** One command to a scratch MongoDB, as one message each way (OP_MSG of the wire protocol). */
+/** Sends a command to a temporary MongoDB server as a single OP_MSG request and reply. */
 import { connect } from 'node:net';
 import { addAbortSignal } from 'node:stream';
 import { deserialize, serialize } from 'bson';
@@ -7,11 +7,11 @@ import { InconclusiveError } from '../../core/outcome.ts';
 import { QueryFailed } from '../../core/restored.ts';
 
 const OP_MSG = 2013;
-/** Length, two ids, kind of message, flags, kind of section. */
+/** Header fields: length, two IDs, opcode, flags and section kind. */
 const HEAD_BYTES = 21;
 const Status = z.looseObject({ ok: z.number(), codeName: z.string().optional() });
 
-/** @throws QueryFailed with the name of the server's error; its message may quote a document */
+/** @throws QueryFailed with the error name only, because the server's message may quote a document */
 export type MongoCommand = (database: string, command: Record<string, unknown>) => Promise<unknown>;
 
 export function mongoCommands(path: string, signal: AbortSignal): MongoCommand {

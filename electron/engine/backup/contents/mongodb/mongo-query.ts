@@ -1,9 +1,12 @@
 /**
- * Questions to a restored MongoDB, in place of SQL. NAME is DATABASE.COLLECTION; a word with spaces stands in double quotes.
+ * Query language for a restored MongoDB, used instead of SQL. NAME is DATABASE.COLLECTION. Arguments that contain
+ * spaces must be double-quoted.
  *
- *   collections                  their names, as JSON    count NAME [FILTER]          how many documents
- *   dates NAME                   fields with a date      newest NAME FIELD [FILTER]   the last date that has passed
- *   values NAME FIELD [FILTER]   a row for each document
+ *   collections                  collection names as JSON
+ *   count NAME [FILTER]          number of documents
+ *   dates NAME                   fields that contain a date
+ *   newest NAME FIELD [FILTER]   latest date that is not in the future
+ *   values NAME FIELD [FILTER]   one row per document
  */
 import { EJSON } from 'bson';
 import { z } from 'zod';
@@ -26,7 +29,7 @@ export async function queryMongo(command: MongoCommand, question: string): Promi
   const { verb, name, field, filter } = parseQuestion(question);
   const [database = '', ...rest] = name.split('.');
   const collection = rest.join('.');
-  // MongoDB answers for a collection that is missing as for an empty one
+  // MongoDB returns the same result for a missing collection as for an empty one.
   if ((await listCollections(command, database, { name: collection })).length === 0)
     throw new QueryFailed(`the dump has no collection ${name}`);
   const pipeline = [{ $match: filter }, ...stagesOf(verb, field)];
@@ -63,7 +66,7 @@ function stagesOf(verb: string, field: string): object[] {
     { $limit: 1_000 },
     { $project: { field: { $objectToArray: '$$ROOT' } } },
     { $unwind: '$field' },
-    // an ObjectId begins with the time at which it was made
+    // An ObjectId starts with its creation time.
     { $match: { $or: [{ 'field.v': { $type: 'date' } }, { 'field.k': '_id', 'field.v': { $type: 'objectId' } }] } },
     { $group: { _id: '$field.k', value: { $first: '$field.k' } } },
     { $sort: { value: 1 } },

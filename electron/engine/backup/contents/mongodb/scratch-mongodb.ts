@@ -1,4 +1,4 @@
-/** A MongoDB server of our own for a restore: an empty data folder, a private socket, no TCP, gone afterwards. */
+/** Runs a temporary MongoDB server for a restore, with an empty data folder, a private socket and no TCP. */
 import { delimiter, join, relative } from 'node:path';
 import { readAddedImage } from '../../servers/added-images.ts';
 import { mongoDbAdvice } from '../../servers/install-advice.ts';
@@ -27,11 +27,14 @@ export interface ScratchMongoDb {
 export function findMongoDb(env: Readonly<Record<string, string>>): typeof IN_IMAGE | null {
   const PATH = [env['PATH'] ?? '', '/opt/homebrew/bin', '/usr/local/bin'].join(delimiter);
   const [server, restorer] = [findProgramPath('mongod', { PATH }), findProgramPath('mongorestore', { PATH })];
-  // on Windows mongod has no private socket
+  // mongod does not support Unix sockets on Windows.
   return server === null || restorer === null || process.platform === 'win32' ? null : { server, restorer };
 }
 
-/** @param readable folders that mongorestore will read @throws InconclusiveError `server-missing` */
+/**
+ * @param readable folders that mongorestore needs to read
+ * @throws InconclusiveError `server-missing`
+ */
 export async function startScratchMongoDb(
   context: BackupContext,
   readable: readonly string[],
@@ -76,7 +79,7 @@ export async function startScratchMongoDb(
     await stop();
     throw thrown;
   }
-  // mongorestore turns an address into small letters, so the random name of the folder must not be in it
+  // mongorestore lowercases the address, so it must not include the random folder name.
   const client = [programs.restorer, `--uri=mongodb://${encodeURIComponent(relative(folder.base, socket))}`];
   const mongorestore: ScratchMongoDb['mongorestore'] = (args, input) =>
     runProgram(context, { ...runtime.command(null, [...client, ...args], { env }), cwd: folder.base, ...input });
@@ -87,10 +90,10 @@ function serverOptions({ dataDir }: ScratchFolder, socket: string): string[] {
   return [
     `--dbpath=${dataDir}`,
     `--bind_ip=${socket}`,
-    '--nounixsocket', // the public one in /tmp
+    '--nounixsocket', // Disables the public socket in /tmp.
     '--noscripting',
     '--wiredTigerCacheSizeGB=1',
-    // documents of an old dump would expire while they are counted
+    // Otherwise TTL indexes would delete documents from an old dump while they are being counted.
     '--setParameter=ttlMonitorEnabled=false',
     '--setParameter=diagnosticDataCollectionEnabled=false',
   ];

@@ -1,4 +1,4 @@
-/** A server starts on damaged data files without a word. These checks read what it has not read yet. */
+/** PostgreSQL starts on corrupt data files without an error. These checks read the data that startup does not touch. */
 import { countOf } from '../../../../contract/wording.ts';
 import { postgresLaptopFault } from '../../core/laptop-faults.ts';
 import type { BackupContext } from '../../core/context.ts';
@@ -10,7 +10,11 @@ import { isDatabaseError } from '../postgres/sql-session.ts';
 import { runServerProgram, serverProgram } from './cluster-programs.ts';
 import { RestoreFailed, QueryFailed } from '../../core/restored.ts';
 
-/** The server must be stopped. @returns whether there were checksums to check @throws RestoreFailed */
+/**
+ * The server must be stopped.
+ * @returns false if checksums are disabled, or the version is older than 12
+ * @throws RestoreFailed
+ */
 export async function checkPageChecksums(
   context: BackupContext,
   cluster: PostgresCluster,
@@ -25,8 +29,9 @@ export async function checkPageChecksums(
 }
 
 /**
- * Rows of kind, number, name, the state of its file, and whether an index is checked against its table.
- * An index of text is in order only under the collation that built it, so it is checked only where this laptop has the same.
+ * Returns one row per relation: kind, OID, name, file state, and whether to check an index against its table. A text
+ * index is only valid under the collation it was built with, so it is checked only if this laptop has the same
+ * collation.
  */
 const listRelations = (major: number): string => `
   SELECT c.relkind, c.oid, to_json(c.oid::regclass::text),
@@ -44,7 +49,7 @@ const listRelations = (major: number): string => `
         }))
   ORDER BY c.oid`;
 
-/** Damaged data, a damaged index, a file that is not there. */
+/** SQLSTATEs for corrupt data, a corrupt index and a missing file. */
 const DAMAGE = new Set(['XX001', 'XX002', '58P01']);
 
 interface Findings {
@@ -53,8 +58,9 @@ interface Findings {
 }
 
 /**
- * Every table and B-tree index of every database, with amcheck where this laptop has it.
- * @throws RestoreFailed for a corrupt table or index; one that cannot be checked is a warning
+ * Checks every table and B-tree index in every database, using amcheck if it is installed. Relations that cannot be
+ * checked cause a warning.
+ * @throws RestoreFailed if a table or index is corrupt
  */
 export async function checkRelations(
   context: BackupContext,
@@ -79,7 +85,7 @@ export async function checkRelations(
 
 async function checkDatabase(server: ScratchPostgres, database: string, findings: Findings): Promise<void> {
   const query = (sql: string): Promise<string> => server.query(`SET search_path = pg_catalog; ${sql}`, database);
-  // Nobody will ever finish them, and they keep their locks.
+  // Prepared transactions will never be committed here, and they still hold their locks.
   const prepared = await query(
     'SELECT to_json(quote_literal(gid)) FROM pg_prepared_xacts WHERE database = current_database()',
   );
@@ -102,14 +108,14 @@ async function checkDatabase(server: ScratchPostgres, database: string, findings
   await findDamage(query, checks, findings);
 }
 
-/** Into pg_catalog, in place of the backup's own, whose version this laptop may not have. */
+/** Installs amcheck into pg_catalog, replacing the backup's version, which may not be available on this laptop. */
 async function installAmcheck(query: (sql: string) => Promise<string>): Promise<boolean> {
   if ((await query("SELECT 1 FROM pg_available_extensions WHERE name = 'amcheck'")) === '') return false;
   await query('DROP EXTENSION IF EXISTS amcheck CASCADE; CREATE EXTENSION amcheck SCHEMA pg_catalog');
   return true;
 }
 
-/** Every query costs a connection, so all are asked at once, and halved while something is found. */
+/** Each query needs a new connection, so all checks run as one batch, which is bisected on failure. */
 async function findDamage(
   query: (sql: string) => Promise<string>,
   checks: readonly { name: string; isIndex: boolean; sql: string }[],
@@ -128,7 +134,7 @@ async function findDamage(
     return findDamage(query, checks.slice(half), findings);
   }
   if (answer instanceof QueryFailed) {
-    // An index of an extension that this laptop lacks cannot be checked.
+    // An index that depends on an extension missing from this laptop cannot be checked.
     const lacking = postgresLaptopFault(answer.message);
     if (lacking?.reason === 'extension-missing') return;
     if (lacking !== null) throw lacking;

@@ -1,4 +1,4 @@
-/** PostgreSQL's own programs, run on a scratch copy of data files under the server's account. */
+/** Runs PostgreSQL tools on a temporary copy of the data files, under the server's account. */
 import { chownSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgramPath } from '../../../base/tool/find-program.ts';
@@ -14,14 +14,17 @@ import { InconclusiveError } from '../../core/outcome.ts';
 
 export type ScratchPlace = Pick<PostgresCluster, 'account' | 'folder'>;
 
-/** The caller removes its folder. */
+/** The caller must remove the folder. */
 export function makeScratchPlace({ scratchDir }: BackupContext): ScratchPlace {
   removeLeftoverScratchFolders(scratchDir);
   const account = serverAccount();
   return { account, folder: makeScratchFolder(account, scratchDir) };
 }
 
-/** Data files open only with their own major version. @throws EngineError `not-found` */
+/**
+ * Data files can only be opened by the same major version.
+ * @throws EngineError `not-found`
+ */
 export function withPrograms(
   { account, folder }: ScratchPlace,
   major: number,
@@ -51,7 +54,7 @@ export function runServerProgram(
   return runProgram(context, { argv: runAsAccount(account, argv), cwd: folder.base, env });
 }
 
-/** Only the server's account can read it. @returns its path */
+/** Writes a file that only the server's account can read, and returns its path. */
 export function writePrivateFile(place: ScratchPlace, name: string, text: string, into = place.folder.base): string {
   const path = join(into, name);
   writeFileSync(path, text, { mode: 0o600 });

@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import { namesInFolder } from '../../../base/files/file-access.ts';
 import { copyTree } from '../copy-tree.ts';
 
-/** Tablespaces are moved into the folder, and our recovery settings are left out. `to` exists only once the copy is complete. */
+/**
+ * Tablespaces are moved into the folder, and Blackstart's recovery settings are omitted. `to` is only created once the
+ * copy is complete.
+ */
 export async function copyDataFolder(dataDir: string, to: string, signal: AbortSignal): Promise<void> {
   const folder = `${to}.partial`;
   mkdirSync(folder, { mode: 0o700 });

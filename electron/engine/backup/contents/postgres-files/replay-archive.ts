@@ -1,4 +1,4 @@
-/** What the backups with a WAL archive share: the recovery, and the search for the last commit. */
+/** Shared by all formats with a WAL archive: runs recovery and finds the last commit. */
 import { ageSeconds, judgeAge } from '../../core/age.ts';
 import { faultDamaged, prefixFault } from '../../core/fault.ts';
 import { levelProven } from '../../core/ladder.ts';
@@ -9,12 +9,14 @@ import type { StartedDataFiles } from './start-data-files.ts';
 interface Recovery {
   by: string;
   size: number;
-  /** Backup programs expire the WAL between older backups, so only the latest has to reach the end of the archive. */
+  /**
+   * Backup tools expire the WAL between older backups, so only the latest backup must replay to the end of the archive.
+   */
   isNewest: boolean;
   start(): Promise<StartedDataFiles>;
 }
 
-/** @returns the time of the last replayed commit; -Infinity if there was none */
+/** Returns the time of the last replayed commit, or -Infinity if there was none. */
 export async function replayArchive(task: ReadTask, recovery: Recovery): Promise<number> {
   const { context, reading } = task;
   const began = context.clock.uptime();
@@ -46,15 +48,18 @@ export async function replayArchive(task: ReadTask, recovery: Recovery): Promise
 
 interface ArchivedBackup {
   endedMs: number;
-  /** When each backup ended, including this one. */
+  /** End times of all backups, including this one. */
   copies: readonly number[];
   /** Null if the archive was not replayed to its end. */
   replayedMs: number | null;
-  /** Searches the latest WAL segments. @returns null if they have no commit */
+  /** Searches the latest WAL segments. Returns null if they contain no commit. */
   findLastCommit(): Promise<number | null>;
 }
 
-/** The RPO is judged by the last commit in the archive. File times are never used, because copying resets them. */
+/**
+ * The RPO is measured against the last commit in the archive. File timestamps are never used, because copying resets
+ * them.
+ */
 export async function noteRecoverableTime({ spec, context, reading }: ReadTask, backup: ArchivedBackup): Promise<void> {
   const { endedMs, copies, replayedMs } = backup;
   const now = context.clock.now();

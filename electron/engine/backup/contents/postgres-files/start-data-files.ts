@@ -1,4 +1,7 @@
-/** The one way to start a copy of PostgreSQL's data files, whichever program made it. Its own configuration is never used. */
+/**
+ * Starts a server on a copy of PostgreSQL data files, regardless of the backup tool. The backup's own configuration is
+ * never used.
+ */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
@@ -19,15 +22,18 @@ import { type RestoredBackup, QueryFailed, RestoreFailed } from '../../core/rest
 import { listRestoredDatabases } from '../postgres/list-restored-databases.ts';
 import { copyDataFolder } from './copy-data-folder.ts';
 
-/** Replaying a day of write-ahead log takes hours on a laptop. */
+/** Replaying a day of WAL can take hours on a laptop. */
 const RECOVERY_MS = 6 * 3_600_000;
 const RESTART_MS = 10 * 60_000;
-/** Settings, and what belongs to the lost server's processes and its standbys. */
+/** Configuration files, and state that belongs to the source server's processes and standbys. */
 const NOT_TAKEN_OVER = [
   ...['postgresql.auto.conf', 'recovery.conf', 'recovery.signal', 'standby.signal'],
   ...['postmaster.pid', 'postmaster.opts', 'tablespace_map'],
 ];
-/** Run without a server, where neither the settings of roles nor login triggers apply. The first may fail. */
+/**
+ * These run in single-user mode, where role settings and login triggers do not apply. The first statement is allowed to
+ * fail.
+ */
 const TAKE_OVER = [
   'CREATE ROLE postgres',
   'ALTER ROLE postgres SUPERUSER LOGIN CONNECTION LIMIT -1',
@@ -36,7 +42,7 @@ const TAKE_OVER = [
   'CREATE DATABASE postgres',
 ];
 
-/** What the formats of data files say of a restore into a folder. */
+/** Format properties shared by all physical backups for a restore to a folder. */
 export const RECOVERED_FOLDER = {
   isRestoredFirst: true,
   noteOnFolder:
@@ -44,21 +50,21 @@ export const RECOVERED_FOLDER = {
 };
 
 interface StartOptions {
-  /** Without one, only the WAL among the data files is replayed. */
+  /** If omitted, only the WAL included with the data files is replayed. */
   archive?: WalArchive | undefined;
   database: string | undefined;
 }
 
 export interface StartedDataFiles extends RestoredBackup {
-  /** Of the last transaction that was replayed from the archive. */
+  /** Commit time of the last transaction replayed from the archive. */
   lastCommitMs: number | null;
-  /** Why the recovery did not reach the end of the archive, as a sentence without its full stop. */
+  /** Why recovery stopped before the end of the archive, without a trailing full stop. */
   earlyEnd: string | null;
 }
 
 /**
- * Recovers the files in `cluster.folder.dataDir`, and checks them. `stop` removes the folder.
- * @throws RestoreFailed when the backup is to blame, InconclusiveError when this laptop is
+ * Runs recovery on `cluster.folder.dataDir` and checks the result. `stop` removes the folder.
+ * @throws RestoreFailed if the backup is at fault, or InconclusiveError if this laptop is
  */
 export async function startDataFiles(
   context: BackupContext,
@@ -126,7 +132,7 @@ async function recoverAndCheck(
   }
 }
 
-/** A value of pg_control, by the words with which pg_controldata names it. */
+/** Looks up a pg_control value by its pg_controldata label. */
 type ControlFile = (name: string) => string;
 
 async function readControlFile(context: BackupContext, cluster: PostgresCluster): Promise<ControlFile> {
@@ -155,7 +161,7 @@ function replaceSettings(cluster: PostgresCluster, control: ControlFile): Record
     autovacuum: 'off',
     max_prepared_transactions: atLeast('max_prepared_xacts setting', 200),
     max_locks_per_transaction: atLeast('max_locks_per_xact setting', 64),
-    max_replication_slots: '200', // also the limit of a subscriber's origins
+    max_replication_slots: '200', // Also limits a subscriber's replication origins.
   };
 }
 
@@ -176,7 +182,10 @@ function askForRecovery(cluster: PostgresCluster, archive: WalArchive): void {
   }
 }
 
-/** The same as `writeRestoreCommand` does for an archive. The label of a backup names an earlier start than pg_control may. */
+/**
+ * Applies the tablespace guard of `writeRestoreCommand` to the backup's own WAL. backup_label takes precedence, because
+ * its start position can be earlier than the one in pg_control.
+ */
 async function refuseTablespaceInOwnWal(
   context: BackupContext,
   cluster: PostgresCluster,
@@ -194,7 +203,7 @@ async function refuseTablespaceInOwnWal(
   }
 }
 
-/** A cluster need not have a role or a database `postgres`, and its roles may load libraries of their own. */
+/** A cluster may have no `postgres` role or database, and its roles may be configured to load libraries. */
 async function takeOver(
   context: BackupContext,
   cluster: PostgresCluster,
@@ -215,7 +224,7 @@ const tablespaceInWal = (): InconclusiveError =>
     'A tablespace was created after this backup began. Replaying that would write outside the scratch folder, so Blackstart stops here. Take a new backup, and prove that.',
   );
 
-/** Another processor, other options of the build, or an extension with WAL records of its own. */
+/** Detects a different CPU architecture, different build options, or an extension with custom WAL records. */
 function otherBuild(log: string): InconclusiveError | null {
   const why = /but the server was compiled [^\n.]+|resource manager with ID \d+ not registered/u.exec(log)?.[0];
   return why === undefined

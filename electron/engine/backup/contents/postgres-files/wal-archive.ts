@@ -1,4 +1,4 @@
-/** An archive of WAL, as a recovery reads it. */
+/** Access to a WAL archive during recovery. */
 import { rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { BackupContext } from '../../core/context.ts';
@@ -8,29 +8,29 @@ import type { PostgresCluster } from '../postgres/server.ts';
 import { handOver, runServerProgram, serverProgram, writePrivateFile } from './cluster-programs.ts';
 
 export interface WalArchive {
-  /** A command that takes the name of a file and the path to write it to. It ends with 1 for a file that is not there. */
+  /** Command that takes a file name and a destination path. It exits with 1 if the file does not exist. */
   fetch: readonly string[];
-  /** The segment that a recovery has to reach. */
+  /** The segment that recovery must reach. */
   newest: string | null;
-  /** A time at which to stop instead. */
+  /** Point-in-time recovery target, used instead of the last segment. */
   target?: string | undefined;
-  /** Whether `fetch` may have to reach another machine. */
+  /** True if `fetch` may need network access. */
   needsNetwork?: boolean;
 }
 
-/** Lines that the command below writes into the server's log. */
+/** Markers that the restore command writes to the server log. */
 const ASKED = 'recovery asks for';
 export const CREATES_TABLESPACE = 'the WAL creates a tablespace';
 
 const quote = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
 
-/** For an archive whose files lie unpacked in one folder. */
+/** Returns the fetch command for an archive of uncompressed files in a single folder. */
 export const fetchFromFolder = (folder: string): string[] => ['/bin/sh', '-c', 'cp "$0/$1" "$2" 2>/dev/null', folder];
 
 /**
- * A replayed CREATE TABLESPACE would write to the path that it had on the lost server, so such a segment ends the recovery:
- * PostgreSQL takes a status above 125 for fatal.
- * @returns the setting `restore_command`
+ * Replaying CREATE TABLESPACE would write to the original path from the source server, so a segment that contains one
+ * aborts recovery. PostgreSQL treats an exit code above 125 as fatal.
+ * @returns the value for `restore_command`
  */
 export function writeRestoreCommand(cluster: PostgresCluster, { fetch }: WalArchive): string {
   const fetched = makeFolderFor(cluster.account, join(dirname(cluster.folder.dataDir), 'fetched-wal'));
@@ -49,9 +49,9 @@ export function writeRestoreCommand(cluster: PostgresCluster, { fetch }: WalArch
 }
 
 /**
- * PostgreSQL ends a recovery without complaint at the first segment that is missing or damaged. It has read the newest one to
- * its end only if it then asked for a later one.
- * @returns the segment at which it stopped too early, or null
+ * PostgreSQL silently ends recovery at the first missing or corrupt segment. The last segment was fully replayed only
+ * if the server then requested a later one.
+ * @returns the segment at which recovery stopped early, or null
  */
 export function findEarlyEnd(log: string, { newest, target }: WalArchive): string | null {
   if (newest === null || target !== undefined) return null;
@@ -60,14 +60,14 @@ export function findEarlyEnd(log: string, { newest, target }: WalArchive): strin
   return asked.length > 0 && last > newest ? null : last;
 }
 
-/** So many of the newest segments are searched for a commit. */
+/** Number of segments at the end of the archive that are searched for a commit. */
 export const SEGMENTS_SEARCHED = 8;
 
 /**
- * Without a replay.
- * @param segments of the archive, from the backup's last one on
- * @param fileOf the path of one of them, which may be compressed; null when it cannot be had
- * @returns the time of the last commit; -Infinity when none followed the backup; null when the newest segments do not tell
+ * Finds the last commit without replaying the WAL.
+ * @param segments archive segments, starting with the backup's last one
+ * @param fileOf returns the path of a segment, which may be compressed, or null if it is not available
+ * @returns the commit time, -Infinity if no commit followed the backup, or null if the latest segments are inconclusive
  */
 export async function findLastCommit(
   context: BackupContext,
@@ -85,7 +85,7 @@ export async function findLastCommit(
     const argv = ['/bin/sh', '-c', lastCommit, serverProgram(cluster, 'pg_waldump'), file];
     const { stdout } = await runServerProgram(context, cluster, argv);
     rmSync(file);
-    if (!/^[1-9]/u.test(stdout.text)) return null; // no record was read
+    if (!/^[1-9]/u.test(stdout.text)) return null; // No WAL record could be read.
     const [, day, time] = /(\d{4}-\d\d-\d\d) ([\d:.]+) UTC/u.exec(stdout.text) ?? [];
     if (day !== undefined) return Date.parse(`${day}T${time ?? ''}Z`);
   }

@@ -1,14 +1,17 @@
-/** The names of WAL segments: timeline, and two halves of a number, with eight hexadecimal digits each. They sort as text. */
+/**
+ * A WAL segment name is the timeline plus the two halves of the segment number, eight hex digits each. Names sort
+ * lexically.
+ */
 import { faultDamaged, type FoundFault } from '../../core/fault.ts';
 
-/** @returns the segment that a file of an archive holds, whatever checksum or ending follows; null for any other file */
+/** Returns the segment name of an archive file, ignoring any checksum or extension, or null for other files. */
 export function segmentOf(fileName: string): string | null {
   return /\.(?:backup|partial|tmp)(?:[-.]|$)/u.test(fileName)
     ? null
     : (/^[0-9A-F]{24}(?=$|[-.])/u.exec(fileName)?.[0] ?? null);
 }
 
-/** The lower half runs up to one of these, for segments from 1 GB down to 1 MB. */
+/** Possible wraparound values of the lower half, for segment sizes from 1 GB down to 1 MB. */
 const SEGMENTS_PER_LOG = Array.from({ length: 11 }, (_, power) => 4 << power);
 
 const timelineOf = (segment: string): string => segment.slice(0, 8);
@@ -20,10 +23,10 @@ function follows(before: string, after: string): boolean {
 }
 
 /**
- * What the names alone show. Where the server has changed its timeline, the end of an earlier one may be abandoned: only a
- * replay can judge that part.
- * @param own the first and the last segment that the backup needs to become consistent
- * @param isToTheEnd whether everything after them is needed too
+ * Finds gaps from the segment names alone. After a timeline switch, the end of the earlier timeline may be abandoned,
+ * so only a replay can verify that range.
+ * @param own first and last segment that the backup needs to reach consistency
+ * @param isToTheEnd whether all later segments are required too
  */
 export function findWalGap(
   segments: Iterable<string>,

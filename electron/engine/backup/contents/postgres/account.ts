@@ -1,4 +1,4 @@
-/** Database servers refuse to run as root: then they run under an account of their own. */
+/** Database servers refuse to run as root, so a root process starts them under an unprivileged account. */
 import { existsSync, readFileSync, mkdirSync, chownSync } from 'node:fs';
 import { EngineError } from '../../../../contract/errors.ts';
 
@@ -8,7 +8,9 @@ export interface SystemAccount {
   gid: number;
 }
 
-/** The first of these accounts, to drop to; null when this process is not root and needs none. */
+/**
+ * Returns the first of these accounts that exists, or null if this process is not root and has no privileges to drop.
+ */
 export function serverAccount(
   server = 'PostgreSQL',
   names: readonly string[] = ['postgres', 'nobody'],
@@ -39,14 +41,14 @@ export function serverAccount(
   );
 }
 
-/** Part of util-linux; where it is missing, a server that outlives us is found by the next start. */
+/** setpriv is part of util-linux. Without it, an orphaned server is only detected on the next start. */
 function findSetpriv(): string | null {
   return process.platform === 'linux'
     ? (['/usr/bin/setpriv', '/bin/setpriv'].find((path) => existsSync(path)) ?? null)
     : null;
 }
 
-/** `argv` under the account, without root's capabilities. setpriv replaces itself, so the process id stays the same. */
+/** Wraps `argv` to run under the account, without root capabilities. setpriv calls exec, so the PID does not change. */
 export function runAsAccount(
   account: SystemAccount | null,
   argv: readonly string[],
@@ -60,7 +62,7 @@ export function runAsAccount(
   return dying.length + dropping.length === 0 ? [...argv] : [setpriv, ...dropping, ...dying, ...argv];
 }
 
-/** For the account alone. @returns the path */
+/** Creates a folder that only the account can access, and returns its path. */
 export function makeFolderFor(account: SystemAccount | null, path: string): string {
   mkdirSync(path, { mode: 0o700 });
   if (account !== null) chownSync(path, account.uid, account.gid);

@@ -1,4 +1,4 @@
-/** A database of a scratch server, or one of its tables, as SQL that creates and drops nothing else. */
+/** Exports a database or table from a temporary server as SQL that does not create or drop any other objects. */
 import { appendFileSync, createReadStream, createWriteStream, mkdtempSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -10,10 +10,10 @@ import type { ScratchPostgres } from './scratch-postgres.ts';
 import { InconclusiveError } from '../../core/outcome.ts';
 import type { DatabaseExport } from '../../core/restored.ts';
 
-/** They lead to other tables and to functions, which a single table comes without. */
+/** These entries depend on other tables or functions, which a single-table export does not include. */
 const LEADS_ELSEWHERE = /^\d+; \d+ \d+ (?:FK CONSTRAINT|(?:COMMENT \S+ )?TRIGGER|PUBLICATION TABLE) /u;
 
-/** @param into takes what the program prints: in a container it cannot open that file itself */
+/** @param into file that receives stdout, because a containerised program cannot open it directly */
 type Runner = (argv: string[], into?: string) => Promise<string>;
 
 export function exportPostgres(
@@ -35,7 +35,7 @@ export function exportPostgres(
           `${argv[0] ?? ''} failed on this laptop: ${lastErrorLine(outcome)}.`,
         );
       };
-      // The name goes by the environment, where it cannot be taken for the address of another server.
+      // Pass the database name in the environment, where it cannot be interpreted as a connection string.
       const dump = POSTGRES_CLIENT.dump(database, null).slice(0, -1);
       if (table === null) await run(dump, file);
       else
@@ -72,14 +72,14 @@ async function writeTable(
   await pipeline(createReadStream(text), createWriteStream(file, { flags: 'a' }));
 }
 
-/** @param table as the proof lists it */
+/** @param table name as listed in the test result */
 const withPartitions = (table: string): string => `WITH RECURSIVE tree AS (
     SELECT oid FROM pg_class WHERE relkind IN ('r', 'p') AND replace(oid::regclass::text, '"', '') = E'${table.replace(/['\\]/gu, '$&$&')}'
     UNION SELECT inhrelid FROM pg_inherits JOIN tree ON inhparent = tree.oid),
   enums AS (SELECT DISTINCT t.oid, t.typname, t.typnamespace FROM tree JOIN pg_attribute ON attrelid = tree.oid
     JOIN pg_type t ON atttypid IN (t.oid, t.typarray) WHERE t.typtype = 'e')`;
 
-/** pg_dump leaves out the schema of a table and the types of its columns. The target may have them already. */
+/** pg_dump omits the table's schema and column types. The target may already have them. */
 const SCHEMAS = `SELECT format('DO %L;', format('BEGIN IF to_regnamespace(%L) IS NULL THEN CREATE SCHEMA %I; END IF; END', quote_ident(nspname), nspname))
   FROM pg_namespace WHERE oid IN (SELECT relnamespace FROM tree JOIN pg_class USING (oid) UNION SELECT typnamespace FROM enums)`;
 const ENUMS = `SELECT format('DO %L;', format('BEGIN CREATE TYPE %s.%I AS ENUM (%s); EXCEPTION WHEN duplicate_object THEN NULL; END',

@@ -1,4 +1,7 @@
-/** Restored is not yet usable: what a PostgreSQL database refers to and does not have. Only names and counts leave this file. */
+/**
+ * Finds missing dependencies that make a restored PostgreSQL database unusable. Reports names and counts only, never
+ * data.
+ */
 import { z } from 'zod';
 import { queryFaultWithoutValues } from '../../core/without-values.ts';
 import type { RestoredQuery } from '../count-tables.ts';
@@ -7,17 +10,19 @@ import { QueryFailed } from '../../core/restored.ts';
 
 const TESTS_PER_QUERY = 100;
 
-/** Of `pg_class c`: a table of the application. */
+/** SQL condition on `pg_class c` that selects application tables. */
 const IS_OWN_TABLE = `c.relkind IN ('r', 'p') AND c.relnamespace::regnamespace::text !~ '^(pg_|information_schema$)'
   AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e')`;
 const COLUMNS = 'pg_class c JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum > 0 AND NOT a.attisdropped';
 const COLUMN_NAME = "format('%s.%s', c.oid::regclass, a.attname)";
-/** Audit and monitoring tables keep the numbers of relations, roles and databases in the type that also names large objects. */
+/**
+ * Audit and monitoring tables store relation, role and database OIDs in the same column type that large objects use.
+ */
 const CATALOGUE_NUMBER =
   '(^|_)(rel|relation|table|index|indexrel|db|dat|database|user|role|typ|type|nsp|class|obj|func|proc)_?o?id$';
 
 interface Gap {
-  /** Answers a name for each suspect, and an SQL condition that holds if it has the gap. */
+  /** Query that returns each candidate's name and an SQL condition that is true if the candidate is affected. */
   suspects: string;
   describe(names: string): string;
 }
@@ -65,7 +70,7 @@ const GAPS: readonly Gap[] = [
 
 const Suspect = z.object({ name: z.string(), test: z.string() });
 
-/** @returns warnings, each without its last full stop */
+/** Returns warnings without a trailing full stop. */
 export async function findPostgresGaps(query: RestoredQuery, { hidesRows }: { hidesRows: boolean }): Promise<string[]> {
   const gaps = hidesRows ? [HIDDEN_ROWS, ...GAPS] : GAPS;
   try {

@@ -1,4 +1,4 @@
-/** Where the PostgreSQL programs lie; distributions keep them off PATH, one folder a major version. */
+/** Locates the PostgreSQL binaries. Distributions install them outside PATH, in one folder per major version. */
 import { openSync, realpathSync } from 'node:fs';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
 import { namesInFolder, readAt, withFile } from '../../../base/files/file-access.ts';
@@ -22,25 +22,29 @@ const VERSIONED = [
 ];
 
 /**
- * The folder that holds the server's programs: nothing else is needed, since dumps are read here and go to it by its protocol.
- * @param major wanted major version; without it the newest wins, since a newer server takes older dumps
+ * Finds the folder with the server binaries. No client is needed, because Blackstart parses dumps itself and loads them
+ * over the wire protocol.
+ * @param major required major version; defaults to the latest, because newer servers can load older dumps
  */
 export function findPostgres(env: Readonly<Record<string, string>>, major?: number): PostgresPrograms | null {
   const found = [...onPath(env), ...versioned()].filter((programs) => complete(programs.folder));
   const fitting =
     major === undefined ? found : found.filter((programs) => programs.major === major || programs.major === 0);
-  // an installed server has the extensions that its owner installed
+  // Prefer a system installation, because it has the extensions that the user installed.
   const isAdded = ({ folder }: PostgresPrograms): number => Number(readAddedServer(dirname(folder)) !== null);
   return fitting.toSorted((a, b) => b.major - a.major || isAdded(a) - isAdded(b))[0] ?? null;
 }
 
-/** The version that a dump was made of, else the newest. */
+/** Returns the version that produced the dump, falling back to the latest. */
 export function findPostgresForDump(env: Readonly<Record<string, string>>, major?: number): PostgresPrograms | null {
   const same = findPostgres(env, major);
   return same?.major === major ? same : findPostgres(env);
 }
 
-/** The added images of the version that takes a dump, by the same rule. They come before this laptop's server of that version. */
+/**
+ * Returns the added images for the version selected by the same rule. They take precedence over a local server of that
+ * version.
+ */
 export function findImagesForDump(
   { env, dataDir }: { env: Readonly<Record<string, string>>; dataDir: string },
   major?: number,
@@ -52,7 +56,10 @@ export function findImagesForDump(
   return images.filter((image) => image.major === chosen);
 }
 
-/** The parts of a PATH on which the newest pg_restore is found first, since an older one cannot read newer dumps. */
+/**
+ * Returns PATH entries ordered so that the latest pg_restore is found first, because older versions cannot read newer
+ * dumps.
+ */
 export function withAddedServers(path: string, dataDir: string): string[] {
   const added = listAddedServers(dataDir, 'postgres');
   const mysql = listAddedServers(dataDir, 'mysql').map(({ folder }) => join(folder, 'bin'));
@@ -79,11 +86,14 @@ function onPath(env: Readonly<Record<string, string>>): PostgresPrograms[] {
   return (env['PATH'] ?? '')
     .split(delimiter)
     .flatMap((folder) => (isAbsolute(folder) ? (findProgramPath('initdb', { PATH: folder }) ?? []) : []))
-    .map((program) => dirname(realpathSync(program))) // a link on the PATH does not tell the version
+    .map((program) => dirname(realpathSync(program))) // A symlink on PATH does not reveal the version.
     .map((folder) => ({ folder, major: majorOf(folder) }));
 }
 
-/** From the catalogue file beside it, or `…/16/bin`; 0 where nothing tells, so that a folder that tells wins. */
+/**
+ * Reads the major version from postgres.bki or from a path such as `…/16/bin`. Returns 0 if unknown, so that known
+ * versions sort first.
+ */
 function majorOf(folder: string): number {
   for (const share of ['share', 'share/postgresql', 'share/pgsql']) {
     const catalogue = join(dirname(folder), share, 'postgres.bki');

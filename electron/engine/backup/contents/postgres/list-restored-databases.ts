@@ -1,16 +1,19 @@
-/** The databases of a restored PostgreSQL server. */
+/** Lists the databases of a restored PostgreSQL server. */
 import type { RestoredDatabase } from '../../core/restored.ts';
 import type { ScratchPostgres } from './scratch-postgres.ts';
 
 const MAINTENANCE = 'postgres';
-/** Null without a table. The size of a database says little, because its catalog alone takes megabytes. */
+/**
+ * Returns NULL if there are no tables. Total database size is a poor measure, because the catalogue alone takes
+ * megabytes.
+ */
 const TABLE_BYTES = `SELECT sum(pg_relation_size(oid)) FROM pg_class WHERE relkind IN ('r', 'p') AND relnamespace::regnamespace::text !~ '^(pg_|information_schema$)'`;
 
 type Ask = (sql: string, database: string) => Promise<string>;
 
 /**
- * A database that every server has is listed only if it has a table.
- * @returns `databases` with the largest first, and `database`: the wanted one, or else the largest
+ * Default databases are listed only if they contain a table.
+ * @returns `databases`, largest first, and `database`, which is the requested one or else the largest
  */
 export async function listRestoredDatabases(
   scratch: ScratchPostgres,

@@ -1,4 +1,4 @@
-/** psql and its companions. */
+/** Client commands for PostgreSQL (psql and related tools). */
 import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { PSQL } from '../../../runbooks/format/system/restore/clients.ts';
 import { mostTellingLine } from '../../core/run-program.ts';
@@ -32,7 +32,7 @@ export const POSTGRES_CLIENT: ServerClient = {
   names: `SELECT n.nspname || '.' || c.relname FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
     WHERE c.relkind IN ('r', 'p', 'v', 'm', 'f') AND n.nspname !~ '^(pg_|information_schema$)'
     AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_class'::regclass AND objid = c.oid AND deptype = 'e') ORDER BY 1`,
-  // In this form the name cannot select another host or user.
+  // This form prevents the name from selecting another host or user.
   useDatabase: (name) =>
     `\\connect -reuse-previous=on "dbname='${name
       .replace(/['\\]/gu, '\\$&')

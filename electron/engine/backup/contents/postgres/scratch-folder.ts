@@ -1,4 +1,7 @@
-/** The folders of a scratch server: a short one for its socket (a socket path holds 107 bytes), one for its data. */
+/**
+ * A temporary server has two folders: one for its data, and one with a short path for its socket (socket paths are
+ * limited to 107 bytes).
+ */
 import { chmodSync, chownSync, mkdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -8,10 +11,10 @@ import { removeLeftoverFolders } from '../../../base/tool/temporary-folder.ts';
 import type { SystemAccount } from './account.ts';
 
 const PREFIX = 'bs-pg';
-/** Of all kinds of servers, so that any check removes what any crash left. */
+/** Covers all server types, so that any check can clean up after any crash. */
 const PREFIXES = [PREFIX, 'bs-my', 'bs-mo', 'bs-re'] as const;
-const SOCKET_BYTES = 103; // macOS allows 103, Linux 107
-/** As long as the name of an owned folder gets. */
+const SOCKET_BYTES = 103; // The limit is 103 on macOS and 107 on Linux.
+/** Longest possible name of a process-owned folder. */
 const LONGEST_NAME = `${PREFIX}-4194304-${'9'.repeat(10)}-XXXXXX`;
 
 export interface ScratchFolder {
@@ -22,7 +25,7 @@ export interface ScratchFolder {
   remove(): void;
 }
 
-/** @param dataParent folder for the data; ignored when the server's account cannot reach it */
+/** @param dataParent parent folder for the data; ignored if the server's account cannot access it */
 export function makeScratchFolder(
   account: SystemAccount | null,
   dataParent?: string,
@@ -44,7 +47,11 @@ export function makeScratchFolder(
   };
 }
 
-/** Stops and removes what earlier processes left behind; @param dataParent where their data may lie @returns how many folders */
+/**
+ * Stops servers and removes folders left behind by earlier processes.
+ * @param dataParent additional folder to search for their data
+ * @returns the number of folders removed
+ */
 export function removeLeftoverScratchFolders(dataParent?: string): number {
   const parents = [shortTemp(), ...(dataParent === undefined ? [] : [dataParent])];
   return parents
@@ -53,7 +60,7 @@ export function removeLeftoverScratchFolders(dataParent?: string): number {
 }
 
 function shortTemp(): string {
-  if (process.platform === 'win32') return tmpdir(); // it has no /tmp, and gets no socket
+  if (process.platform === 'win32') return tmpdir(); // Windows has no /tmp and uses no socket.
   const fits = (folder: string): boolean =>
     Buffer.byteLength(join(folder, LONGEST_NAME, 's', '.s.PGSQL.5432')) <= SOCKET_BYTES;
   const folder = [tmpdir(), '/tmp'].find(fits);

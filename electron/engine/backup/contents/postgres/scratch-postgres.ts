@@ -1,6 +1,6 @@
 /**
- * A PostgreSQL server of our own for a restore: an empty cluster on a private socket, torn down without a trace.
- * The run engine uses it for `scratch: {pg: {kind: postgres}}`, backup checks for `restored` and above.
+ * Runs a temporary PostgreSQL server for a restore: an empty cluster on a private socket, removed afterwards. The run
+ * engine uses it for `scratch: {pg: {kind: postgres}}`, and backup checks use it at level `restored` and above.
  */
 import { linkSync, mkdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -27,57 +27,60 @@ import { QueryFailed } from '../../core/restored.ts';
 const USER = 'postgres';
 const START_MS = 60_000;
 const BULK_LOAD_SETTINGS = {
-  wal_skip_threshold: '0', // without fsync, even a small index is cheaper outside the WAL
+  wal_skip_threshold: '0', // Without fsync, skipping WAL is faster even for small indexes.
   wal_init_zero: 'off',
-  min_parallel_table_scan_size: '64MB', // indexes are already built in several sessions, and a worker costs a fork
+  min_parallel_table_scan_size: '64MB', // Indexes already build in parallel sessions; workers cost a fork.
 };
 const TIMESCALE_SETTINGS = {
   shared_preload_libraries: 'timescaledb',
-  'timescaledb.max_background_workers': '0', // a retention policy would delete the rows of an old dump
-  max_locks_per_transaction: '1024', // a query locks every chunk
+  'timescaledb.max_background_workers': '0', // Retention policies would delete rows from an old dump.
+  max_locks_per_transaction: '1024', // A query locks every chunk.
 };
 
 export interface ScratchPostgres {
-  /** The socket's folder: what libpq takes as host. */
+  /** Socket folder, which is passed to libpq as the host. */
   host: string;
   port: number;
   user: string;
   database: string;
   programs: PostgresPrograms;
-  /** Whether `alone` has an effect where it runs. */
+  /** True if the `alone` option is effective in this runtime. */
   isIsolated: boolean;
-  /** Rows LF, columns TAB, NULL `\N`; EngineError `bad` with the server's message when the query fails. */
+  /**
+   * Returns LF-separated rows with TAB-separated columns and `\N` for NULL. Throws EngineError `bad` with the server's
+   * message if the query fails.
+   */
   query(sql: string, database?: string, user?: string): Promise<string>;
-  /** The database that was made empty for the caller; null on a restored server, which brings its own. */
+  /** The empty database created for the caller, or null for a restored server, which has its own databases. */
   ownDatabase: string | null;
-  /** What the server has logged so far. */
+  /** Returns the server log so far. */
   log(): string;
-  /** A folder beside the data that the server may write to, and that goes with it. */
+  /** Creates a server-writable folder next to the data. It is removed with the server. */
   makeFolder(name: string): string;
-  /** What to start, so that one of the server's own client programs runs. */
+  /** Returns the command that runs one of this server's own client programs. */
   clientCommand(argv: readonly string[], env: Record<string, string>): RuntimeCommand;
-  /** A folder that those programs see, and that goes with the server. */
+  /** A folder that the client programs can access. It is removed with the server. */
   clientFolder: string;
-  /** Ends the server and removes its folders; a second call does nothing. */
+  /** Stops the server and removes its folders. Idempotent. */
   stop(): Promise<void>;
 }
 
 export interface ScratchOptions {
   database?: string;
-  /** Name of the superuser; another one where a dump makes the role postgres itself. */
+  /** Superuser name. Override it if the dump creates the role postgres itself. */
   user?: string;
-  /** Where the data lies, on a disk with room; default a temporary folder. */
+  /** Parent folder for the data, on a disk with enough free space. Defaults to a temporary folder. */
   dataParent?: string;
-  /** Of the dump that is to be restored; another version stands in where this one is missing. */
+  /** Major version of the dump. Another version is used if this one is not installed. */
   major?: number | undefined;
-  /** Whether it may reach no other machine, where the system allows that. */
+  /** Blocks network access, if the system supports it. */
   alone?: boolean;
   sandbox?: Sandbox | undefined;
-  /** In place of a server of this laptop. */
+  /** Container image to use instead of a local server. */
   image?: PostgresImage | undefined;
 }
 
-/** EngineError `not-found` without PostgreSQL on this laptop, `bad` when the server does not come up. */
+/** Throws EngineError `not-found` if PostgreSQL is not installed, or `bad` if the server fails to start. */
 export async function startScratchPostgres(host: ScratchHost, options: ScratchOptions = {}): Promise<ScratchPostgres> {
   const limit = scratchServerLimit('PostgreSQL');
   if (limit !== null) throw limit;
@@ -99,7 +102,7 @@ export async function startScratchPostgres(host: ScratchHost, options: ScratchOp
       autovacuum: 'off',
       max_wal_size: '4GB',
       maintenance_work_mem: '256MB',
-      log_min_error_statement: 'panic', // a logged statement can hold a gigabyte of rows
+      log_min_error_statement: 'panic', // A logged statement can contain a gigabyte of rows.
       ...(programs.major >= 13 ? BULK_LOAD_SETTINGS : {}),
       ...(image?.extensions.includes('timescaledb') === true ? TIMESCALE_SETTINGS : {}),
     };
@@ -115,7 +118,10 @@ export async function startScratchPostgres(host: ScratchHost, options: ScratchOp
   }
 }
 
-/** A dump could replace the socket by a link to a real server, so clients use a hard link that it cannot reach. */
+/**
+ * A malicious dump could replace the socket with a link to a real server, so clients use a hard link outside the
+ * sandbox.
+ */
 function linkSocketOutsideSandbox({ base, socketDir }: ScratchFolder): string {
   const [outside, name] = [join(base, 'c'), `.s.PGSQL.${SOCKET_PORT}`];
   mkdirSync(outside, { mode: 0o700 });
@@ -123,7 +129,7 @@ function linkSocketOutsideSandbox({ base, socketDir }: ScratchFolder): string {
   return outside;
 }
 
-/** The newest PostgreSQL here, or EngineError `not-found` in words that name the wanted version. */
+/** Returns the latest matching PostgreSQL installation, or throws EngineError `not-found` with the required version. */
 export function requirePostgres(env: Readonly<Record<string, string>>, major?: number): PostgresPrograms {
   const programs = findPostgres(env, major);
   if (programs !== null) return programs;
@@ -139,7 +145,10 @@ function notInstalled(major: number | undefined, fit: 'exact' | 'or-newer'): Eng
   );
 }
 
-/** An added server lies in the data folder, which no other account may enter, and which may have been moved since. */
+/**
+ * Servers from `kit add` are stored in the data folder, which other accounts cannot access and which may have been
+ * moved.
+ */
 export function withinReach(
   programs: PostgresPrograms,
   account: SystemAccount | null,
@@ -151,7 +160,7 @@ export function withinReach(
   return { ...programs, folder: join(base, 'programs', 'bin') };
 }
 
-/** A running server as a check uses it. Shared by an empty cluster and a restored one. */
+/** Wraps a running server for use by checks. Used for both empty and restored clusters. */
 export function connectScratchPostgres(
   host: ScratchHost,
   parts: PostgresCluster & { server: ScratchServer; database: string; user?: string; own?: boolean },
@@ -230,7 +239,7 @@ async function openDatabase(scratch: ScratchPostgres): Promise<ScratchPostgres> 
   }
 }
 
-/** Parallel jobs of a restore: no more than four, since the laptop has other work. */
+/** Returns the number of parallel restore jobs, capped at four to keep the laptop responsive. */
 export function restoreJobs(): number {
   return Math.min(4, availableParallelism());
 }

@@ -1,4 +1,4 @@
-/** A PostgreSQL server process of our own on a private socket, never on TCP. */
+/** Starts a PostgreSQL server process that listens on a private socket and never on TCP. */
 import { join } from 'node:path';
 import { tryReadText } from '../../../base/files/file-access.ts';
 import { inSandbox, type Sandbox, withoutNetwork } from '../isolation.ts';
@@ -8,30 +8,33 @@ import type { SystemAccount } from './account.ts';
 import type { PostgresPrograms } from './find-postgres.ts';
 import type { ScratchFolder } from './scratch-folder.ts';
 
-/** Only a part of the socket's name. */
+/** Only used in the socket file name. */
 export const SOCKET_PORT = 5432;
 
-/** Huge pages for sort memory save most of the page faults of an index build. */
+/** Using huge pages for sort memory avoids most page faults during index builds. */
 const MALLOC_TUNABLES = 'glibc.malloc.hugetlb=1';
 
-/** Where a server's data lies, and what runs on it. */
+/** A data folder, with the binaries and account that run on it. */
 export interface PostgresCluster {
   programs: PostgresPrograms;
   account: SystemAccount | null;
   folder: ScratchFolder;
-  /** By default this laptop. */
+  /** Defaults to this laptop. */
   runtime?: ServerRuntime;
 }
 
 interface PostgresServerOptions {
   settings: Readonly<Record<string, string>>;
   withinMs: number;
-  /** Whether it may reach no other machine, where the system allows that. */
+  /** Blocks network access, if the system supports it. */
   alone?: boolean | undefined;
   sandbox?: Sandbox | undefined;
 }
 
-/** Resolves when the server takes connections. EngineError `bad` with the server's last words when it does not come up. */
+/**
+ * Resolves once the server accepts connections. Throws EngineError `bad` with the last logged error if it fails to
+ * start.
+ */
 export function startPostgresServer(
   { clock, env, signal }: ScratchHost,
   cluster: PostgresCluster,
@@ -52,7 +55,7 @@ export function startPostgresServer(
     log: folder.log,
     argv: command.argv,
     isReady: () => isReady(folder.dataDir),
-    // SIGQUIT is PostgreSQL's immediate shutdown. A sandbox ends with all its processes.
+    // SIGQUIT is PostgreSQL's immediate shutdown. Killing a sandbox kills all its processes.
     stopWith: start.sandbox === undefined ? 'SIGQUIT' : 'SIGKILL',
     ...(signal === undefined ? {} : { signal }),
   });
@@ -71,28 +74,30 @@ function serverArgv({ programs, folder }: PostgresCluster, start: PostgresServer
     listen_addresses: '',
     unix_socket_directories: folder.socketDir,
     port: String(SOCKET_PORT),
-    fsync: 'off', // the data lives for minutes
+    fsync: 'off', // The data is thrown away within minutes.
     synchronous_commit: 'off',
     full_page_writes: 'off',
-    // in the data folder, so that nothing stays in memory after a kill
+    // mmap segments live in the data folder, so no shared memory leaks after a kill.
     dynamic_shared_memory_type: 'mmap',
     logging_collector: 'off',
     log_destination: 'stderr',
     ssl: 'off',
-    max_logical_replication_workers: '0', // a restored subscriber must not call on its lost publisher
-    shared_preload_libraries: '', // a restored configuration may name libraries that are not on this laptop
+    max_logical_replication_workers: '0', // A restored subscriber must not connect to its publisher.
+    shared_preload_libraries: '', // A restored config may list libraries that are not installed.
     ...start.settings,
   };
   const options = Object.entries(settings).flatMap(([name, value]) => ['-c', `${name}=${value}`]);
   return [join(programs.folder, 'postgres'), '-D', folder.dataDir, ...options];
 }
 
-/** Line 8 of postmaster.pid says "ready" once connections are taken (and "standby" while it recovers). */
+/** Line 8 of postmaster.pid is "ready" once the server accepts connections, and "standby" during recovery. */
 function isReady(dataDir: string): boolean {
   return tryReadText(join(dataDir, 'postmaster.pid'))?.split('\n')[7]?.trim() === 'ready';
 }
 
-/** Messages in English, since they are shown and matched; no service file or password of the operator's is read. */
+/**
+ * Forces English messages, because they are displayed and matched. The user's service and password files are not read.
+ */
 export function clientEnv(folder: ScratchFolder): Record<string, string> {
   return {
     HOME: folder.base,

@@ -1,10 +1,10 @@
-/** One connection to a scratch server. Statements go as the dump's own bytes, in whatever encoding it has set. */
+/** A connection to a temporary server. Statements are sent as raw bytes, in whichever encoding the dump has set. */
 import { Socket } from 'node:net';
 import pg from 'pg';
 import type { Connection, DatabaseError, Submittable } from 'pg';
 import { errorMessage } from '../../../base/platform/attempt.ts';
 
-/** Of an answer that is kept in memory. */
+/** Maximum size of a result that is buffered in memory. */
 const MOST_BYTES = 16 * 1024 * 1024;
 
 export interface SqlSessionOptions {
@@ -12,18 +12,18 @@ export interface SqlSessionOptions {
   port: number;
   user: string;
   database: string;
-  /** Settings of the session, as `name=value`. */
+  /** Session settings as `name=value`. */
   settings?: readonly string[];
 }
 
 export interface SqlResult {
-  /** What the server refused, or null. */
+  /** The error returned by the server, or null. */
   fault: DatabaseError | null;
-  /** Rows LF, columns TAB, NULL `\N`. */
+  /** LF-separated rows with TAB-separated columns and `\N` for NULL. */
   text: string;
 }
 
-/** The server or the connection ended in the middle of the work. */
+/** Thrown if the server exits or the connection closes during an operation. */
 export class ConnectionLost extends Error {
   override readonly name = 'ConnectionLost';
 }
@@ -33,13 +33,13 @@ interface RowMessage {
 }
 
 interface Outcome {
-  /** The server waits for the rows of a COPY; without this it is told that none come. */
+  /** Called when the server is ready for COPY data. If unset, the COPY is aborted. */
   takeRows?: () => void;
   answer(answer: SqlResult): void;
   fail(error: Error): void;
 }
 
-/** A message to the server and what comes back, as pg hands it on. */
+/** One request to the server, with handlers for the responses that pg forwards. */
 class Exchange implements Submittable {
   readonly #messages: readonly Buffer[];
   readonly #outcome: Outcome;
@@ -80,7 +80,7 @@ class Exchange implements Submittable {
     else this.#outcome.answer({ fault: null, text: this.#rows.join('\n') });
   }
 
-  /** Told when the server is ready again, since only then it is known whether a transaction is open. */
+  /** The error is reported after ReadyForQuery, because only then is the transaction state known. */
   handleError(error: Error, connection: Connection): void {
     const lost = (): void => {
       connection.off('readyForQuery', ready);
@@ -100,7 +100,7 @@ export class SqlSession {
   readonly database: string;
   readonly #client: pg.Client;
   readonly #stream: Socket;
-  /** Settles when the rows of a COPY have been taken. */
+  /** Settles when the server has finished the current COPY. */
   #copied: Promise<SqlResult> | null = null;
 
   private constructor(client: pg.Client, stream: Socket, database: string) {
@@ -109,10 +109,10 @@ export class SqlSession {
     this.database = database;
   }
 
-  /** @param signal ends the connection at once; what was under way then fails as `ConnectionLost` */
+  /** @param signal closes the connection immediately; pending operations fail with `ConnectionLost` */
   static async open(place: SqlSessionOptions, signal?: AbortSignal): Promise<SqlSession> {
     const { settings = [], ...where } = place;
-    // all that this process's own environment could say of a connection is said here
+    // Set every connection option explicitly, so that none is inherited from the environment.
     const options = ['TimeZone=UTC', 'DateStyle=ISO', ...settings]
       .map((setting) => `-c ${setting.replace(/[\\ ]/gu, '\\$&')}`)
       .join(' ');
@@ -126,7 +126,7 @@ export class SqlSession {
       application_name: 'blackstart',
       connectionTimeoutMillis: 30_000,
     });
-    client.on('error', () => {}); // what was under way has been told already
+    client.on('error', () => {}); // Pending operations have already received the error.
     try {
       await client.connect();
     } catch (thrown) {
@@ -142,13 +142,13 @@ export class SqlSession {
     return new SqlSession(client, stream, place.database);
   }
 
-  /** Statements in one text are one transaction. */
+  /** Multiple statements in one string run as a single transaction. */
   run(sql: Buffer | string): Promise<SqlResult> {
     const bytes = typeof sql === 'string' ? Buffer.from(sql) : sql;
     return this.#exchange([header('Q', bytes.length + 1), bytes, ZERO]);
   }
 
-  /** Exactly one statement: the server refuses a second one in the same text. */
+  /** Runs exactly one statement. The server rejects a string that contains more. */
   runSingle(sql: Buffer | string): Promise<SqlResult> {
     const parse = message('P', ZERO, Buffer.from(sql), ZERO, Buffer.alloc(2));
     return this.#exchange([
@@ -159,19 +159,19 @@ export class SqlSession {
     ]);
   }
 
-  /** @returns null when the server waits for rows */
+  /** Returns null once the server is ready for rows. */
   async startCopy(sql: Buffer): Promise<DatabaseError | null> {
     let takeRows = (): void => {};
     const waiting = new Promise<null>((resolve) => {
       takeRows = () => resolve(null);
     });
     const copied = this.#exchange([message('Q', sql, ZERO)], takeRows);
-    copied.catch(() => {}); // it is looked at when the rows have been sent
+    copied.catch(() => {}); // The result is awaited after the rows have been sent.
     this.#copied = copied;
     return Promise.race([waiting, copied.then(({ fault }) => fault)]);
   }
 
-  /** @returns a promise only when the server is behind */
+  /** Returns a promise only if there is backpressure. */
   sendRows(bytes: Buffer): Promise<void> | null {
     const stream = this.#stream;
     if (stream.destroyed) throw new ConnectionLost('the connection has ended');
@@ -221,7 +221,7 @@ export function isDatabaseError(thrown: unknown): thrown is DatabaseError {
 
 const ZERO = Buffer.alloc(1);
 
-/** One letter, then the length of what follows with its own four bytes (PostgreSQL's protocol 3). */
+/** Builds a protocol 3 message header: one type byte, then a four-byte length that includes itself. */
 function header(type: string, length: number): Buffer {
   const bytes = Buffer.alloc(5);
   bytes.write(type, 0, 'latin1');

@@ -1,4 +1,4 @@
-/** Staged files become one archive with the content of the folder, and with the owners that the backup records. */
+/** Packs staged files into a single archive of the folder's content, with the owners recorded in the backup. */
 import { lstatSync, readdirSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
@@ -14,9 +14,9 @@ import { STAGED } from '../../../runbooks/format/system/restore/load-target.ts';
 import { writeTar } from '../write-tar.ts';
 
 interface Content {
-  /** Inside the backup. */
+  /** Path inside the backup. */
   top: string;
-  /** Null where the whole folder is replaced. */
+  /** Null if the whole folder is replaced. */
   names: string[] | null;
 }
 
@@ -31,7 +31,7 @@ export async function prepareFiles(
   const main = mainOwnerOf(owners, top);
   const ownerOf = (name: string, mode: number): FileOwner => {
     const own = owners.get(name === '' ? top : posix.join(top, name)) ?? { uid: 0, gid: 0, ...main, mode };
-    // The new files must be moved out of it.
+    // The top-level folder must be writable, so that the new files can be moved out of it.
     return name === '' ? { ...own, mode: own.mode | 0o700 } : own;
   };
   const { files, bytes } = await writeTar(
@@ -46,7 +46,7 @@ export async function prepareFiles(
       form: names === null ? 'folder' : 'files',
       amount: `${countOf(files, 'file', 'files')} with ${formatBytes(bytes)}`,
       files: String(files),
-      // PostgreSQL refuses a data folder that others can read.
+      // PostgreSQL rejects a world-readable data folder.
       mode: staged.kind === 'plain' && staged.file === null ? '700' : (owners.get(top)?.mode.toString(8) ?? ''),
       main_owner: String(main?.uid ?? 0),
       owners: order.owner === '' ? (main === undefined ? 'present' : 'backup') : 'place',
@@ -61,7 +61,7 @@ function mainOwnerOf(owners: FileOwners, top: string): FileOwner | undefined {
   return groups.toSorted((a, b) => b.length - a.length)[0]?.[0];
 }
 
-/** A link is never followed: it could lead to a folder of this laptop. */
+/** Symlinks are never followed, because they could point to a folder on this laptop. */
 function isFolderIn(folder: string, path: string): boolean {
   const isOne = attempt(() => lstatSync(join(folder, path)).isDirectory()) === true;
   return isOne && (path === '' || isFolderIn(folder, parentOf(path)));
@@ -81,7 +81,10 @@ function chooseContent(staged: Staged, { backup: { only }, known_as: path }: Sta
   return { top: parentOf(first), names: paths.map((one) => posix.basename(one)) };
 }
 
-/** Backups are made with whole paths, from the folder above, or from the folder itself. */
+/**
+ * Finds the target folder inside the backup, whose paths can be absolute, relative to the parent folder, or relative to
+ * the folder itself.
+ */
 function findFolderOfPlace({ folder, way }: Staged, path: string): string {
   const chain: string[] = [];
   for (let at = ''; ;) {

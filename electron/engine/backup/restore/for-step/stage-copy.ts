@@ -1,4 +1,4 @@
-/** Reads one copy to its end through all layers, judges it, and prepares the files that the stock commands read. */
+/** Reads a backup in full through all layers, evaluates it, and prepares the input files for the standard commands. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts';
 import type { StageOrder } from '../../../../contract/stage-order.ts';
@@ -48,7 +48,7 @@ function targetOf({ into, all_databases: isAll, known_as: at }: StageOrder): Res
   return { kind: 'server', at, dialect: into === 'mysql' ? MYSQL : POSTGRES, address };
 }
 
-/** @throws EngineError when the backup does not have what the step asks for, or has it several times */
+/** @throws EngineError if the requested data is missing from the backup or is ambiguous */
 export async function stageCopy(choice: Choice, context: BackupContext): Promise<PreparedInput | Verdict> {
   const { order, backup, copy } = choice;
   const spec = await buildSpec({ backup }, copy, context);
@@ -91,7 +91,7 @@ function findMismatch({ engine }: BackupSpec, target: RestoreOrder['target']): V
   return unknown('refused', `This backup (${backupTitle(engine)}) cannot go into ${place}. Correct the step.`);
 }
 
-/** Unlike the command, the step replaces what is there. So it takes nothing out of a copy that is damaged in what it needs. */
+/** Unlike the command, the step overwrites existing data, so it restores nothing if the required content is corrupt. */
 function chooseStaged(
   staged: readonly Staged[],
   findings: readonly LevelFinding[],
@@ -112,7 +112,7 @@ function chooseStaged(
   return first;
 }
 
-/** @param wanted null where they may lie in an archive that was not opened */
+/** @param wanted null if the paths may be in an unopened archive */
 function findMissing(staged: Staged, { backup }: StageOrder, wanted: WantedPaths | null): string | null {
   const missing = wanted?.describeMissing() ?? null;
   if (missing !== null || staged.kind !== 'database' || staged.tables.length === 0) return missing;

@@ -1,4 +1,7 @@
-/** The first action of a `restore` step: it chooses a copy and stages it, as the command `restore` does. The place is not touched. */
+/**
+ * First action of a `restore` step: selects a restore point and stages it, like the `restore` command. The target is
+ * not modified.
+ */
 import { isAbsolute } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { DatedCopy, RecognisedBackup } from '../../../../contract/prove.ts';
@@ -14,9 +17,10 @@ import { stageCopy } from './stage-copy.ts';
 import { unknown, type Verdict } from '../../core/outcome.ts';
 
 /**
- * The files lie in `context.scratchDir`, which the caller removes.
- * @param order with its values filled in @param isFirstDown a service that `at` depends on is down
- * @returns a result that says why, where nothing can be restored
+ * The files are staged in `context.scratchDir`, which the caller must remove.
+ * @param asked the request, with its parameters resolved
+ * @param isFirstDown whether a service that `at` depends on is down
+ * @returns a verdict with the reason if nothing can be restored
  */
 export async function stageForStep(
   asked: StageOrder,
@@ -45,10 +49,10 @@ export async function stageForStep(
   return { ...second, notes: [`${first.summary} So the copy comes from ${other.at}.`, ...second.notes] };
 }
 
-/** The name of a copy in a dated folder has a slash too. */
+/** A slash alone does not indicate a path, because the name of a backup in a dated folder also contains one. */
 const isPath = (copy = ''): boolean => isAbsolute(copy) || /^\.\.?[/\\]|:\/\//u.test(copy);
 
-/** One of the backup's own copies is known by its name, so that the step sees whether it is the newest. */
+/** Converts the path of a backup in this series to its name, so that the step can tell whether it is the latest. */
 async function withNameForPath(order: StageOrder, context: BackupContext): Promise<StageOrder> {
   const [source] = sourcesOf(order.backup);
   if (source === undefined || !isPath(order.copy)) return order;
@@ -57,14 +61,14 @@ async function withNameForPath(order: StageOrder, context: BackupContext): Promi
   return found === undefined ? order : { ...order, copy: found.name };
 }
 
-/** restic's snapshots go by the first characters of their ids. */
+/** restic snapshots are named by their short ID. */
 function isMeant({ name }: DatedCopy, { copy = '' }: StageOrder): boolean {
   return (
     ['', 'latest', name].includes(copy) || isPath(copy) || (/^[\da-f]{8,64}$/u.test(copy) && copy.slice(0, 8) === name)
   );
 }
 
-/** The hints of a refusal name options of the command. */
+/** Replaces the hint of an error, because the original refers to command-line options. */
 function explain(thrown: unknown, { signal }: BackupContext): Verdict {
   if (!(thrown instanceof EngineError) || !['usage', 'not-found'].includes(thrown.code))
     return findingOf(thrown, signal);
@@ -83,7 +87,7 @@ async function stageSource(
   if (named.length === 0) return unknown('refused', `The backup ${order.name} has no copy ${order.copy ?? ''}.`);
   for (const copy of named.filter(({ made_at }) => isEarly(made_at))) {
     const input = await stageCopy({ order: demandsOn(copy, backup, order), backup, copy }, context);
-    // Reading it all may have shown that it is younger than its name.
+    // A full read may reveal that the backup is more recent than its name suggests.
     if ('outcome' in input || isEarly(input.facts.made_at)) return input;
   }
   if (!['', 'latest'].includes(order.copy ?? ''))
@@ -99,7 +103,7 @@ async function stageSource(
   );
 }
 
-/** `rows` and `holds` describe the newest copy. An older one may be from before a table or a file existed. */
+/** `rows` and `holds` only apply to the latest backup. An older one may predate a table or file. */
 function demandsOn(copy: DatedCopy, { copies }: RecognisedBackup, order: StageOrder): StageOrder {
   return copy === copies[0] ? order : { ...order, backup: { ...order.backup, rows: [], holds: [] } };
 }
