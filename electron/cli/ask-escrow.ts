@@ -1,4 +1,4 @@
-/** What `escrow create` has to know: from its flags, or from the person at the terminal. */
+/** Collects the inputs of `escrow create` from flags or interactive prompts. */
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
@@ -100,7 +100,7 @@ export async function askKeySource(
   if (isAgain && answer === 'o' && before !== null && scheme !== undefined)
     return { shares: await askOldShares(session, before, scheme) };
   if (answer === '') return { given: (await askTwice(session)) ?? new Uint8Array() };
-  // What was typed here may be the key itself, so the error does not repeat it.
+  // The input may be the key itself, so do not echo it in the error.
   if (!existsSync(session.typedPath(answer)))
     throw new EngineError('not-found', 'There is no such file.', { hint: 'To type the key, first press Enter.' });
   return readKey(session.typedPath(answer));

@@ -1,4 +1,6 @@
-/** What the escrow commands take: shares and keys from files or standard input, never from the command line itself. */
+/**
+ * Reads shares and keys for the escrow commands. Secrets come from files or stdin, never from command-line arguments.
+ */
 import { openSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
@@ -20,12 +22,15 @@ import { attempt } from '../engine/base/platform/attempt.ts';
 import { describeLockedFile, LOCKED_FILE_HEAD } from '../engine/escrow/key/locked-file.ts';
 import { typeEntries, typeKey } from './type-from-paper.ts';
 
-/** Files, or the files of folders that are named. EngineError `not-found` or `refused` */
+/**
+ * Reads the given share files, expanding folders.
+ * @throws EngineError `not-found` or `refused`
+ */
 export function readShareInputs(session: Session, named: readonly string[], scheme: ShareScheme): ShareInput[] {
   return readShareFiles(listShareFiles(session, named), scheme);
 }
 
-/** The same, and with `-` further shares are typed. */
+/** Like `readShareInputs`, but `-` prompts for additional shares. */
 export async function readOrTypeShares(
   session: Session,
   named: readonly string[],
@@ -56,7 +61,7 @@ export function listShareFiles({ path }: Session, named: readonly string[]): str
   return files;
 }
 
-/** One share; `-` is standard input, or a hidden line at a terminal. */
+/** Reads a single share. `-` reads stdin, or prompts with hidden input in a terminal. */
 export async function readShareInput(session: Session, named: string, scheme: ShareScheme): Promise<ShareInput> {
   if (named !== '-') return { label: basename(named), bytes: readShareFile(session.path(named), scheme) };
   if (scheme === 'ssss' && session.terminal.interactive)
@@ -64,7 +69,7 @@ export async function readShareInput(session: Session, named: string, scheme: Sh
   return { label: 'the share', bytes: await fromStdin(session, 'Share (hidden while you type): ') };
 }
 
-/** A whole key; `-` is standard input. */
+/** Reads an unsplit key. `-` reads stdin. */
 export async function readKeyInput(session: Session, named: string, format?: EscrowFormat): Promise<Uint8Array> {
   if (named === '-' && session.terminal.interactive) return Buffer.from(await typeKey(session.io, format), 'utf8');
   if (named === '-') return readStdinSecret(session.io, 'Standard input', SIZE_LIMITS.secret);
@@ -82,7 +87,7 @@ export async function readKeyInput(session: Session, named: string, format?: Esc
   return session.read(named, SIZE_LIMITS.secret);
 }
 
-/** Nothing of a file that cannot be read. */
+/** Returns an empty buffer if the file is unreadable. */
 function headOf(path: string): Buffer {
   return attempt(() => withFile(openSync(path, 'r'), (file) => readAt(file, 0, LOCKED_FILE_HEAD))) ?? Buffer.alloc(0);
 }
@@ -92,12 +97,12 @@ async function fromStdin({ io, terminal }: Session, question: string): Promise<U
   return readStdinSecret(io, 'Standard input', SIZE_LIMITS.secret);
 }
 
-/** EngineError `usage` for a variable that is not set */
+/** @throws EngineError `usage` if the variable is not set */
 export function passphraseFromVariable({ io }: Session, variable: string | undefined): Uint8Array | undefined {
   return variable === undefined ? undefined : Buffer.from(readVariable(io, variable, { mayBeEmpty: true }), 'utf8');
 }
 
-/** EngineError `not-found` for the file, `refused` for what is no known answer */
+/** @throws EngineError `not-found` if a file is missing, or `refused` if it is not a valid canary definition */
 export function readKnownAnswers(
   session: Session,
   files: readonly string[],
@@ -106,7 +111,7 @@ export function readKnownAnswers(
   return files.map((file) => readKnownAnswer(session.readText(file), session.path(file), session.io.cwd, of));
 }
 
-/** Who does it, for the record. */
+/** Returns the name to record in the audit log. */
 export function actorName(by: string | undefined): string {
   return by ?? accountName();
 }

@@ -1,4 +1,7 @@
-/** Shares and keys that a person types from paper at a terminal: hidden, with one group or line shown on request. */
+/**
+ * Prompts for shares and keys that are typed from a printout. Input is hidden, but the user can reveal one group or
+ * line at a time.
+ */
 import { EngineError } from '../contract/errors.ts';
 import { type EscrowFormat, FORMATS_IN_LINES, FORMATS_TYPED_TWICE, isWholeKeyFormat } from '../contract/escrow.ts';
 import { pluralize } from '../contract/wording.ts';
@@ -8,7 +11,7 @@ import { typeRestOfSheet } from './type-sheet.ts';
 
 const GROUP = /\S(?:\s*\S){0,3}/gu;
 const ERASE_LINE_ABOVE = '\u001b[A\r\u001b[K';
-/** After these, an empty line belongs to the printout. */
+/** An empty line after one of these is part of the printout and does not end the input. */
 const HEADING = /^\s*(?:#|To restore key|-----BEGIN|[A-Z][a-z]+: )/u;
 
 export interface TypedEntry {
@@ -16,7 +19,10 @@ export interface TypedEntry {
   text: string;
 }
 
-/** A key as it stands on paper: one line, or lines up to an empty one. @throws EngineError `waiting` at Ctrl-C */
+/**
+ * Prompts for a printed key, either as a single line or as multiple lines terminated by an empty one.
+ * @throws EngineError `waiting` on Ctrl-C
+ */
 export function typeKey(io: ProcessContext, format: EscrowFormat | undefined): Promise<string> {
   const questions = new Questions(io);
   const prompt = 'Secret (hidden while you type): ';
@@ -33,7 +39,7 @@ export function typeKey(io: ProcessContext, format: EscrowFormat | undefined): P
   );
 }
 
-/** An identity has 71 letters and digits. */
+/** A complete age identity has 71 alphanumeric characters. */
 function nextLineOfIdentity(typed: readonly string[]): string | null {
   const solid = typed
     .filter((line) => !line.startsWith('#'))
@@ -42,7 +48,10 @@ function nextLineOfIdentity(typed: readonly string[]): string | null {
   return solid.length >= 71 || typed.at(-1)?.trim() === '' ? null : 'Next line (hidden; empty if there is none): ';
 }
 
-/** The one key, or shares until there are all of them or no more. @param total how many shares there are, if that is known */
+/**
+ * Prompts for an unsplit key, or for shares until `total` is reached or the user enters an empty line.
+ * @param total total number of shares, if known
+ */
 export async function typeEntries(
   io: ProcessContext,
   format: EscrowFormat,
@@ -70,7 +79,7 @@ export async function typeEntries(
   return entries;
 }
 
-/** After a refusal. @returns the entries with what was corrected; null when the person gives up */
+/** Lets the user correct rejected input. Returns the corrected entries, or null if the user cancels. */
 export async function correctEntries(
   io: ProcessContext,
   format: EscrowFormat,
@@ -87,7 +96,7 @@ export async function correctEntries(
 }
 
 interface Part {
-  /** As the person names it: a line by its printed number. */
+  /** What the user types to select this part. Numbered lines use their printed number. */
   name: string;
   start: number;
   text: string;
@@ -103,7 +112,7 @@ function partsOf(text: string, unit: 'group' | 'word' | 'line'): Part[] {
   });
 }
 
-/** Shows one part at a time, and takes it from the screen again. */
+/** Reveals one part at a time and erases it from the screen afterwards. */
 async function correctText(io: ProcessContext, format: EscrowFormat, typed: string): Promise<string> {
   const questions = new Questions(io);
   const unit = FORMATS_IN_LINES.has(format) ? 'line' : format === 'slip39' ? 'word' : 'group';

@@ -1,4 +1,7 @@
-/** A sheet is typed at the terminal line by line, hidden. A line with a typo is asked again at once. */
+/**
+ * Prompts for a share sheet line by line with hidden input. A line that fails its checksum is prompted for again
+ * immediately.
+ */
 import type { SheetLayout } from '../contract/escrow-sheets.ts';
 import {
   CHECK_DIGITS,
@@ -20,7 +23,10 @@ type TypedLine = [label: string, line: string];
 const withoutLabel = (label: string, typed: string): string =>
   typed.replace(new RegExp(`^\\s*(?:line\\s*)?${label}[.):]?\\s+`, 'iu'), '');
 
-/** @param first what was typed already @returns null for an empty line */
+/**
+ * Returns null for an empty line.
+ * @param first input that was already typed
+ */
 async function typeLine(io: ProcessContext, label: string, note = '', first?: string): Promise<string | null> {
   const ask = (): Promise<string> => askHidden(io, `  Line ${label}${note}: `);
   for (let typed = first ?? (await ask()); typed.trim() !== ''; typed = await ask()) {
@@ -35,7 +41,10 @@ async function typeLine(io: ProcessContext, label: string, note = '', first?: st
   return null;
 }
 
-/** @param number null for a sealed copy @returns null when the person gives up */
+/**
+ * Returns null if the user cancels.
+ * @param number the sheet number, or null for a sealed copy
+ */
 export async function typeSheet(
   session: Session,
   layout: SheetLayout,
@@ -57,8 +66,9 @@ export async function typeShareOrSheet(io: ProcessContext): Promise<Uint8Array> 
 }
 
 /**
- * Where nobody knows whether it is a sheet, or how many lines it has. A share of ssss has a hyphen, and a line has none.
- * @returns null if `first` is no line of a sheet
+ * Reads the remaining lines when it is unknown whether the input is a sheet or how long it is. An ssss share contains a
+ * hyphen, whereas a sheet line does not.
+ * @returns null if `first` is not a sheet line
  */
 export async function typeRestOfSheet(io: ProcessContext, first: string): Promise<string | null> {
   if (!/^[0-9a-z]{18,28}$/u.test(typedDigits(withoutLabel('1', first)))) return null;
@@ -76,7 +86,7 @@ export async function typeRestOfSheet(io: ProcessContext, first: string): Promis
   }
 }
 
-/** A sealed copy that Blackstart printed, from its photo or typed. @returns null for anything else */
+/** Reads a sealed copy printed by Blackstart, from a photo or typed input. Returns null for any other input. */
 export async function readSealedCopy(
   session: Session,
   named: string,

@@ -1,4 +1,6 @@
-/** The facilitator's sheet and the handout as files: of a run, or of a scenario before it is held. */
+/**
+ * Writes the facilitator guide and the participant handout, either for a run or for a scenario ahead of the exercise.
+ */
 import { EngineError } from '../contract/errors.ts';
 import { ExercisePaper } from '../contract/tabletop/papers.ts';
 import { type PaperSource, renderExercisePaper } from '../engine/recovery/tabletop/exercise-papers.ts';
@@ -15,7 +17,7 @@ export const HANDOUT_OPTION = [
 ] as const;
 export type PaperFiles = Partial<Record<ExercisePaper, string>>;
 
-/** @returns the absolute paths */
+/** Returns the absolute paths of the files written. */
 export function writePapers({ terminal, path }: Session, named: PaperFiles, source: PaperSource): PaperFiles {
   const files = ExercisePaper.options.flatMap((paper) => {
     const file = named[paper];

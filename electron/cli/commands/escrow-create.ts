@@ -1,4 +1,4 @@
-/** `escrow create`: a key is split among people, and each gets a printed sheet. */
+/** `escrow create` splits a key and prints a share sheet for each custodian. */
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
@@ -173,7 +173,7 @@ async function chooseKey(session: Session, folder: DataFolder, options: CreateOp
   return isAsked ? untilAccepted(session, once) : once();
 }
 
-/** @returns the files that were written */
+/** Prints or saves the share sheets, and returns the paths of any files written. */
 function putOut({ terminal }: Session, draft: EscrowDraft, place: SheetsPlace): string[] {
   const { people, threshold } = draft.plan;
   const files = 'folder' in place ? draft.writePages(place.folder) : [];

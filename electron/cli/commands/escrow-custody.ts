@@ -1,4 +1,4 @@
-/** Who holds which share, who is away or left, and what was destroyed. */
+/** Commands that track share custody: assignments, absences, revocations and destroyed shares. */
 import {
   setCustodianAway,
   recordKeyFingerprint,

@@ -1,4 +1,4 @@
-/** What comes back with this laptop and the paper alone, and where secrets are kept. */
+/** Shows which systems are recoverable with only this laptop and the printed shares, and where secrets are stored. */
 import {
   describeKeepers,
   Keeper,

@@ -1,4 +1,4 @@
-/** A key comes into escrow, and in an emergency out of it. */
+/** `escrow enroll` registers a key, and `escrow combine` reconstructs it in an emergency. */
 import { EngineError } from '../../contract/errors.ts';
 import {
   cannotCheckEachOther,
@@ -142,7 +142,7 @@ async function enroll(session: Session, options: EnrollOptions): Promise<Finishe
   const isTyped = options.fromDir === undefined && (options.secretFile ?? '-') === '-';
   if (isTyped && session.terminal.interactive && !FILE_ONLY_FORMATS.has(scheme)) return enrollTyped(session, request);
   const shares = await readKeyFiles(session, scheme, options);
-  if (request.backups !== undefined) await session.signing(); // the laptop vouches for the record of the try
+  if (request.backups !== undefined) await session.signing(); // The device key signs the result of the backup test.
   return enrollEscrowKey(session.writer().escrow.host, { ...request, shares });
 }
 
@@ -150,12 +150,12 @@ type Asked = Omit<EnrolmentRequest, 'shares'>;
 
 const backupsAt = (session: Session, named: string): string => (named.includes('://') ? named : session.path(named));
 
-/** What is refused stays in memory, so that one group can be corrected. */
+/** Rejected input is kept in memory so the user can correct a single group instead of retyping everything. */
 async function enrollTyped(session: Session, request: Asked): Promise<FinishedEnrolment> {
   const { io, terminal } = session;
   const { scheme, threshold = 0 } = request;
   const { host } = session.writer().escrow;
-  requireEnrolable(host, request); // before anybody types
+  requireEnrolable(host, request); // Fail before the user starts typing.
   if (request.backups !== undefined) await requireBackups(host, request.backups);
   let entries = await typeEntries(io, scheme, request.total);
   const backups = request.backups ?? (await offerBackup(session, scheme, threshold, entries.length));
@@ -183,7 +183,7 @@ async function enrollTyped(session: Session, request: Asked): Promise<FinishedEn
   }
 }
 
-/** Asked while the shares are in memory, so that nobody has to type them again. */
+/** Prompts for a backup while the shares are still in memory, so they do not have to be typed again. */
 async function offerBackup(
   session: Session,
   scheme: EscrowFormat,

@@ -1,4 +1,4 @@
-/** What the register says, and what of it can be exported. */
+/** Commands that show the escrow register and export documents from it. */
 import { EngineError } from '../../contract/errors.ts';
 import type { EscrowKeyView, EscrowView } from '../../contract/escrow-register.ts';
 import { pluralize } from '../../contract/wording.ts';

@@ -1,4 +1,4 @@
-/** `escrow prove`: a whole key against samples, without a register. */
+/** `escrow prove` tests an unsplit key against encrypted samples without using the register. */
 import { Option } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
 import { KeyFormat } from '../../contract/escrow.ts';
@@ -58,7 +58,10 @@ interface KeyFile {
   passphrase: Uint8Array | undefined;
 }
 
-/** @returns what the first way to read the key proves that opens everything, else what the first way of all proves */
+/**
+ * Returns the results of the first interpretation of the key that decrypts every sample. If none does, returns the
+ * results of the first one tried.
+ */
 async function proveWhole({ folderOptions }: Session, key: KeyFile, trials: readonly SampleTrial[]) {
   const ready = trials.map(loadSampleTrial);
   const locked = key.passphrase === undefined ? {} : { passphrase: key.passphrase };
@@ -96,7 +99,10 @@ function opensAll(proofs: readonly { verdict: string }[]): boolean {
   return proofs.length > 0 && proofs.every(({ verdict }) => verdict === 'opens');
 }
 
-/** By its shape; bare bytes as a person would type them, then as they are, since a binary key may end with a newline. */
+/**
+ * Detects the format from the content. Raw keys are tried as typed text first and then byte for byte, because a binary
+ * key may end in a newline.
+ */
 function waysToRead({
   bytes,
   format,

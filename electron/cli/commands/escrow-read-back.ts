@@ -1,4 +1,4 @@
-/** `escrow read-back`: the second half of making an escrow, at once or on another day. */
+/** `escrow read-back` completes the setup started by `escrow create`, either immediately or later. */
 import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
@@ -57,7 +57,7 @@ export function escrowReadBackCommand(): CliCommand {
     });
 }
 
-/** @param files undefined: a person is asked */
+/** Prompts for each sheet if `files` is undefined. */
 export async function readBackSheets(
   session: Session,
   readBack: SheetReadBack,
@@ -88,7 +88,7 @@ export async function readBackSheets(
   }
 }
 
-/** A file that cannot be read does not stop the others. */
+/** An unreadable file does not prevent the remaining files from being read. */
 async function readFiles(session: Session, readBack: SheetReadBack, named: readonly string[]): Promise<Reading[]> {
   const [inputs, readings] = [new Array<ShareInput>(), new Array<Reading>()];
   const note = (file: string, thrown: unknown): void => {
@@ -125,7 +125,7 @@ function nameOf({ generation }: SheetReadBack, x: number): string {
   return `Sheet ${x}, ${generation.shares.get(x)?.custody?.custodian ?? 'no custodian named'}`;
 }
 
-/** Those that were never read, and then as many others as the key needs. */
+/** Prompts for the unread sheets first, then for as many others as are needed to reach the threshold. */
 async function askForSheets(session: Session, readBack: SheetReadBack): Promise<Reading[]> {
   const { unread, is_proven: isProven } = readBack.progress();
   const others = [...readBack.generation.shares.keys()].filter((x) => !unread.includes(x));
@@ -156,7 +156,7 @@ async function askForSheets(session: Session, readBack: SheetReadBack): Promise<
   return readings;
 }
 
-/** @returns null when the person leaves this one out */
+/** Returns null if the user skips this sheet. */
 export async function askForSheet(
   session: Session,
   name: string,
@@ -168,7 +168,7 @@ export async function askForSheet(
     if (answer.toLowerCase() === 's') return null;
     if (answer !== '') {
       const path = session.typedPath(answer);
-      // What was typed here may be a line of the sheet, so the error does not repeat it.
+      // The input may be a line from the sheet, so do not echo it in the error.
       if (!existsSync(path))
         throw new EngineError('not-found', 'There is no such file.', { hint: 'To type the sheet, first press Enter.' });
       const [input, ...more] = readShareInputs(session, [path], scheme);

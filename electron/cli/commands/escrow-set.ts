@@ -1,4 +1,4 @@
-/** `escrow set`: which backups a key has to open. */
+/** `escrow set` defines which backups a key must be able to decrypt. */
 import { EngineError } from '../../contract/errors.ts';
 import { isWholeKeyFormat } from '../../contract/escrow.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';

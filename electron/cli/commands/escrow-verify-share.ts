@@ -1,4 +1,6 @@
-/** `escrow verify-share`: one share against its commitment, also on a machine without the register. */
+/**
+ * `escrow verify-share` checks a single share against its public hash. It also works on a machine without the register.
+ */
 import { EngineError } from '../../contract/errors.ts';
 import type { VerifiedShare } from '../../contract/escrow-register.ts';
 import type { ShareScheme } from '../../contract/escrow.ts';
@@ -69,7 +71,7 @@ async function verifyHere(session: Session, { key, share }: ShareOptions): Promi
   }
 }
 
-/** With the public commitments alone: nothing is recorded. */
+/** Verifies against an exported public hash file only. Nothing is recorded. */
 async function verifyAlone(session: Session, { key, share, trust }: ShareOptions, named: string): Promise<ExitStatus> {
   const { file, signers } = readCommitments(
     session.read(named, SIZE_LIMITS.text),
@@ -120,7 +122,7 @@ async function verifyAlone(session: Session, { key, share, trust }: ShareOptions
 
 type Answered = Pick<VerifiedShare, 'label' | 'x' | 'slot' | 'generation' | 'result' | 'detail'>;
 
-/** A share that cannot be read at all is refused input; one that is another is an answer. */
+/** An unreadable share is an input error, whereas a mismatch is a normal result. */
 function answer(
   { terminal }: Session,
   about: { key: string; version: number; generation: number; signers: string[] },

@@ -1,4 +1,4 @@
-/** Whether shares, a quorum or a whole key are the right ones. */
+/** `escrow verify` checks shares, a quorum or an unsplit key against the register. */
 import { EngineError } from '../../contract/errors.ts';
 import { VerificationPurpose } from '../../contract/escrow-register.ts';
 import { ShareScheme } from '../../contract/escrow.ts';
@@ -85,7 +85,7 @@ export function escrowVerifyCommand(): CliCommand {
 }
 
 async function verify(session: Session, options: VerifyOptions): Promise<VerificationOutcome> {
-  const { host } = (await session.signing()).escrow; // the laptop vouches for the record
+  const { host } = (await session.signing()).escrow; // The device key signs the verification record.
   const key = requireKey(host.registerState(), options.key);
   const people = namedPeople(session, host, options);
   const keyVersion = requireKeyVersion(key, options.keyVersion);

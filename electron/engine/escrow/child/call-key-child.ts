@@ -1,14 +1,17 @@
-/** Starts an escrow child: no inherited environment, no core dump, keys over standard input, ended after one answer. */
+/**
+ * Spawns an escrow child process with an empty environment and core dumps disabled. Keys are passed on stdin, and the
+ * child exits after one response.
+ */
 import { spawn } from 'node:child_process';
 import { tmpdir } from 'node:os';
 import { EngineError } from '../../../contract/errors.ts';
 import { encodeFrame, decodeFrame } from './frame.ts';
 
-/** Verdicts on thousands of shares fit; a key is far smaller. */
+/** Large enough for the results of thousands of shares. Keys are much smaller. */
 const REPLY_BYTES = 16 * 1024 * 1024;
 
 export interface KeyChildOptions {
-  /** Node, never Electron's executable; default this process's own program. */
+  /** Path to a Node binary, never Electron. Defaults to the current executable. */
   nodePath?: string;
   signal?: AbortSignal;
   timeoutMs?: number;
@@ -16,14 +19,15 @@ export interface KeyChildOptions {
 
 export interface ChildReply {
   header: unknown;
-  /** Key bytes, when they were asked for; the caller overwrites them. */
+  /** The key, if it was requested. The caller must zero it. */
   payload: Buffer;
 }
 
 /**
- * @param program the child's source or bundle
- * @param payloads secrets and samples; zeroing the caller's copies is the caller's business
- * @throws EngineError `internal` without an answer, `disk` when the child found no room; the signal's reason when aborted
+ * @param program path to the child's source file or bundle
+ * @param payloads secrets and samples; the caller must zero its own copies
+ * @throws EngineError `internal` if the child does not respond, or `disk` if it runs out of space; the signal's reason
+ * if aborted
  */
 export async function callKeyChild(
   program: string,
@@ -49,7 +53,7 @@ export async function callKeyChild(
   const complaint: Buffer[] = [];
   child.stdout.on('data', (bytes: Buffer) => output.push(bytes));
   child.stderr.on('data', (bytes: Buffer) => complaint.push(bytes));
-  child.stdin.on('error', () => {}); // a child that died early is reported by its exit
+  child.stdin.on('error', () => {}); // If the child dies early, its exit status reports the failure.
   const ended = new Promise<number | null>((resolve, reject) => {
     child.once('error', reject);
     child.once('close', resolve);
@@ -86,7 +90,10 @@ function withoutVerdict(exitCode: number | null, complaint: string): EngineError
   );
 }
 
-/** Nothing is passed on. Windows starts no program without its system folder; in large pages, scrypt takes half the time. */
+/**
+ * The child inherits no variables, except that Windows needs SystemRoot to start a process. Huge pages halve the scrypt
+ * time.
+ */
 function emptyEnvironment(): Record<string, string> {
   const root = process.env['SystemRoot'];
   if (process.platform === 'win32') return root === undefined ? {} : { SystemRoot: root };

@@ -1,4 +1,7 @@
-/** Questions and answers of an escrow child: a length-prefixed JSON header, then payloads that the header gives the lengths of. */
+/**
+ * Wire format of escrow child requests and responses: a length-prefixed JSON header, followed by payloads whose lengths
+ * are in the header.
+ */
 import { readFileSync, writeSync } from 'node:fs';
 
 export function encodeFrame(header: unknown, payloads: readonly Uint8Array[]): Uint8Array[] {
@@ -10,7 +13,10 @@ export function encodeFrame(header: unknown, payloads: readonly Uint8Array[]): U
 
 export interface DecodedFrame {
   header: unknown;
-  /** The next payload, as a view of the frame. @throws RangeError when the frame is shorter than its header says */
+  /**
+   * Returns the next payload as a view into the frame.
+   * @throws RangeError if the frame is shorter than its header declares
+   */
   take(length: number): Buffer;
 }
 
@@ -28,11 +34,13 @@ export function decodeFrame(bytes: Buffer): DecodedFrame {
 
 export interface ChildResponse {
   header: unknown;
-  /** Key bytes that the engine asked for; overwritten once they are sent. */
+  /** The key requested by the engine. It is zeroed after sending. */
   payload?: Buffer;
 }
 
-/** The life of an escrow child: one question on standard input, one answer on standard output, zeroes over what it was given. */
+/**
+ * Entry point of an escrow child: reads one request from stdin, writes one response to stdout, and zeroes the input.
+ */
 export async function serveOneRequest(work: (question: DecodedFrame) => Promise<ChildResponse>): Promise<void> {
   const input = readFileSync(0);
   try {
@@ -40,7 +48,7 @@ export async function serveOneRequest(work: (question: DecodedFrame) => Promise<
     for (const bytes of encodeFrame(header, payload === undefined ? [] : [payload])) writeAll(bytes);
     payload?.fill(0);
   } catch (thrown) {
-    // only the name of a fault leaves the child: a message could quote the input
+    // Report only the error code, because the message could contain secret input.
     writeSync(2, thrown instanceof Error && 'code' in thrown ? String(thrown.code) : 'fault');
     process.exitCode = 1;
   } finally {
@@ -48,7 +56,7 @@ export async function serveOneRequest(work: (question: DecodedFrame) => Promise<
   }
 }
 
-/** A pipe takes what fits. */
+/** Writes to a pipe can be partial. */
 function writeAll(bytes: Uint8Array): void {
   for (let at = 0; at < bytes.length;) at += writeSync(1, bytes, at);
 }

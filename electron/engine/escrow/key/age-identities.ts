@@ -1,4 +1,4 @@
-/** age: identity files, and identity files that age itself sealed with a passphrase (`age -p`). */
+/** Parses age identity files, including passphrase-protected ones (`age -p`). */
 import { hash } from 'node:crypto';
 import { armor, Decrypter, identityToRecipient } from 'age-encryption';
 import { nonEmptyLines } from '../../base/files/characters.ts';
@@ -7,7 +7,7 @@ import { readTypedText, removeNumbering } from '../share/typed-text.ts';
 import { type KeyInput, type OpenedKey, MAX_KEY_BYTES } from './key.ts';
 
 const PREFIX = 'AGE-SECRET-KEY-';
-/** Characters after the last hyphen of an identity. */
+/** Number of characters after the last hyphen in an identity. */
 const DATA_LENGTH = 59;
 const SEALED = 'age-encryption.org/v1\n';
 const ARMORED = '-----BEGIN AGE ENCRYPTED FILE-----';
@@ -29,11 +29,11 @@ async function unseal(bytes: Buffer, armored: boolean, passphrase: Buffer): Prom
   try {
     return Buffer.from(await decrypter.decrypt(armored ? armor.decode(bytes.toString('latin1').trim()) : bytes));
   } catch {
-    return null; // the library does not tell a wrong passphrase from damage
+    return null; // The library does not distinguish a wrong passphrase from corruption.
   }
 }
 
-/** The material is the identities alone, in their order: comments, groups, line ends and small letters may change. */
+/** The key material is just the identities in order, so comments, grouping, line endings and case do not affect it. */
 async function fromFile(bytes: Buffer): Promise<OpenedKey | string> {
   const withoutComments = bytes.toString('latin1').replace(/^[ \t]*#.*$/gmu, '');
   const text = readTypedText(Buffer.from(withoutComments, 'latin1'), MAX_KEY_BYTES);
@@ -55,14 +55,14 @@ async function fromFile(bytes: Buffer): Promise<OpenedKey | string> {
     facts: {
       bytes: text.length,
       algorithm: isPostQuantum ? 'ML-KEM-768 + X25519' : 'X25519',
-      // A post-quantum recipient has two thousand characters.
+      // Post-quantum recipients are about 2,000 characters long, so use a hash instead.
       fingerprint: isPostQuantum ? `sha256:${hash('sha256', recipient)}` : (recipient ?? null),
     },
     authentic: true,
   };
 }
 
-/** Each identity on one line, as age-keygen writes it. Other lines stay as they are. */
+/** Normalises each identity to one line, as age-keygen writes it. Other lines are unchanged. */
 function joinIdentities(lines: readonly string[]): string[] {
   const joined: string[] = [];
   for (const line of lines) {
@@ -78,7 +78,10 @@ function joinIdentities(lines: readonly string[]): string[] {
 
 const dataOf = (identity: string): string => identity.slice(identity.lastIndexOf('-') + 1);
 
-/** Bech32 has a 1 at its start and no 1, B, I or O after it. The checksum says whether the correction is right. */
+/**
+ * Bech32 data starts with the separator 1 and never contains 1, B, I or O after it. The checksum validates the
+ * correction.
+ */
 function correctLookAlikes(identity: string): string {
   const data = dataOf(identity);
   const rest = data.slice(1).replaceAll('O', '0').replace(/[1I]/gu, 'L').replaceAll('B', '8');
@@ -104,6 +107,6 @@ async function recipientOf(identity: string): Promise<string | null> {
   try {
     return await identityToRecipient(identity);
   } catch {
-    return null; // a checksum of bech32 that does not hold
+    return null; // The Bech32 checksum is invalid.
   }
 }

@@ -1,4 +1,4 @@
-/** Keys that are bytes or text without a form of their own: nothing about them can be checked but their spelling. */
+/** Handles unstructured keys (raw bytes or text), for which only the encoding can be validated. */
 import type { KeyFormat } from '../../../contract/escrow.ts';
 import { removeFinalNewline } from '../../base/files/final-newline.ts';
 import { passphraseSpellings, toPlainUtf8 } from '../../base/files/typed-secret.ts';
@@ -17,7 +17,7 @@ export function bareKey(material: Buffer, secret: Buffer = material): OpenedKey 
   };
 }
 
-/** The final newline that an editor leaves is not part of it. */
+/** Strips the trailing newline that editors add. */
 export function openPassphraseKey(bytes: Buffer): OpenedKey | string {
   const text = Buffer.from(removeFinalNewline(bytes));
   const groups = recoveryGroups(text);
@@ -34,7 +34,7 @@ export function openPassphraseKey(bytes: Buffer): OpenedKey | string {
   return describeOtherKeyFormat('passphrase', bytes) ?? { ...bareKey(line), note };
 }
 
-/** 48 digits in eight groups, as BitLocker prints a recovery password. */
+/** Matches the BitLocker recovery password format: 48 digits in eight groups. */
 function recoveryGroups(bytes: Buffer): string[] | null {
   const groups = bytes
     .toString('utf8')
@@ -43,7 +43,10 @@ function recoveryGroups(bytes: Buffer): string[] | null {
   return groups.length === 8 && groups.every((group) => /^\d{6}$/u.test(group)) ? groups : null;
 }
 
-/** BitLocker's groups are multiples of 11. Six of eight other groups are that by chance once in 75,000. */
+/**
+ * Every BitLocker group is a multiple of 11. The odds that six of eight random groups are multiples of 11 are 1 in
+ * 75,000.
+ */
 function openRecoveryDigits(groups: readonly string[], typed: Buffer): OpenedKey | string {
   const wrong = groups.flatMap((group, at) => (Number(group) % 11 === 0 ? [] : [at + 1]));
   if (wrong.length === 1 || wrong.length === 2)
@@ -54,7 +57,7 @@ function openRecoveryDigits(groups: readonly string[], typed: Buffer): OpenedKey
     : { ...key, note: 'The 48 digits are read with hyphens between their groups, as BitLocker writes them.' };
 }
 
-/** The known answer gets the text, since its `key.encoding` decodes it. */
+/** The canary receives the encoded text, because it decodes the key according to its own `key.encoding`. */
 export function openEncodedKey(bytes: Buffer, encoding: 'hex' | 'base64'): OpenedKey | string {
   const typed = readTypedText(bytes, MAX_KEY_BYTES);
   if (typeof typed !== 'string') return `the key cannot be read: ${typed.detail}`;
@@ -66,7 +69,10 @@ export function openEncodedKey(bytes: Buffer, encoding: 'hex' | 'base64'): Opene
     : bareKey(material, text);
 }
 
-/** What may have been enrolled when these bytes are the same key: typed on another keyboard, grouped otherwise, or taken byte for byte. */
+/**
+ * Returns other forms in which the same key may have been enrolled: typed on a different keyboard, grouped differently,
+ * or read byte for byte.
+ */
 export function enrolledSpellings(format: KeyFormat, bytes: Buffer): OpenedKey[] {
   if (format === 'raw') {
     const borg = isBorgPaperKey(bytes) ? openBorgKey(bytes) : null;

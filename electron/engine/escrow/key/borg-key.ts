@@ -1,7 +1,7 @@
 /**
- * The key of a Borg repository, as `borg key export` writes it, with `--paper` or without. Both hold the same bytes, locked with the
- * passphrase of the repository; those are the material. Borg itself reads a paper key only into a repository, so it does that when
- * the key is tried on one.
+ * Parses Borg repository keys from `borg key export`, with or without `--paper`. Both forms contain the same bytes,
+ * encrypted with the repository passphrase, and those bytes are the key material. Borg can only import a paper key into
+ * a repository, so the import happens when the key is tested against one.
  */
 import { hash } from 'node:crypto';
 import { nonEmptyLines } from '../../base/files/characters.ts';
@@ -10,11 +10,11 @@ import { correctHexDigits, readTypedText } from '../share/typed-text.ts';
 import { MAX_KEY_BYTES, type OpenedKey } from './key.ts';
 import { describeLineFault, readNumberedLines } from './numbered-lines.ts';
 
-/** What Borg prints above the key. */
+/** The header that Borg prints above the key. */
 export const BORG_ADVICE = 'To restore key use borg key import --paper /path/to/repo\n\n';
 const WHAT = 'Borg paper key';
 const LINE_BYTES = 18;
-/** Of the id of the repository, a paper key has only the beginning. */
+/** A paper key contains only a prefix of the repository ID. */
 const ID_DIGITS = 18;
 const ID_LINE = /^\s*id\s*:|^[\d\s]+\/.*\//iu;
 
@@ -71,7 +71,7 @@ function readPaper(lines: readonly string[]): BorgKey | string {
     : `a line of the ${WHAT} has a typo that its own short checksum does not show: compare every line with the paper`;
 }
 
-/** Exactly as Borg prints it, below its advice. */
+/** Reproduces Borg's output exactly, without `BORG_ADVICE`. */
 function formatPaper({ repository, bytes }: BorgKey): string {
   const count = Math.ceil(bytes.length / LINE_BYTES);
   const total = checksum(bytes, 12);

@@ -1,4 +1,4 @@
-/** gpg in a home folder of its own, for one question. Runs only in the escrow child, which waits for it. */
+/** Runs gpg synchronously in a temporary home directory that lasts for one request. Runs only in the escrow child. */
 import { isUtf8 } from 'node:buffer';
 import { mkdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,15 +10,18 @@ import { runBlocking } from '../../base/tool/run-blocking.ts';
 const GPG_MS = 10 * 60_000;
 
 export interface TemporaryGpgHome {
-  /** Private, in memory where there is one. */
+  /** A private directory, on an in-memory file system if one is available. */
   folder: string;
-  /** @returns whether gpg said yes, and its status lines or listing (doc/DETAILS in its source) */
+  /** Returns whether gpg succeeded, and its status lines or key listing (see doc/DETAILS in the GnuPG source). */
   call(args: readonly string[], stdin?: Uint8Array): { ok: boolean; lines: string };
-  /** Ends gpg's agent, which would outlive the folder, and removes everything. */
+  /** Stops gpg-agent, which would otherwise outlive the directory, and deletes the directory. */
   end(): void;
 }
 
-/** @param programs a search path @returns null without gpg */
+/**
+ * Returns null if gpg is not installed.
+ * @param programs the PATH to search
+ */
 export function openGpgHome(programs: string): TemporaryGpgHome | null {
   const gpg = findProgramPath('gpg', { PATH: programs });
   if (gpg === null) return null;
@@ -47,7 +50,7 @@ export function openGpgHome(programs: string): TemporaryGpgHome | null {
   };
 }
 
-/** Armor, or the first byte of an OpenPGP packet, in bytes that are no text. */
+/** Matches ASCII armor, or binary data that starts with an OpenPGP packet header. */
 export function looksLikeSecretKey(bytes: Buffer): boolean {
   return (
     bytes.toString('latin1').trimStart().startsWith('-----BEGIN PGP PRIVATE KEY') ||

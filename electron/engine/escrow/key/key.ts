@@ -1,29 +1,32 @@
-/** A key as people hold it whole. Its bytes exist only in the escrow child. */
+/** A parsed, unsplit key. Its bytes exist only in the escrow child. */
 import type { KeyFacts } from '../../../contract/escrow.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 
 export interface OpenedKey {
-  /** What its commitment covers: the same for every way to write the key down. */
+  /** The canonical bytes covered by the commitment. They are identical for every representation of the key. */
   material: Buffer;
-  /** What a known answer takes, unlocked. */
+  /** The unlocked key, as passed to a canary. */
   secret: Buffer;
   facts: KeyFacts;
-  /** The format itself showed that the key is whole and was unlocked rightly: a checksum, a MAC, or its two halves that fit. */
+  /**
+   * True if the format itself confirmed that the key is intact and correctly unlocked, by a checksum, a MAC or a
+   * matching key pair.
+   */
   authentic: boolean;
-  /** How it was read, where the person who enrols it may expect something else. */
+  /** Explains how the key was interpreted, if that might surprise the user. */
   note?: string;
-  /** OpenPGP: the public half, as gpg exports it. */
+  /** For OpenPGP, the public key as exported by gpg. */
   publicKey?: Buffer;
 }
 
 export interface KeyInput {
   bytes: Buffer;
   passphrase: Buffer | null;
-  /** What a printout of paperkey is joined with. */
+  /** The public key needed to restore a paperkey printout. */
   publicKey?: Buffer | undefined;
-  /** Search path for gpg: the child has no environment. */
+  /** PATH used to find gpg, because the child has no environment. */
   programs: string;
 }
 
-/** No key is larger; an OpenPGP key with photos may come near. */
+/** Upper limit on key size. Only an OpenPGP key with photo IDs comes close. */
 export const MAX_KEY_BYTES = SIZE_LIMITS.secret;

@@ -1,6 +1,9 @@
-/** Files that lie in a safe beside a key and are no key: each is named, with what to do. Only the beginning of a file is needed. */
+/**
+ * Detects encrypted files that are often stored next to a key and mistaken for it, and suggests a fix. Only the start
+ * of the file is needed.
+ */
 
-/** A file of SOPS shows itself at its first value. */
+/** A SOPS file is only recognisable from its first encrypted value. */
 export const LOCKED_FILE_HEAD = 64 * 1024;
 
 const NAME_AS_BACKUP = 'then name this file with "blackstart escrow set --key KEY --backups FILE"';
@@ -20,7 +23,7 @@ const LOCKED_FILES: readonly (readonly [mark: RegExp, what: string, next: string
   ],
 ];
 
-/** Null for any other file. */
+/** Returns null if the file is not one of the known encrypted types. */
 export function describeLockedFile(bytes: Buffer): string | null {
   const head = bytes.toString('latin1', 0, LOCKED_FILE_HEAD);
   const found = LOCKED_FILES.find(([mark]) => mark.test(head));

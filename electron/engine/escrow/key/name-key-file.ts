@@ -1,4 +1,7 @@
-/** What a file is that was given for a key and is none of the kind: a wrong file is named, and never called a damaged key. */
+/**
+ * Identifies a file that was passed as a key but is something else, so that a wrong file is never reported as a corrupt
+ * key.
+ */
 import { X509Certificate } from 'node:crypto';
 import type { KeyFormat } from '../../../contract/escrow.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -7,7 +10,7 @@ import { isPaperkey } from './paperkey.ts';
 
 const PRIVATE = /PRIVATE KEY|SECRET-KEY|PuTTY-User-Key-File/u;
 
-/** Public halves: anybody who has them has no key. */
+/** File types that contain only public material. */
 const PUBLIC: readonly (readonly [begin: RegExp, what: string])[] = [
   [/^-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----/mu, 'a certificate'],
   [/^-----BEGIN (?:NEW )?CERTIFICATE REQUEST-----/mu, 'a certificate request'],
@@ -26,7 +29,7 @@ const FORMATS: Readonly<Partial<Record<KeyFormat, string>>> = {
   jwk: 'a JWK',
 };
 
-/** What the bytes are if they are no secret at all, else null. */
+/** Describes the file if it contains only public material, otherwise returns null. */
 export function describePublicFile(bytes: Buffer): string | null {
   const text = bytes.toString('latin1');
   if (PRIVATE.test(text)) return null;
@@ -34,7 +37,10 @@ export function describePublicFile(bytes: Buffer): string | null {
   return what === null ? null : `this is ${what}, not the private key, which is in another file`;
 }
 
-/** What the bytes are if they are another key than the one of that format, and what to do then; else null. */
+/**
+ * If the bytes are a key in a different format, returns a message that names the format and the fix. Otherwise returns
+ * null.
+ */
 export function describeOtherKeyFormat(format: KeyFormat, bytes: Buffer): string | null {
   if (bytes.toString('latin1', 0, 64).trimStart().startsWith('PuTTY-User-Key-File-'))
     return 'this is a PuTTY key (.ppk), which Blackstart cannot read: convert it with "puttygen KEY.ppk -O private-openssh -o KEY.pem", and give that file as pkcs8';
@@ -45,6 +51,6 @@ export function describeOtherKeyFormat(format: KeyFormat, bytes: Buffer): string
 
 function isDerCertificate(bytes: Buffer): boolean {
   if (bytes[0] !== 0x30) return false;
-  // node:crypto throws for what is none
+  // node:crypto throws if the input is not a certificate.
   return attempt(() => new X509Certificate(bytes).subject !== null) ?? false;
 }

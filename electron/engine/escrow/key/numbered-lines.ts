@@ -1,16 +1,19 @@
-/** Printouts of paperkey and of Borg: numbered lines of hex digits, each with a check at its end. No message holds a digit of them. */
+/**
+ * Parses paperkey and Borg printouts, which are numbered lines of hex digits that each end in a checksum. Error
+ * messages never include the digits.
+ */
 import { nonEmptyLines } from '../../base/files/characters.ts';
 import { fromHex } from '../share/share-text.ts';
 import { correctHexDigits, removeGrouping } from '../share/typed-text.ts';
 
 export interface NumberedLine {
-  /** As it is printed; of a line that was typed without it, the next one. */
+  /** The printed line number, or the next in sequence if the line was typed without one. */
   number: number;
-  /** With the check; null when they are not pairs of hex digits. */
+  /** The data including the checksum, or null if the line is not valid hex. */
   bytes: Buffer | null;
 }
 
-/** Lines that begin with "#" are comments. */
+/** Skips comment lines, which start with "#". */
 export function readNumberedLines(text: string): NumberedLine[] {
   let number = 0;
   return nonEmptyLines(text)
@@ -22,7 +25,10 @@ export function readNumberedLines(text: string): NumberedLine[] {
     });
 }
 
-/** The first line that is missing or stands twice, else every line that fails its check; null when all are right. */
+/**
+ * Reports the first missing or duplicate line, otherwise every line with a bad checksum. Returns null if all lines are
+ * valid.
+ */
 export function describeLineFault(
   lines: readonly NumberedLine[],
   what: string,

@@ -1,4 +1,4 @@
-/** Whole keys by their format. Runs only in the escrow child. */
+/** Parses an unsplit key according to its format. Runs only in the escrow child. */
 import type { KeyFormat } from '../../../contract/escrow.ts';
 import { passphraseSpellings, toPlainUtf8 } from '../../base/files/typed-secret.ts';
 import { type KeyInput, type OpenedKey, MAX_KEY_BYTES } from './key.ts';
@@ -9,13 +9,13 @@ import { bareKey, openEncodedKey, openPassphraseKey } from './bare-key.ts';
 import { openBorgKey } from './borg-key.ts';
 import { describeLockedFile } from './locked-file.ts';
 
-/** @returns the key, or why there is none, in words that hold nothing of it */
+/** Returns the key, or an error message that contains no key material. */
 export async function openKey(format: KeyFormat, input: KeyInput): Promise<OpenedKey | string> {
   const locked = describeLockedFile(input.bytes);
   if (input.bytes.length > MAX_KEY_BYTES) return locked ?? `it has ${input.bytes.length} bytes, too many for a key`;
   if (locked !== null && format !== 'raw') return locked;
   if (input.bytes.length === 0) return 'it is empty';
-  const bytes = format === 'raw' ? input.bytes : toPlainUtf8(input.bytes); // of a bare key every byte counts
+  const bytes = format === 'raw' ? input.bytes : toPlainUtf8(input.bytes); // Every byte of a raw key is significant.
   const opened = describePublicFile(bytes) ?? (await openByAny(format, { ...input, bytes }));
   return typeof opened === 'string' ? (describeOtherKeyFormat(format, bytes) ?? opened) : opened;
 }
@@ -34,7 +34,7 @@ async function openByAny(format: KeyFormat, input: KeyInput): Promise<OpenedKey 
 async function openFormat(format: KeyFormat, input: KeyInput): Promise<OpenedKey | string> {
   switch (format) {
     case 'age':
-      return (await import('./age-identities.ts')).openAgeIdentity(input); // large libraries, for one format each
+      return (await import('./age-identities.ts')).openAgeIdentity(input); // Load lazily, because each of these large libraries serves only one format.
     case 'openpgp':
       return openOpenpgp(input);
     case 'borg':

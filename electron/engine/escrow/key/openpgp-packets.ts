@@ -1,4 +1,4 @@
-/** The packets that OpenPGP files are made of, as far as their headers tell what a file is (RFC 9580, 4.2). */
+/** Parses just enough of the OpenPGP packet headers to identify a file (RFC 9580, section 4.2). */
 
 export const PACKET_TAG = {
   sessionKeyByPublicKey: 1,
@@ -8,7 +8,9 @@ export const PACKET_TAG = {
   sealedData: 18,
 };
 
-/** Whether a message is sealed as RFC 9580 has it since 2024, which GnuPG does not read. */
+/**
+ * Returns true if the message uses the encryption format introduced by RFC 9580 (2024), which GnuPG does not support.
+ */
 export function isSealedByRfc9580(message: Buffer): boolean {
   const bytes = removeArmor(message);
   for (
@@ -28,12 +30,12 @@ export function isSealedByRfc9580(message: Buffer): boolean {
 
 export interface Packet {
   tag: number;
-  /** Of its body. */
+  /** Offset of the packet body. */
   start: number;
   end: number;
 }
 
-/** Null where no packet begins. One whose length is told in parts ends at its start. */
+/** Returns null if no packet starts at `at`. For a packet with partial body lengths, `end` equals `start`. */
 export function readPacketHeader(bytes: Buffer, at: number): Packet | null {
   const [header = 0, length = 0, more = 0] = bytes.subarray(at, at + 3);
   if ((header & 0x80) === 0) return null;
@@ -54,7 +56,7 @@ export function readPacketHeader(bytes: Buffer, at: number): Packet | null {
   return (header & 3) === 2 && at + 5 <= bytes.length ? made(tag, 4, bytes.readUInt32BE(at + 1)) : made(tag, 0, 0);
 }
 
-/** The binary form of an armored file; other bytes as they are. */
+/** Decodes ASCII armor. Input that is not armored is returned unchanged. */
 export function removeArmor(bytes: Buffer): Buffer {
   const [, body] =
     /-----BEGIN PGP [A-Z ]+-----\r?\n(?:[^\r\n]+\r?\n)*\r?\n([A-Za-z0-9+/=\s]+?)(?:\r?\n=[A-Za-z0-9+/]{4})?\s*-----END/u.exec(

@@ -1,4 +1,7 @@
-/** OpenPGP secret keys, read and used by gpg itself. The material is the fingerprints of every part whose secret is there. */
+/**
+ * Reads and tests OpenPGP secret keys with gpg. The key material is the fingerprints of the primary key and subkeys
+ * whose secret parts are present.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeFinalNewline } from '../../base/files/final-newline.ts';
@@ -7,7 +10,7 @@ import type { KeyInput, OpenedKey } from './key.ts';
 import { PACKET_TAG, readPacketHeader, removeArmor } from './openpgp-packets.ts';
 import { hasNumberedHexLines, isPaperkey, restorePaperkey } from './paperkey.ts';
 
-/** Numbers of RFC 9580, 9.1. */
+/** Algorithm IDs from RFC 9580, section 9.1. */
 const ALGORITHMS: Readonly<Record<string, string>> = {
   1: 'RSA',
   16: 'Elgamal',
@@ -17,7 +20,7 @@ const ALGORITHMS: Readonly<Record<string, string>> = {
   22: 'EdDSA',
 };
 
-/** Without photos. */
+/** Omits photo IDs from the export. */
 const EXPORT_PUBLIC_KEY = ['--armor', '--export-options', 'no-export-attributes', '--export'];
 
 export async function openOpenpgp(input: KeyInput): Promise<OpenedKey | string> {
@@ -52,7 +55,7 @@ export async function openOpenpgp(input: KeyInput): Promise<OpenedKey | string> 
   }
 }
 
-/** gpg says only that it could not. */
+/** Diagnoses a failed import, because gpg gives no reason. */
 function whatElse(bytes: Buffer): string {
   const file = removeArmor(bytes);
   const first = readPacketHeader(file, 0);
@@ -68,7 +71,7 @@ interface SecretPart {
   primary: boolean;
   fingerprint: string;
   algorithm: string;
-  /** False for a stub, whose secret lies elsewhere. */
+  /** False for a stub whose secret key is stored elsewhere. */
   there: boolean;
 }
 
@@ -91,7 +94,7 @@ function secretParts(listing: string): SecretPart[] {
   return parts;
 }
 
-/** Signs something, or opens something that was sealed for it. */
+/** Tests the key by signing a message, or by decrypting one that was encrypted to it. */
 function canBeUsed(gpg: TemporaryGpgHome, fingerprint: string, passphrase: Buffer | null): boolean {
   const secret = Buffer.from(removeFinalNewline(passphrase ?? Buffer.alloc(0)));
   const unlock = ['--pinentry-mode', 'loopback', '--passphrase-fd', '0', '--yes'];

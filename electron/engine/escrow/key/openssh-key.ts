@@ -1,6 +1,7 @@
 /**
- * Private keys as ssh-keygen writes them (PROTOCOL.key in OpenSSH's source), which OpenSSL does not read. Those that a passphrase locks
- * are named: their lock, bcrypt_pbkdf, is OpenSSH's own, and ssh-keygen takes it off.
+ * Parses the OpenSSH private key format (PROTOCOL.key in the OpenSSH source), which OpenSSL does not support.
+ * Passphrase-protected keys use the OpenSSH-specific bcrypt_pbkdf, so they are only detected and must be unlocked with
+ * ssh-keygen.
  */
 import { type JsonWebKey, type KeyObject, createPrivateKey, createPublicKey } from 'node:crypto';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -15,7 +16,7 @@ const CURVES: Readonly<Record<string, readonly [name: string, bytes: number]>> =
 
 export const isOpensshKey = (text: string): boolean => text.includes('-----BEGIN OPENSSH PRIVATE KEY-----');
 
-/** The key, or why there is none, in words that hold nothing of it. */
+/** Returns the key, or an error message that contains no key material. */
 export function readOpensshKey(text: string): KeyObject | string {
   const body = Buffer.from(ARMOR.exec(text)?.[1] ?? '', 'base64');
   if (body.toString('latin1', 0, MAGIC.length) !== MAGIC) return 'the OpenSSH key is cut off or damaged';
@@ -27,7 +28,7 @@ export function readOpensshKey(text: string): KeyObject | string {
   }
 }
 
-/** The first key of a `.pub` file or of authorized_keys; null where there is none of a kind that is read. */
+/** Returns the first key in a `.pub` or authorized_keys file, or null if there is no key of a supported type. */
 export function readOpensshPublicKey(text: string): KeyObject | null {
   const [, line] = /^(?:.* )?(?:ssh-\S+|ecdsa-\S+) (AAAA[A-Za-z0-9+/=]+)/mu.exec(text) ?? [];
   if (line === undefined) return null;
@@ -36,7 +37,7 @@ export function readOpensshPublicKey(text: string): KeyObject | null {
     const jwk = publicJwkOf(fields.text(), fields);
     return jwk === null ? null : createPublicKey({ key: jwk, format: 'jwk' });
   } catch {
-    return null; // cut off, or numbers that make no key
+    return null; // The key is truncated or has invalid parameters.
   }
 }
 
@@ -48,11 +49,11 @@ function publicJwkOf(kind: string, key: Fields): JsonWebKey | null {
   }
   const curve = CURVES[kind.replace(/^ecdsa-sha2-/u, '')];
   if (curve === undefined) return null;
-  key.bytes(); // the curve's name again
+  key.bytes(); // Skip the repeated curve name.
   return { kty: 'EC', crv: curve[0], ...pointOf(key.bytes(), curve[1]) };
 }
 
-/** An uncompressed point: 04, x, y. */
+/** Splits an uncompressed EC point (04, x, y). */
 function pointOf(point: Buffer, size: number): { x: string; y: string } {
   return { x: point.subarray(1, 1 + size).toString('base64url'), y: point.subarray(1 + size).toString('base64url') };
 }
@@ -61,11 +62,11 @@ interface Fields {
   number(): number;
   bytes(): Buffer;
   text(): string;
-  /** A number without the zero that keeps it positive, as base64url. */
+  /** Reads an mpint as base64url, without the leading zero byte that keeps it positive. */
   integer(): string;
 }
 
-/** RangeError behind the end. */
+/** The readers throw RangeError when they run past the end of the data. */
 function fieldsOf(data: Buffer): Fields {
   let at = 0;
   const number = (): number => {
@@ -87,10 +88,10 @@ function fieldsOf(data: Buffer): Fields {
 
 function readKey(file: Fields): KeyObject | string {
   const cipher = file.text();
-  file.text(); // how the passphrase makes the key
+  file.text(); // Skip the KDF name.
   file.bytes();
   if (file.number() !== 1) return 'the file contains several OpenSSH keys; put each into its own file';
-  file.bytes(); // the public key, which stands in the private part again
+  file.bytes(); // Skip the public key, which is repeated in the private section.
   if (cipher !== 'none')
     return 'this OpenSSH key is locked with a passphrase, and Blackstart cannot unlock it: copy the file into memory (/dev/shm), remove the passphrase of the copy with "ssh-keygen -p -N \'\' -f COPY", use the copy, and delete it';
   const inner = fieldsOf(file.bytes());
@@ -124,7 +125,7 @@ function jwkOf(kind: string, key: Fields): JsonWebKey | null {
   const curve = CURVES[kind.replace(/^ecdsa-sha2-/u, '')];
   if (curve === undefined) return null;
   const [crv, size] = curve;
-  key.bytes(); // the curve's name again
+  key.bytes(); // Skip the repeated curve name.
   const point = pointOf(key.bytes(), size);
   const d = Buffer.from(key.integer(), 'base64url');
   return {
@@ -135,7 +136,7 @@ function jwkOf(kind: string, key: Fields): JsonWebKey | null {
   };
 }
 
-/** d modulo one less than the prime: RSA's shortcut, which OpenSSH leaves out. */
+/** Computes the RSA CRT exponent d mod (prime − 1), which OpenSSH does not store. */
 function remainder(d: string, prime: string): string {
   const value = numberOf(d) % (numberOf(prime) - 1n);
   const hex = value.toString(16);

@@ -1,6 +1,6 @@
 /**
- * A printout of paperkey holds only the secret numbers of an OpenPGP key. The program paperkey joins them with the public key again,
- * through pipes. The lines are read here first, since paperkey takes them only exactly as it printed them.
+ * A paperkey printout contains only the secret parts of an OpenPGP key. The paperkey tool recombines them with the
+ * public key, over pipes. The lines are parsed here first because paperkey accepts only its exact output format.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,27 +14,30 @@ import { PACKET_TAG, readPacketHeader, removeArmor } from './openpgp-packets.ts'
 const WHAT = 'paperkey printout';
 const CRC_BYTES = 3;
 const PAPERKEY_MS = 60_000;
-/** The version of the format and that of the key stand before the fingerprint. */
+/** Byte range of the fingerprint, which follows the format version and the key version. */
 const FINGERPRINT = [2, 22] as const;
 
-/** By its heading, or by how its data begin; `--output-type raw` is the same data as bytes. */
+/** Detects paperkey output by its header or its first data bytes. `--output-type raw` is the same data in binary. */
 export function isPaperkey(bytes: Buffer): boolean {
   const begin = /^# Secret portions of key|^ *1 *: *[0o]{2} ?[0o]4(?: ?[\da-f]{2}){8}|^ *00 04(?: [\da-f]{2}){8}/imu;
   return isRawOutput(bytes) || begin.test(bytes.toString('latin1', 0, 4096));
 }
 
-/** Of an OpenPGP key these can only be a printout, also with a typo at its very beginning. */
+/** For an OpenPGP key, numbered hex lines can only be a printout, even if the first bytes have a typo. */
 export function hasNumberedHexLines(bytes: Buffer): boolean {
   return /^ *\d{1,3} *:(?: *[\da-f]{2}){8}/imu.test(bytes.toString('latin1', 0, 4096));
 }
 
-/** After the fingerprint stands the length of the first secret. */
+/** The length of the first secret follows the fingerprint. */
 function isRawOutput(bytes: Buffer): boolean {
   const start = FINGERPRINT[1] + 2;
   return bytes.length > start && bytes.readUInt16BE(0) === 4 && start + bytes.readUInt16BE(start - 2) < bytes.length;
 }
 
-/** @param folder private; only the public key is written into it @returns the secret key as gpg exports it, or why there is none */
+/**
+ * Returns the secret key in gpg export format, or an error message.
+ * @param folder a private directory; only the public key is written to it
+ */
 export function restorePaperkey({ bytes, publicKey, programs }: KeyInput, folder: string): Buffer | string {
   const data = isRawOutput(bytes) ? bytes : readPrintout(bytes);
   if (typeof data === 'string') return data;
@@ -62,7 +65,7 @@ export function restorePaperkey({ bytes, publicKey, programs }: KeyInput, folder
     : Buffer.from(stdout, 'latin1');
 }
 
-/** The data with the checksum of all of them, which the last line holds alone. */
+/** Returns the data followed by the overall checksum, which is printed alone on the last line. */
 function readPrintout(bytes: Buffer): Buffer | string {
   const text = readTypedText(bytes, MAX_KEY_BYTES);
   if (typeof text !== 'string') return `the ${WHAT} cannot be read: ${text.detail}`;
@@ -80,7 +83,7 @@ function readPrintout(bytes: Buffer): Buffer | string {
     : `line ${lines.length} of the ${WHAT}, the checksum of all lines, does not fit them: compare that line with the paper, and look for a 00 too many or too few at the end of another`;
 }
 
-/** CRC-24 of RFC 9580, 6.1. */
+/** Checks the CRC-24 defined in RFC 9580, section 6.1. */
 function endsWithItsCrc(bytes: Buffer): boolean {
   let crc = 0xb704ce;
   for (const byte of bytes.subarray(0, -CRC_BYTES)) {

@@ -1,4 +1,7 @@
-/** PKCS#12: the password is right when the file's MAC holds, if it has one; OpenSSL then opens the key inside. */
+/**
+ * Reads PKCS#12 files. The password is validated against the file's MAC, if there is one, and OpenSSL then decrypts the
+ * key.
+ */
 import { createPrivateKey, type KeyObject } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { AuthenticatedSafe, PFX, SafeContents, type SafeBag } from 'pkijs';
@@ -12,7 +15,7 @@ const KEY_BAG = '1.2.840.113549.1.12.10.1.1';
 const SHROUDED_KEY_BAG = '1.2.840.113549.1.12.10.1.2';
 const PBMAC1 = '1.2.840.113549.1.5.14';
 const DATA = '1.2.840.113549.1.7.1';
-/** The library types neither. */
+/** The library has no types for these two values. */
 const ParsedPfx = z.object({ authenticatedSafe: z.instanceof(AuthenticatedSafe) });
 const ParsedSafe = z.object({ safeContents: z.array(z.object({ value: z.instanceof(SafeContents) })) });
 
@@ -40,11 +43,11 @@ async function macHolds(pfx: PFX, password: Buffer): Promise<boolean> {
     await pfx.parseInternalValues({ password: arrayBuffer(password), checkIntegrity: true });
     return true;
   } catch {
-    return false; // the library throws for a wrong MAC
+    return false; // The library throws on a MAC mismatch.
   }
 }
 
-/** PBMAC1, which OpenSSL writes from version 3.4 on, is judged by OpenSSL itself: it says when the MAC is what does not hold. */
+/** Delegates PBMAC1 (written by OpenSSL 3.4 and later) to OpenSSL, whose error identifies a MAC failure. */
 function macHoldsByOpenssl({ macData }: PFX, bytes: Buffer, password: Buffer): boolean {
   if (macData?.mac.digestAlgorithm.algorithmId !== PBMAC1) return false;
   try {
@@ -55,7 +58,7 @@ function macHoldsByOpenssl({ macData }: PFX, bytes: Buffer, password: Buffer): b
   }
 }
 
-/** Bags with keys; certificates under old ciphers that this build lacks are passed by. */
+/** Returns the key bags. Certificates encrypted with legacy ciphers that this build lacks are skipped. */
 async function bagsOf(pfx: PFX, password: Buffer): Promise<SafeBag[]> {
   const bags: SafeBag[] = [];
   for (const content of ParsedPfx.parse(pfx.parsedValue).authenticatedSafe.safeContents) {
@@ -66,7 +69,7 @@ async function bagsOf(pfx: PFX, password: Buffer): Promise<SafeBag[]> {
       });
       bags.push(...ParsedSafe.parse(part.parsedValue).safeContents.flatMap(({ value }) => value.safeBags));
     } catch {
-      continue; // encrypted with a cipher that the library does not know: certificates, as a rule
+      continue; // The library does not support this cipher. Such content is usually certificates.
     }
   }
   return bags;
@@ -75,7 +78,7 @@ async function bagsOf(pfx: PFX, password: Buffer): Promise<SafeBag[]> {
 function keyOf(bag: SafeBag, password: Buffer): KeyObject | null {
   if (bag.bagId !== KEY_BAG && bag.bagId !== SHROUDED_KEY_BAG) return null;
   const der = Buffer.from(bag.bagValue.toSchema().toBER(false));
-  // null for a kind of key or cipher that OpenSSL does not open
+  // Returns null if OpenSSL does not support the key type or cipher.
   return attempt(() =>
     createPrivateKey({
       key: der,
@@ -86,7 +89,7 @@ function keyOf(bag: SafeBag, password: Buffer): KeyObject | null {
   );
 }
 
-/** A copy of its own: the library takes whole buffers. */
+/** Copies the bytes, because the library reads the entire ArrayBuffer. */
 function arrayBuffer(bytes: Buffer): ArrayBuffer {
   return new Uint8Array(bytes).buffer;
 }

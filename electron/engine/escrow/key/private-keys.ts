@@ -1,6 +1,6 @@
 /**
- * Private keys in PKCS#8, PKCS#1 or SEC1, as PEM or DER, locked or not, and as JWK. The commitment covers the public key (SPKI);
- * that the private half is there and fits is shown by using it.
+ * Parses private keys in PKCS#8, PKCS#1 or SEC1 (PEM or DER, optionally encrypted) and JWK. The commitment covers the
+ * public key (SPKI). A test operation confirms that the private key is present and matches it.
  */
 import crypto, {
   type KeyObject,
@@ -31,11 +31,11 @@ const Secret = z.union([Oct, Asymmetric]);
 const PublicHalf = z.looseObject({ kty: z.enum(['RSA', 'EC', 'OKP', 'AKP']) });
 const KeySet = z.looseObject({ keys: z.array(z.unknown()) });
 
-/** Node 22 takes such a key for a damaged one. */
+/** Node 22 reports post-quantum keys as corrupt. */
 const KNOWS_POST_QUANTUM = 'decapsulate' in crypto;
 const NEEDS_NEWER_NODE = 'this is a post-quantum key, which needs Node 24.7 or newer, so it was not checked';
 
-/** By the identifier of ML-KEM, ML-DSA or SLH-DSA at the start of PKCS#8, in PEM or DER. */
+/** Looks for the ML-KEM, ML-DSA or SLH-DSA OID at the start of a PEM or DER PKCS#8 key. */
 function isPostQuantum(bytes: Buffer): boolean {
   const base64 = /-----BEGIN PRIVATE KEY-----([^-]{48})/u.exec(bytes.toString('latin1', 0, 4096))?.[1];
   const der = base64 === undefined ? bytes : Buffer.from(base64, 'base64');
@@ -99,7 +99,10 @@ export function openJwk({ bytes }: KeyInput): OpenedKey | string {
   return key === null ? 'the JWK is damaged: its numbers do not make a key' : openKeyObject(key);
 }
 
-/** Why its private half cannot be trusted, or the opened key; the secret is PKCS#8 in PEM without a lock. */
+/**
+ * Returns the key with its secret as unencrypted PKCS#8 PEM, or an error message if the private key cannot be
+ * validated.
+ */
 export function openKeyObject(key: KeyObject): OpenedKey | string {
   const open = createPublicKey(key);
   const fitting = fits(key, open);
@@ -127,7 +130,10 @@ function algorithmOf(key: KeyObject): string {
   return modulusLength === undefined ? type : `${type.toUpperCase()} ${modulusLength}`;
 }
 
-/** A private key may carry somebody else's public numbers: only its use tells. Null when this kind of key cannot be used here. */
+/**
+ * A private key file can embed the wrong public key, which only a test operation reveals. Returns null if the key type
+ * is not supported.
+ */
 function fits(key: KeyObject, open: KeyObject): boolean | null {
   const nonce = randomBytes(32);
   switch (key.asymmetricKeyType) {
@@ -153,7 +159,7 @@ function fits(key: KeyObject, open: KeyObject): boolean | null {
         return crypto.decapsulate(key, ciphertext).equals(sharedKey);
       });
     default: {
-      // A key for RSA-PSS may be bound to one digest.
+      // An RSA-PSS key may be restricted to one digest.
       const digest =
         key.asymmetricKeyDetails?.hashAlgorithm ??
         (['ec', 'dsa', 'rsa-pss'].includes(key.asymmetricKeyType ?? '') ? 'sha256' : null);

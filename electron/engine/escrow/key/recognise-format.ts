@@ -1,16 +1,16 @@
-/** What a file with a whole key looks like. It is only a first guess: the format's own reader has the last word. */
+/** Guesses the format of an unsplit key file. The parser for that format makes the final decision. */
 import type { KeyFormat } from '../../../contract/escrow.ts';
 import { isBorgPaperKey } from './borg-key.ts';
 import { isPaperkey } from './paperkey.ts';
 
 const HEAD_BYTES = 64 * 1024;
 const SEQUENCE = 0x30;
-/** What a DER file's outer SEQUENCE begins with: the version, or the algorithm (PKCS#5) under which PKCS#8 is locked. */
+/** The outer SEQUENCE of a DER file starts with a version or, for encrypted PKCS#8, a PKCS#5 algorithm identifier. */
 const VERSION_3 = Buffer.from('020103', 'hex');
 const VERSION_0 = Buffer.from('020100', 'hex');
 const PKCS5 = Buffer.from('06092a864886f70d0105', 'hex');
 
-/** @returns `raw` for whatever has no shape of its own */
+/** Returns `raw` if no format is recognised. */
 export function detectKeyFormat(bytes: Uint8Array): KeyFormat {
   const head = Buffer.from(bytes.buffer, bytes.byteOffset, Math.min(bytes.byteLength, HEAD_BYTES));
   if (isBorgPaperKey(head) || head.toString('latin1', 0, 9) === 'BORG_KEY ') return 'borg';
@@ -33,7 +33,7 @@ function recogniseText(text: string): KeyFormat | null {
 function recogniseDer(head: Buffer): KeyFormat | null {
   const [tag, length = 0] = head;
   if (tag !== SEQUENCE) return null;
-  const body = head.subarray(length < 0x80 ? 2 : 2 + (length & 0x7f)); // a long length says how many bytes it takes
+  const body = head.subarray(length < 0x80 ? 2 : 2 + (length & 0x7f)); // In long form, the first byte gives the number of length bytes.
   if (startsWith(body, VERSION_3) && body[3] === SEQUENCE) return 'pkcs12';
   const isPkcs8 =
     (startsWith(body, VERSION_0) && body[3] === SEQUENCE) ||

@@ -1,8 +1,8 @@
-/** Text encodings of samples and keys, read strictly: what is not clean is refused, never guessed at. */
+/** Strict decoders for samples and keys. Malformed input is rejected rather than repaired. */
 
 export type Encoding = 'raw' | 'hex' | 'base64' | 'base64url' | 'utf8';
 
-/** @returns null when the text is not of that encoding */
+/** Returns null if the input is not valid in the given encoding. */
 export function decodeStrictly(bytes: Buffer, encoding: Encoding): Buffer | null {
   switch (encoding) {
     case 'raw':
@@ -31,7 +31,10 @@ function compact(bytes: Buffer): string {
   return bytes.toString('latin1').replace(/[\r\n\t ]+/gu, '');
 }
 
-/** Bytes by name along a layout such as `nonce:12,ct,tag:16`; the one field without a length takes the rest. */
+/**
+ * Splits bytes into named fields according to a layout such as `nonce:12,ct,tag:16`. The field without a length gets
+ * the remainder.
+ */
 export function splitLayout(bytes: Buffer, layout: string): Map<string, Buffer> | null {
   const fields = layout
     .split(',')
@@ -49,7 +52,7 @@ export function splitLayout(bytes: Buffer, layout: string): Map<string, Buffer> 
   return at === bytes.length ? parts : null;
 }
 
-/** What is wrong with a layout, or null when it can be used; `needed` are the fields that must be there. */
+/** Returns an error message, or null if the layout is valid. `needed` lists the required fields. */
 export function layoutProblem(layout: string, needed: readonly string[]): string | null {
   const fields = layout.split(',').map((field) => field.trim());
   const bad = fields.find((field) => !/^[a-z_]+(?::[1-9]\d{0,4})?$/u.test(field));

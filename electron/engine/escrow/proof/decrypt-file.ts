@@ -1,4 +1,4 @@
-/** Decrypts a whole backup file from one path to another. Runs only in the key child; memory stays flat for streams. */
+/** Decrypts a backup file to another path. Streamable formats use constant memory. Runs only in the key child. */
 import { createDecipheriv, getCipherInfo } from 'node:crypto';
 import { createReadStream, createWriteStream, openSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
@@ -15,18 +15,18 @@ import { openAeadSample } from './prove-aead.ts';
 import { createAgeDecrypter, foreignIdentity } from './prove-age.ts';
 import { deriveOpensslKey, SALT_HEADER_BYTES, type OpensslEncAnswer } from './prove-cbc.ts';
 
-/** Node's largest buffer for a one-shot cipher, kept well below. */
+/** One-shot ciphers need the whole input in memory, so stay well below Node's maximum buffer size. */
 const AEAD_BYTES = 1024 * 1024 * 1024;
-/** Sealed files in a text form are decoded in memory. */
+/** Text-encoded files are decoded in memory. */
 const TEXT_BYTES = 256 * 1024 * 1024;
 
-/** @returns why it could not be decrypted, or null when `to` holds the whole plain text (mode 0600) */
+/** Returns the reason for failure, or null once the complete plaintext is in `to` (mode 0600). */
 export async function decryptFile(
   answer: KnownAnswer,
   secret: Buffer,
   from: string,
   to: string,
-  /** `from` is cut off on purpose, to see what it holds: what came out of it stays. */
+  /** True if `from` was deliberately truncated to inspect its contents. The partial output is kept. */
   isBeginning = false,
 ): Promise<DecryptionFault | null> {
   try {
@@ -40,7 +40,7 @@ export async function decryptFile(
   }
 }
 
-/** Throws what the cipher throws for a wrong key or a damaged file; `unseal` turns that into words. */
+/** Throws the cipher's error for a wrong key or corrupt file. `decryptFile` converts it to a message. */
 async function unsealInto(
   answer: KnownAnswer,
   secret: Buffer,
@@ -71,7 +71,7 @@ async function unsealInto(
   }
 }
 
-/** The key is held only by the decipher once it has begun. */
+/** Once decryption has started, only the decipher holds the key. */
 async function unsealOpenssl(
   answer: OpensslEncAnswer,
   secret: Buffer,
@@ -95,7 +95,7 @@ async function unsealOpenssl(
   return null;
 }
 
-/** `openssl enc -a`: the same bytes in base64. */
+/** Handles the base64 output of `openssl enc -a`. */
 function unsealOpensslText(answer: OpensslEncAnswer, secret: Buffer, from: string, to: string): DecryptionFault | null {
   if (statSync(from).size > TEXT_BYTES)
     return { undecided: 'Blackstart cannot open a backup of this size (over 256 MiB) in a text form' };
@@ -132,7 +132,7 @@ async function unsealAge(
   return null;
 }
 
-/** Bytes as the web's streams have them; Node's own adapter knows no type for its chunks. */
+/** Builds the web stream manually, because Node's adapter does not type its chunks. */
 function webStreamOf(path: string): ReadableStream<Uint8Array> {
   const chunks = createReadStream(path)[Symbol.asyncIterator]();
   return new ReadableStream({
@@ -148,7 +148,7 @@ function firstBytes(path: string, length: number): Buffer {
   return withFile(openSync(path, 'r'), (file) => readAt(file, 0, length));
 }
 
-/** Faults of the disk or the memory must not read as a wrong key. */
+/** Disk and memory errors must not be reported as a wrong key. */
 function isLaptopFault(thrown: unknown): boolean {
   return (thrown instanceof Error && 'syscall' in thrown) || errorCode(thrown) === 'ERR_MEMORY_ALLOCATION_FAILED';
 }

@@ -1,4 +1,4 @@
-/** From the secret that people hold to the key that a cipher takes. */
+/** Derives the cipher key from the user's secret. */
 import { createHash, hkdfSync, pbkdf2Sync, scryptSync } from 'node:crypto';
 import type { z } from 'zod';
 import type { KeyDerivation } from '../../../contract/known-answer.ts';
@@ -7,9 +7,9 @@ import { decodeStrictly } from './decode.ts';
 type Derivation = z.output<typeof KeyDerivation>;
 
 /**
- * @param length bytes of the cipher's key
- * @param salt salt from the sample itself, where the layout has one; it wins over the derivation's own
- * @returns the key, or why this secret cannot be one (a reason without any part of the secret)
+ * @param length cipher key length in bytes
+ * @param salt the sample's salt, if its layout has one; overrides the salt in `derivation`
+ * @returns the key, or an error message that contains no part of the secret
  */
 export function deriveKey(secret: Buffer, derivation: Derivation, length: number, salt?: Buffer): Buffer | string {
   const material = decodeStrictly(secret, derivation.encoding);

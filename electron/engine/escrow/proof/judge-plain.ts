@@ -1,8 +1,8 @@
-/** Whether decrypted bytes are what was sealed, where the cipher itself does not tell. */
+/** Checks whether decrypted bytes are the original plaintext, for ciphers that do not authenticate. */
 import { createHash } from 'node:crypto';
 import type { ProofStrength, KeyProof } from '../../../contract/known-answer.ts';
 
-/** One sample's verdict; `opens: null` means that nothing can be said. */
+/** The result for one sample. `opens` is null if the test was inconclusive. */
 export interface SampleVerdict {
   opens: boolean | null;
   strength: ProofStrength;
@@ -26,13 +26,13 @@ const MAGIC: Readonly<Record<string, { at: number; bytes: Buffer }>> = {
   bzip2: { at: 0, bytes: Buffer.from('BZh') },
   xz: { at: 0, bytes: Buffer.from('fd377a585a00', 'hex') },
 };
-/** Evidence below this many bits is chance: 1 wrong key in 16 million. */
+/** Minimum evidence for a match. At 24 bits, 1 in 16 million wrong keys passes by chance. */
 const ENOUGH_BITS = 24;
 const TEXT_BYTES = 24;
 
 /**
- * @param head beginning of the plain text, padding removed when it holds the whole
- * @param paddingBits what a correct padding is worth: about 8 bits, 0 for stream modes
+ * @param head start of the plaintext, without padding if it is the complete plaintext
+ * @param paddingBits bits of evidence from valid padding: about 8, or 0 for stream modes
  */
 export function judgePlaintext(
   head: Buffer,
@@ -76,7 +76,7 @@ function magicBytes(magic: string): { at: number; bytes: Buffer } {
   return MAGIC[magic] ?? { at: 0, bytes: Buffer.from(magic.replace(/^hex:/u, ''), 'hex') };
 }
 
-/** Printable ASCII throughout its first 24 bytes or more: by chance 1 in 10 billion. */
+/** Requires at least 24 leading bytes of printable ASCII, which happens by chance 1 in 10 billion times. */
 function isText(head: Buffer): boolean {
   return (
     head.length >= TEXT_BYTES &&
@@ -88,7 +88,7 @@ function isText(head: Buffer): boolean {
 
 const STRENGTHS: readonly ProofStrength[] = ['none', 'structural', 'authenticated'];
 
-/** Every sample must open; none at all is no proof. The strength is that of the weakest. */
+/** Every sample must decrypt, and an empty list fails. The overall strength is that of the weakest sample. */
 export function toKeyProof(verdicts: readonly SampleVerdict[]): Omit<KeyProof, 'sample_sha256'> {
   const [samples, opened] = [verdicts.length, verdicts.filter(({ opens }) => opens === true).length];
   if (samples === 0)

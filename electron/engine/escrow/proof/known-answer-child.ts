@@ -1,4 +1,4 @@
-/** The key child: gets one piece of work with its key on standard input, answers with a verdict, zeroes, ends. */
+/** The key child process. It reads one request and its key from stdin, writes the result, zeroes the key and exits. */
 import { serveOneRequest, type DecodedFrame } from '../child/frame.ts';
 import { type KnownAnswerReply, KnownAnswerRequest } from './known-answer-protocol.ts';
 import { proveSamples } from './prove.ts';

@@ -1,4 +1,4 @@
-/** What the engine asks its short-lived key child, in a frame whose payloads are the secret's bytes, then the samples'. */
+/** Requests to the short-lived key child. The frame's payloads are the secret followed by the samples. */
 import { z } from 'zod';
 import { KnownAnswer, KeyProof } from '../../../contract/known-answer.ts';
 
@@ -8,14 +8,17 @@ const KeyTask = z.discriminatedUnion('do', [
     now: z.number(),
     samples: z.array(z.object({ head: z.int(), tail: z.int(), size: z.int() })),
   }),
-  /** Decrypts a whole file; nothing is left at `to` unless its authentication or padding holds, or `from` is only a file's beginning. */
+  /**
+   * Decrypts a file. The output at `to` is kept only if authentication or padding is valid, or if `from` is just the
+   * start of a file.
+   */
   z.object({ do: z.literal('unseal'), from: z.string(), to: z.string(), isBeginning: z.boolean().optional() }),
 ]);
 
 export const KnownAnswerRequest = z.object({ answer: KnownAnswer, secret: z.int(), work: KeyTask });
 export type KnownAnswerRequest = z.infer<typeof KnownAnswerRequest>;
 
-/** A text blames the key or the backup; `undecided` blames neither. */
+/** A string means that the key or the backup is at fault. `undecided` means that the result is inconclusive. */
 const DecryptionFault = z.union([z.string(), z.object({ undecided: z.string() })]);
 export type DecryptionFault = z.infer<typeof DecryptionFault>;
 

@@ -1,4 +1,4 @@
-/** The question of a recovery: is the key that we hold the key that sealed this? Answered without showing the key. */
+/** Verifies that a key is the one that encrypted a sample, without exposing the key. */
 import { fileURLToPath } from 'node:url';
 import type { KeyProof, KnownAnswer } from '../../../contract/known-answer.ts';
 import { EngineError } from '../../../contract/errors.ts';
@@ -11,14 +11,17 @@ export type { EncryptedSample } from './sample.ts';
 
 export interface ProofRequest {
   answer: KnownAnswer;
-  /** The candidate's bytes; not kept. */
+  /** The candidate key. It is not retained. */
   secret: Uint8Array;
   samples: readonly EncryptedSample[];
-  /** Milliseconds since 1970, for tokens with a time to live. */
+  /** Unix time in milliseconds, for tokens with a TTL. */
   now: number;
 }
 
-/** EngineError `internal` when the child gives no verdict; the signal's reason when aborted. Kind `command`: see prove-command.ts. */
+/**
+ * The `command` kind is handled in prove-command.ts.
+ * @throws EngineError `internal` if the child returns no result; the signal's reason if aborted
+ */
 export async function proveKnownAnswer(request: ProofRequest, options: KeyChildOptions = {}): Promise<KeyProof> {
   const { answer, secret, samples } = request;
   const shapes = samples.map((sample) => ({ head: sample.head.length, tail: sample.tail.length, size: sample.size }));
@@ -33,8 +36,8 @@ export async function proveKnownAnswer(request: ProofRequest, options: KeyChildO
 }
 
 /**
- * Decrypts a sealed backup file to `to` (created with mode 0600; absent when it fails).
- * @returns why it did not open, or null
+ * Decrypts a backup file to `to`, which is created with mode 0600 and removed on failure.
+ * @returns the reason for failure, or null on success
  */
 export async function decryptBackupFile(
   request: { answer: KnownAnswer; secret: Uint8Array; from: string; to: string; isBeginning?: boolean },
@@ -53,10 +56,10 @@ export async function decryptBackupFile(
   return reply.fault;
 }
 
-/** Source in a checkout, a bundle in the package. */
+/** Resolves to the source file in a checkout and to a bundle in the packaged app. */
 const CHILD = fileURLToPath(new URL('./known-answer-child.ts', import.meta.url));
 
-/** @param payloads the secret first, then samples; zeroing the caller's copy is the caller's business */
+/** @param payloads the secret followed by the samples; the caller must zero its own copies */
 async function callKnownAnswerChild(
   request: KnownAnswerRequest,
   payloads: readonly Uint8Array[],

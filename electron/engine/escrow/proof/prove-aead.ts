@@ -1,4 +1,4 @@
-/** AES-GCM and ChaCha20-Poly1305: the tag decides. */
+/** Tests a key against AES-GCM and ChaCha20-Poly1305 samples using the authentication tag. */
 import { createDecipheriv } from 'node:crypto';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { decodeStrictly, layoutProblem, splitLayout } from './decode.ts';
@@ -9,10 +9,10 @@ import type { EncryptedSample } from './sample.ts';
 type Aead = Extract<KnownAnswer, { kind: 'aead' }>;
 
 const KEY_BYTES = { 'aes-128-gcm': 16, 'aes-192-gcm': 24, 'aes-256-gcm': 32, 'chacha20-poly1305': 32 } as const;
-/** NIST SP 800-38D wants at least 96 bits where it matters. */
+/** NIST SP 800-38D requires at least 96 bits for general use. */
 const STRONG_TAG_BYTES = 12;
 
-/** Opens only when the tag matches; a recorded digest of the plain text must then match too. */
+/** Succeeds only if the tag matches. If a plaintext digest is recorded, it must match too. */
 export function proveAead(answer: Aead, secret: Buffer, sample: EncryptedSample): SampleVerdict {
   const problem = layoutProblem(answer.layout, ['nonce', 'ct', 'tag']) ?? weakTag(answer.layout);
   if (problem !== null) return sampleUndecided(problem);
@@ -23,7 +23,7 @@ export function proveAead(answer: Aead, secret: Buffer, sample: EncryptedSample)
   return judgePlaintext(plain, { plain_sha256: answer.plain_sha256 }, true, 0);
 }
 
-/** The plain text of one sealed value, or why the secret does not open it. */
+/** Returns the plaintext of one encrypted value, or an error message. */
 export function openAeadSample(answer: Aead, secret: Buffer, stored: Buffer): Buffer | string {
   const parts = aeadParts(answer, stored);
   if (typeof parts === 'string') return parts;
@@ -46,7 +46,7 @@ interface AeadParts {
   salt: Buffer | undefined;
 }
 
-/** The sample's fields, or why it has none. */
+/** Splits the sample into its fields, or returns an error message. */
 function aeadParts(answer: Aead, stored: Buffer): AeadParts | string {
   let value = stored;
   if (answer.prefix !== undefined) {
@@ -66,7 +66,7 @@ function aeadParts(answer: Aead, stored: Buffer): AeadParts | string {
   return { nonce, ct, tag, salt: parts?.get('salt') };
 }
 
-/** Null when the tag does not match. */
+/** Returns null if the tag does not match. */
 function openAead(answer: Aead, key: Buffer, parts: AeadParts): Buffer | null {
   try {
     const decipher =
@@ -78,6 +78,6 @@ function openAead(answer: Aead, key: Buffer, parts: AeadParts): Buffer | null {
       decipher.setAAD(Buffer.from(answer.aad, 'utf8'), { plaintextLength: parts.ct.length });
     return Buffer.concat([decipher.update(parts.ct), decipher.final()]);
   } catch {
-    return null; // node:crypto has no other way to say that the tag does not match
+    return null; // node:crypto only reports a tag mismatch by throwing.
   }
 }

@@ -1,4 +1,4 @@
-/** age files: the header's MAC decides; a small file is read to its end as well, so that a cut is seen. */
+/** Tests a key against age files using the header MAC. Small files are also read in full to detect truncation. */
 import { armor, Decrypter } from 'age-encryption';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -9,13 +9,16 @@ import type { EncryptedSample } from './sample.ts';
 
 export type AgeAnswer = Extract<KnownAnswer, { kind: 'age' }>;
 
-/** Headers are far smaller; what has none in here is no age file. */
+/** Real headers are much smaller, so input with no header in this range is not an age file. */
 const HEADER_BYTES = 64 * 1024;
 const ARMOR = '-----BEGIN AGE ENCRYPTED FILE-----';
 const ARMOR_END = '-----END AGE ENCRYPTED FILE-----';
-const SMALLEST_BODY = 16 + 16; // nonce and the tag of an empty last chunk
+const SMALLEST_BODY = 16 + 16; // The nonce plus the tag of an empty final chunk.
 
-/** The header is authenticated by the file key, so that alone proves the identity; a small file is read through as well. */
+/**
+ * The file key authenticates the header, so the header alone verifies the identity. Small files are also decrypted in
+ * full.
+ */
 export async function proveAge(given: AgeAnswer, secret: Buffer, sample: EncryptedSample): Promise<SampleVerdict> {
   const file = unarmored(given, sample);
   const hasPassphrase = typeof file !== 'string' && file.subarray(0, 64).includes('\n-> scrypt ');
@@ -40,14 +43,14 @@ export async function proveAge(given: AgeAnswer, secret: Buffer, sample: Encrypt
   return judgePlaintext(Buffer.from(await decrypter.decrypt(file)), { plain_sha256: answer.plain_sha256 }, true, 0);
 }
 
-/** Identities that are sound and that no library opens with. */
+/** Describes identities that are valid but not supported by the age library. */
 export function foreignIdentity(text: string): string | null {
   const plugin = /^AGE-PLUGIN-([A-Z0-9+._-]+?)-1/mu.exec(text)?.[1];
   if (plugin !== undefined) return `the age plugin ${plugin.toLowerCase()} has the key`;
   return isOpensshKey(text) ? 'the secret is an SSH key' : null;
 }
 
-/** A decrypter for an identity file or a passphrase, or why the secret is none. */
+/** Returns a decrypter for an identity file or passphrase, or an error message if the secret is neither. */
 export function createAgeDecrypter(answer: AgeAnswer, secret: Buffer): Decrypter | string {
   const decrypter = new Decrypter();
   const text = secret.toString('utf8');
@@ -68,7 +71,7 @@ export function createAgeDecrypter(answer: AgeAnswer, secret: Buffer): Decrypter
   return decrypter;
 }
 
-/** Null when it opens. The library's own messages do not tell a wrong identity from a changed header. */
+/** Returns null on success. The library's errors do not distinguish a wrong identity from a modified header. */
 async function openingFault(
   decrypter: Decrypter,
   file: Buffer,
@@ -89,7 +92,7 @@ async function openingFault(
   }
 }
 
-/** Offset behind the header's last line `--- MAC`; null when there is none in the first 64 KiB. */
+/** Returns the offset just past the header's final `--- MAC` line, or null if that line is not in the first 64 KiB. */
 function headerLength(file: Buffer): number | null {
   const start = file.subarray(0, HEADER_BYTES);
   if (!start.toString('latin1', 0, 22).startsWith('age-encryption.org/v1\n')) return null;
@@ -98,7 +101,7 @@ function headerLength(file: Buffer): number | null {
   return end < 0 ? null : end + 1;
 }
 
-/** The binary file, or why there is none. */
+/** Returns the file in binary form, or an error message. */
 function unarmored(answer: AgeAnswer, sample: EncryptedSample): Buffer | string {
   const bytes = decodeStrictly(sample.head, answer.encoding ?? 'raw');
   if (bytes === null) return `the sample is not ${answer.encoding ?? 'raw'}`;
@@ -116,7 +119,7 @@ function unarmored(answer: AgeAnswer, sample: EncryptedSample): Buffer | string 
   );
 }
 
-/** The whole lines at the beginning of a large armored file; its end has to be there. */
+/** Decodes the complete lines at the start of a large armored file. The END line must be present. */
 function startOfArmor(head: Buffer, tail: Buffer): Buffer | string {
   const lines = head.toString('latin1').trimStart().split(/\r?\n/u).slice(1, -1);
   if (!tail.toString('latin1').trimEnd().endsWith(ARMOR_END))

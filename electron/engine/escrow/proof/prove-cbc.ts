@@ -1,4 +1,7 @@
-/** Ciphers without authentication: `openssl enc` files and bare AES-CBC. Padding and the plain text's form decide. */
+/**
+ * Tests a key against unauthenticated ciphers (`openssl enc` and plain AES-CBC) using the padding and the plaintext
+ * format.
+ */
 import { createDecipheriv, createHash, createHmac, getCipherInfo, pbkdf2Sync, timingSafeEqual } from 'node:crypto';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import { decodeStrictly, layoutProblem, splitLayout } from './decode.ts';
@@ -11,10 +14,10 @@ type AesCbc = Extract<KnownAnswer, { kind: 'aes-cbc' }>;
 type CbcHmac = Extract<KnownAnswer, { kind: 'cbc-hmac' }>;
 
 const SALTED = Buffer.from('Salted__');
-export const SALT_HEADER_BYTES = 16; // "Salted__" and 8 bytes of salt
+export const SALT_HEADER_BYTES = 16; // "Salted__" plus 8 bytes of salt.
 const PADDING_BITS = 8;
 const BLOCK = 16;
-/** Shorter codes prove too little: NIST SP 800-107 wants 64 bits at the least. */
+/** Shorter MACs are too weak. NIST SP 800-107 requires at least 64 bits. */
 const SHORTEST_MAC = 12;
 
 interface Block {
@@ -23,7 +26,10 @@ interface Block {
   iv: Buffer;
 }
 
-/** Padding and the plain text's form, since this format authenticates nothing. Large files by their two ends. */
+/**
+ * The format is unauthenticated, so this relies on the padding and the plaintext format. For large files, only the head
+ * and tail are checked.
+ */
 export function proveOpensslEnc(answer: OpensslEncAnswer, secret: Buffer, sample: EncryptedSample): SampleVerdict {
   const info = getCipherInfo(answer.cipher);
   if (info === undefined || (info.mode !== 'cbc' && info.mode !== 'ctr'))
@@ -46,7 +52,9 @@ export function proveOpensslEnc(answer: OpensslEncAnswer, secret: Buffer, sample
   return opening;
 }
 
-/** Key and initialisation vector from a password, as `openssl enc -pbkdf2` or the older EVP_BytesToKey (one round) make them. */
+/**
+ * Derives the key and IV from a password like `openssl enc -pbkdf2`, or like the legacy single-round EVP_BytesToKey.
+ */
 export function deriveOpensslKey(answer: OpensslEncAnswer, secret: Buffer, salt: Buffer): { key: Buffer; iv: Buffer } {
   const info = getCipherInfo(answer.cipher);
   const [keyBytes, ivBytes] = [info?.keyLength ?? 32, info?.ivLength ?? 16];
@@ -57,7 +65,7 @@ export function deriveOpensslKey(answer: OpensslEncAnswer, secret: Buffer, salt:
   return { key: bytes.subarray(0, keyBytes), iv: bytes.subarray(keyBytes, keyBytes + ivBytes) };
 }
 
-/** OpenSSL's EVP_BytesToKey(3): digests chained until there are enough bytes. */
+/** Implements OpenSSL's EVP_BytesToKey(3), which chains digests until it has enough bytes. */
 function bytesToKey(secret: Buffer, salt: Buffer, digest: string, length: number, rounds: number): Buffer {
   let bytes = Buffer.alloc(0);
   let last = Buffer.alloc(0);
@@ -69,7 +77,7 @@ function bytesToKey(secret: Buffer, salt: Buffer, digest: string, length: number
   return bytes;
 }
 
-/** A layout without `iv` takes the key's beginning for it. */
+/** If the layout has no `iv`, the first bytes of the key are used as the IV. */
 export function proveAesCbc(answer: AesCbc, secret: Buffer, sample: EncryptedSample): SampleVerdict {
   const layout = answer.layout ?? 'iv:16,ct';
   const problem = layoutProblem(layout, ['ct']);
@@ -80,7 +88,7 @@ export function proveAesCbc(answer: AesCbc, secret: Buffer, sample: EncryptedSam
   if (text === undefined) return sampleRefused('the sample is not in the stated encoding and layout');
   const key = deriveKey(secret, answer.key, answer.key.length ?? 32, parts?.get('salt'));
   if (typeof key === 'string') return sampleRefused(key);
-  const iv = parts?.get('iv') ?? key.subarray(0, BLOCK); // sqlalchemy-utils' AesEngine takes the key's beginning
+  const iv = parts?.get('iv') ?? key.subarray(0, BLOCK); // AesEngine in sqlalchemy-utils uses the start of the key as the IV.
   const opening = judgeCbc(
     { cipher: `aes-${key.length * 8}-cbc`, key, iv },
     text,
@@ -93,8 +101,8 @@ export function proveAesCbc(answer: AesCbc, secret: Buffer, sample: EncryptedSam
 }
 
 /**
- * Encrypt, then authenticate: the code lies over every part of the layout before it. A derived key of 48 bytes or more is two
- * keys, the code's first (as in JOSE and Fernet); a shorter one serves both.
+ * Encrypt-then-MAC: the MAC covers every layout field before it. A derived key of 48 bytes or more is split into a MAC
+ * key followed by a cipher key, as in JOSE and Fernet. A shorter key is used for both.
  */
 export function proveCbcHmac(answer: CbcHmac, secret: Buffer, sample: EncryptedSample): SampleVerdict {
   const layout = answer.layout ?? 'iv:16,ct,mac:32';
@@ -140,7 +148,7 @@ function openCbcHmac(
   return judgeAuthenticated({ cipher, key: cipherKey, iv }, text, answer.plain_sha256);
 }
 
-/** The code has decided already; padding and digest must not contradict it. */
+/** Called after the MAC has matched. The padding and digest must be valid too. */
 function judgeAuthenticated(block: Block, text: Buffer, digest: string | undefined): SampleVerdict {
   const padded = decipherTail(block, text.subarray(-2 * BLOCK));
   if (padded === null) return sampleRefused('the authentication code matches, but another key encrypted the sample');
@@ -150,7 +158,10 @@ function judgeAuthenticated(block: Block, text: Buffer, digest: string | undefin
   return judgePlaintext(plain.subarray(0, plain.length - padded), { plain_sha256: digest }, true, 0);
 }
 
-/** @param text cipher text, whole or its beginning; @param tail the last blocks when it is only the beginning */
+/**
+ * @param text the complete ciphertext, or its start
+ * @param tail the last blocks, if `text` is only the start
+ */
 function judgeCbc(
   block: Block,
   text: Buffer,
@@ -169,14 +180,17 @@ function judgeCbc(
   return judgePlaintext(plain, wanted, whole, PADDING_BITS);
 }
 
-/** Without looking at the padding, so that a beginning can be opened as well. */
+/** Ignores padding so that a partial ciphertext can be decrypted. */
 function decipherHead(block: Block, text: Buffer): Buffer {
   const decipher = createDecipheriv(block.cipher, block.key, block.iv);
   decipher.setAutoPadding(false);
   return Buffer.concat([decipher.update(text), decipher.final()]);
 }
 
-/** Bytes of PKCS#7 padding in the last block, or null when it is none. A single block is opened with the vector itself. */
+/**
+ * Returns the length of the PKCS#7 padding in the last block, or null if it is invalid. A single block is decrypted
+ * with the original IV.
+ */
 function decipherTail(block: Block, last: Buffer): number | null {
   const chained = last.length > BLOCK ? { ...block, iv: last.subarray(0, BLOCK) } : block;
   const plain = decipherHead(chained, last.subarray(-BLOCK));

@@ -1,6 +1,7 @@
 /**
- * Known answers that another program judges (restic, borg, kopia, pgBackRest), where the key is: in the escrow child. The secret
- * goes to standard input or into a 0600 file in memory. A command that accepts a random secret as well proves nothing.
+ * Tests a key by running an external command (restic, borg, kopia, pgBackRest) from the escrow child, which holds the
+ * key. The secret is passed on stdin or in an in-memory file with mode 0600. If the command also accepts a random
+ * secret, the result is inconclusive.
  */
 import { randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
@@ -20,7 +21,10 @@ export type CommandAnswer = Extract<KnownAnswer, { kind: 'command' }>;
 export const SECRET_FILE = /\{\{\s*secret_file(?::[a-z][a-z0-9_]{0,63})?\s*\}\}/gu;
 export const COMMAND_MS = 10 * 60_000;
 
-/** @param run starts the command with a secret; null when it accepts it, else what that says of the secret */
+/**
+ * @param run runs the command with a secret; resolves to null if the secret is accepted, otherwise to the failure
+ * result
+ */
 export async function judgeCommand(
   answer: CommandAnswer,
   secret: Uint8Array,
@@ -36,13 +40,16 @@ export async function judgeCommand(
     : sampleOpened('structural', 'the command accepts it, and refuses a random one');
 }
 
-/** Programs written in Python, such as Ansible, refuse any other. */
+/** Python tools such as Ansible refuse to run without a UTF-8 locale. */
 export const UTF8_LOCALE = { LC_ALL: process.platform === 'darwin' ? 'en_US.UTF-8' : 'C.UTF-8' };
 
 const SAYS_WRONG_KEY =
   /\b(?:wrong|incorrect|invalid|bad)\b.*(?:pass|key|secret|credential|decrypt)|(?:pass|key|secret).*\b(?:wrong|incorrect|invalid|does not match)\b|decryption failed|(?:failed|unable) to decrypt|authentication failed|\bno (?:secret )?key\b(?! file)|no identity matched/iu;
 
-/** A command that ends with an error has refused the key only if it says so, or says nothing. @param stderr without the secret */
+/**
+ * A failed command counts as rejecting the key only if its error output indicates a wrong key or is empty.
+ * @param stderr the error output with the secret redacted
+ */
 export function judgeFailedCommand(status: number | null, stderr: string): SampleVerdict {
   if (status === null) return sampleUndecided('the command did not start, was stopped, or ran out of time');
   const lines = nonEmptyLines(stderr).map((line) => line.replace(/\.$/u, '').slice(0, 300));
@@ -54,7 +61,7 @@ export function judgeFailedCommand(status: number | null, stderr: string): Sampl
     : sampleUndecided(`the command failed with exit status ${status}: ${error}`);
 }
 
-/** Lines that are no plain text go too: they may hold pieces of a binary key. */
+/** Also drops lines that are not plain text, because they may contain fragments of a binary key. */
 function withoutSecret(text: string, secret: Uint8Array): string {
   const bytes = Buffer.from(secret);
   const forms = [bytes.toString('hex'), bytes.toString('base64'), ...nonEmptyLines(bytes.toString('utf8'))];

@@ -1,4 +1,7 @@
-/** Fernet (github.com/fernet/spec): version ‖ time ‖ iv ‖ AES-128-CBC ‖ HMAC-SHA256, base64url. Keys as Airflow takes them: a list. */
+/**
+ * Fernet tokens (github.com/fernet/spec) are version ‖ time ‖ iv ‖ AES-128-CBC ‖ HMAC-SHA256 in base64url. The secret
+ * may be a list of keys, as in Airflow.
+ */
 import { createDecipheriv, createHmac, timingSafeEqual } from 'node:crypto';
 import { addPeriod } from '../../../contract/scalars.ts';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
@@ -9,10 +12,10 @@ import type { EncryptedSample } from './sample.ts';
 type Fernet = Extract<KnownAnswer, { kind: 'fernet' }>;
 
 const VERSION = 0x80;
-const OVERHEAD = 1 + 8 + 16 + 32; // version, time, iv, mac
-const SKEW_S = 60; // the specification's allowance for a token from the future
+const OVERHEAD = 1 + 8 + 16 + 32; // Version, timestamp, IV and MAC.
+const SKEW_S = 60; // The maximum clock skew that the specification allows.
 
-/** @param now milliseconds since 1970; judged only when the answer has a `ttl` */
+/** @param now Unix time in milliseconds; only used if the canary has a `ttl` */
 export function proveFernet(answer: Fernet, secret: Buffer, sample: EncryptedSample, now: number): SampleVerdict {
   const token = canonicalBase64url(sample.head.toString('latin1').trim());
   if (token === null) return sampleRefused('the sample is not a Fernet token: it is not base64url');
@@ -41,7 +44,7 @@ function open(token: Buffer, key: Buffer): Buffer | null {
   const mac = createHmac('sha256', key.subarray(0, 16)).update(signed).digest();
   if (!timingSafeEqual(mac, token.subarray(-32))) return null;
   const decipher = createDecipheriv('aes-128-cbc', key.subarray(16), token.subarray(9, 25));
-  // null when the padding is wrong although the code matches: no writer of Fernet makes that
+  // Returns null for invalid padding under a valid MAC, which no Fernet implementation produces.
   return attempt(() => Buffer.concat([decipher.update(signed.subarray(25)), decipher.final()]));
 }
 
@@ -51,7 +54,7 @@ function lateness(token: Buffer, ttl: string, now: number): string | null {
   return addPeriod(new Date(made), ttl).getTime() < now ? 'the token has expired' : null;
 }
 
-/** Strict: whole groups of four with padding, as the specification demands. */
+/** Accepts only padded base64url, as the specification requires. */
 function canonicalBase64url(text: string): Buffer | null {
   if (!/^(?:[A-Za-z0-9_-]{4})*(?:[A-Za-z0-9_-]{2}==|[A-Za-z0-9_-]{3}=)?$/u.test(text)) return null;
   return Buffer.from(text, 'base64url');

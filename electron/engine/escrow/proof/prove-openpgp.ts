@@ -1,6 +1,6 @@
 /**
- * OpenPGP messages, judged by gpg in a home folder of its own. Session keys alone would accept wrong passphrases, so the
- * integrity code at the end of the message has to hold. Runs only in the escrow child.
+ * Tests a key against OpenPGP messages by running gpg in a temporary home directory. A wrong passphrase can still yield
+ * a session key, so the integrity check at the end of the message must pass. Runs only in the escrow child.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,13 +33,13 @@ export function proveOpenpgp(secret: Buffer, sample: EncryptedSample, context: P
   }
 }
 
-/** Without `to` the plain text is thrown away; Windows needs a file in `folder` for that. */
+/** If `to` is omitted, the plaintext is discarded. On Windows that requires a temporary file in `folder`. */
 export function gpgDecryptArguments(message: string, folder: string, to?: string): string[] {
   const output = to ?? (process.platform === 'win32' ? join(folder, 'plain') : '/dev/null');
   return ['--pinentry-mode', 'loopback', '--status-fd', '1', '--yes', '--output', output, '--decrypt', message];
 }
 
-/** Status lines are gpg's interface for programs: doc/DETAILS in its source. */
+/** Parses gpg's machine-readable status lines (see doc/DETAILS in the GnuPG source). */
 export function judgeGpgStatus(ok: boolean, lines: string): SampleVerdict {
   const said = (word: string): boolean => new RegExp(`^\\[GNUPG:\\] ${word}\\b`, 'mu').test(lines);
   if (said('NODATA') || said('UNEXPECTED'))

@@ -1,4 +1,4 @@
-/** Tries a key on samples, by kind. Runs only in the key child. */
+/** Tests a key against samples, dispatching on the canary kind. Runs only in the key child. */
 import { type JsonWebKey, type KeyObject, createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
 import { z } from 'zod';
 import type { KeyProof, KnownAnswer } from '../../../contract/known-answer.ts';
@@ -12,10 +12,10 @@ import { proveOpenpgp } from './prove-openpgp.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 import { isOpensshKey, readOpensshKey, readOpensshPublicKey } from '../key/openssh-key.ts';
 
-/** Whether a private key belongs to a certificate or public key: both give the same public key. */
+/** A private key matches a certificate or public key if both yield the same public key. */
 const Jwk = z.looseObject({ kty: z.string() });
 
-/** @param sample a certificate or a public key (PEM, DER, or one line of OpenSSH), or a JWK */
+/** @param sample a certificate, a public key (PEM, DER or an OpenSSH line) or a JWK */
 function provePublicKey(secret: Buffer, sample: EncryptedSample): SampleVerdict {
   const openssh = isOpensshKey(secret.toString('latin1')) ? readOpensshKey(secret.toString('latin1')) : null;
   if (typeof openssh === 'string') return sampleUndecided(openssh);
@@ -57,7 +57,7 @@ export async function proveSamples(
   return toKeyProof(verdicts);
 }
 
-/** Empty samples and secrets are refused before any cipher sees them. */
+/** Rejects empty samples and secrets before they reach a cipher. */
 async function proveOne(
   answer: KnownAnswer,
   secret: Buffer,
@@ -77,7 +77,7 @@ async function proveOne(
     case 'aes-cbc':
       return proveAesCbc(answer, secret, sample);
     case 'age':
-      return (await import('./prove-age.ts')).proveAge(answer, secret, sample); // a large library, for one kind
+      return (await import('./prove-age.ts')).proveAge(answer, secret, sample); // Load lazily, because only this kind needs the large age library.
     case 'public-key-match':
       return provePublicKey(secret, sample);
     case 'cbc-hmac':

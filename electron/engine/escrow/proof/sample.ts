@@ -1,4 +1,6 @@
-/** A sample is a sealed value as stored: the whole of a small one, head and tail of a large file. */
+/**
+ * A sample is an encrypted value as stored. Small values are read in full, and large files only at the head and tail.
+ */
 import { createHash } from 'node:crypto';
 import { fstatSync, openSync } from 'node:fs';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
@@ -6,15 +8,15 @@ import { EngineError } from '../../../contract/errors.ts';
 import { readAt, withFile } from '../../base/files/file-access.ts';
 
 export interface EncryptedSample {
-  /** The whole value, or the first `HEAD_BYTES` of a large file. */
+  /** The complete value, or the first `HEAD_BYTES` of a large file. */
   head: Buffer;
-  /** The last 64 bytes of a value that `head` does not hold whole, else empty. */
+  /** The last 64 bytes if `head` is incomplete, otherwise empty. */
   tail: Buffer;
-  /** Bytes of the whole value. */
+  /** Total size in bytes. */
   size: number;
 }
 
-/** Kinds that can judge a large file by its beginning (and end). */
+/** How much is read for kinds that can check a large file from its head and tail. */
 const HEAD_BYTES = 1024 * 1024;
 export const WHOLE_BYTES = 64 * 1024 * 1024;
 const TAIL_BYTES = 64;
@@ -24,7 +26,7 @@ export function toSample(value: Uint8Array): EncryptedSample {
   return { head: Buffer.from(value), tail: Buffer.alloc(0), size: value.length };
 }
 
-/** EngineError `not-found` without the file, `refused` when it is too large to be a sample of this kind. */
+/** @throws EngineError `not-found` if the file is missing, or `refused` if it is too large for this kind of sample */
 export function readSample(path: string, answer: KnownAnswer): EncryptedSample {
   return withFile(open(path), (file) => {
     const size = fstatSync(file).size;
@@ -40,7 +42,10 @@ export function readSample(path: string, answer: KnownAnswer): EncryptedSample {
   });
 }
 
-/** Base64 and hex cannot be opened from their ends and are read whole; so is age's armor as long as it is no larger than other texts. */
+/**
+ * Base64 and hex cannot be checked from the head and tail alone, so they are read in full. The same applies to armored
+ * age files up to `WHOLE_BYTES`.
+ */
 function judgedByEnds(answer: KnownAnswer, beginning: Buffer, size: number): boolean {
   if (answer.kind === 'age')
     return (
@@ -64,10 +69,10 @@ function open(path: string): number {
   }
 }
 
-/** What the child has for kinds that another program judges. */
+/** Context for canary kinds that run an external program. */
 export interface ProofContext {
-  /** Unlocks an OpenPGP key; null when there is none. */
+  /** Passphrase for an OpenPGP key, or null if there is none. */
   passphrase: Buffer | null;
-  /** A search path: the child has no environment. */
+  /** PATH used to find programs, because the child has no environment. */
   programs: string;
 }

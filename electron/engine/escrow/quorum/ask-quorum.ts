@@ -1,4 +1,4 @@
-/** The calls of the escrow core. Each starts one child, which ends with its answer. */
+/** The API of the escrow core. Each call spawns one child process, which exits after responding. */
 import { createHash } from 'node:crypto';
 import { fstatSync, openSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -28,15 +28,16 @@ import { GFSPLIT_SHARE, isGfsplitShare } from '../share/binary-share.ts';
 export { commitmentToWords } from './commitment-to-words.ts';
 export { loadTrial } from './read-trial.ts';
 
-/** Source in a checkout, a bundle in the package. */
+/** Resolves to the source file in a checkout and to a bundle in the packaged app. */
 const CHILD = fileURLToPath(new URL('./escrow-child.ts', import.meta.url));
-/** scrypt of several quorums, gpg, or a expensive exponent of SLIP-39. */
+/** Allows for scrypt over several quorums, gpg, or a high SLIP-39 iteration exponent. */
 const TIMEOUT_MS = 10 * 60_000;
 
 /**
- * Fixes public commitments of every share and of the key that they make; all shares have to agree.
- * @param set.method `sha256` only when the secret is a generated key of 128 bits or more; null: the child decides, carefully
- * @throws EngineError `refused` that names the share which has a fault, or says that they do not agree
+ * Computes public commitments for every share and for the reconstructed key. All shares must be consistent.
+ * @param set.method use `sha256` only for a generated key of at least 128 bits; null lets the child choose
+ * conservatively
+ * @throws EngineError `refused` if a share is invalid (the message names it) or the shares are inconsistent
  */
 export async function enrollShares(
   set: ShareSet & { method: CommitmentMethod | null },
@@ -52,7 +53,7 @@ export async function enrollShares(
   return reply.header.enrolled;
 }
 
-/** @throws EngineError `refused` when the bytes are no key of that format, or the passphrase does not unlock them */
+/** @throws EngineError `refused` if the bytes are not a key in that format, or the passphrase is wrong */
 export async function enrollKey(key: WholeKey, options: KeyChildOptions = {}): Promise<EnrolledKey> {
   const reply = await ask({ do: 'enroll', source: sourceOf(key), method: null }, payloadsOf(key), options);
   if (reply.header.do === 'refused') throw refusal(key, reply.header);
@@ -60,7 +61,7 @@ export async function enrollKey(key: WholeKey, options: KeyChildOptions = {}): P
   return reply.header.enrolled;
 }
 
-/** L1 for any number of shares, each by itself; no key comes into being. Verdicts in the order of `set.shares`. */
+/** Verifies each share individually (L1) without reconstructing the key. Results are in the order of `set.shares`. */
 export async function verifyShares(
   set: ShareSet,
   commitments: readonly ShareCommitment[],
@@ -75,7 +76,9 @@ export async function verifyShares(
   return reply.header.shares;
 }
 
-/** L1 to L4 for shares, L3 and L4 for a whole key, as far as the question gives what it takes. */
+/**
+ * Verifies shares (L1 to L4) or an unsplit key (L3 and L4), up to the highest level that the request has inputs for.
+ */
 export async function proveKey(
   source: ShareSet | WholeKey,
   question: KeyQuestion,
@@ -85,8 +88,9 @@ export async function proveKey(
 }
 
 /**
- * The key itself, for a run: give the bytes to `SecretStore.put` or `storeSecret`, which zero them.
- * @returns `key` null when it is refuted, not rebuilt, or unproven and not accepted as such
+ * Returns the key for use in a run. Pass the bytes to `SecretStore.put` or `storeSecret`, which zero them.
+ * @returns `key` is null if it failed verification, could not be reconstructed, or is unverified and `acceptUnproven`
+ * is not set
  */
 export async function obtainKey(
   source: ShareSet | WholeKey,
@@ -104,9 +108,9 @@ export async function obtainKey(
 }
 
 /**
- * The emergency: the child writes the key to a new file (mode 0600, synced with its folder).
- * @returns `written` null when nothing was written, for the same reasons as in `obtainKey`
- * @throws EngineError `refused` when `path` exists or cannot be written, `disk` when there is no room
+ * Emergency export. The child writes the key to a new file with mode 0600 and fsyncs the file and its directory.
+ * @returns `written` is null if nothing was written, for the same reasons as in `obtainKey`
+ * @throws EngineError `refused` if `path` exists or is not writable, or `disk` if the disk is full
  */
 export async function combineToFile(
   source: ShareSet | WholeKey,
@@ -138,7 +142,10 @@ function writeRefusal(path: string, fault: string): EngineError {
   });
 }
 
-/** Says what is known of a key that nobody can unwrap here. @param blob the wrapped key as stored */
+/**
+ * Returns the metadata of a KMS-wrapped key, which cannot be unwrapped offline.
+ * @param blob the wrapped key as stored
+ */
 export function describeKmsKey(
   blob: Uint8Array,
   facts: { arn: string; keyVersion: string; lastUnwrappedAt: string | null },
@@ -161,7 +168,7 @@ export function describeKmsKey(
   return record.data;
 }
 
-/** Bytes of the largest file that is read as a share; the child then refuses what is too large for its scheme. */
+/** Maximum size in bytes of a share file. The child enforces the exact limit for each scheme. */
 const LARGEST_SHARE: Readonly<Record<ShareScheme, number>> = {
   vault: 64 * 1024,
   ssss: MOST_SHEET_BYTES,
@@ -171,8 +178,9 @@ const LARGEST_SHARE: Readonly<Record<ShareScheme, number>> = {
 };
 
 /**
- * The bytes of one share file; of a picture of a sheet, the text of its QR codes.
- * @throws EngineError `not-found`; `refused` when it is no file, or larger than any share of the scheme, before it is read
+ * Reads a share file. For an image of a share sheet, returns the text of its QR codes.
+ * @throws EngineError `not-found`; or `refused`, before reading, if the path is not a file or is too large for the
+ * scheme
  */
 export function readShareFile(path: string, scheme: ShareScheme): Uint8Array {
   const codes = scheme === 'ssss' ? readPicture(path) : null;
@@ -262,10 +270,10 @@ function sourceOf(source: ShareSet | WholeKey): KeySource {
   };
 }
 
-/** @throws EngineError `usage` for a threshold that no scheme has */
+/** @throws EngineError `usage` if the threshold is out of range */
 function sharesSource(set: ShareSet): Extract<KeySource, { kind: 'shares' }> {
   const { threshold } = set;
-  const fewest = set.scheme === 'slip39' || set.scheme === 'vault' ? 1 : 2; // groups of one, and a key that was never split
+  const fewest = set.scheme === 'slip39' || set.scheme === 'vault' ? 1 : 2; // SLIP-39 allows groups of one, and Vault allows an unsplit key.
   if (threshold !== null && (!Number.isInteger(threshold) || threshold < fewest || threshold > 255))
     throw new EngineError('usage', `${set.scheme} does not allow a threshold of ${threshold}.`, {
       hint: `Give a whole number from ${fewest} to 255.`,

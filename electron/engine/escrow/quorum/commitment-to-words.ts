@@ -1,9 +1,9 @@
-/** A commitment that two people can compare over a phone or on paper. */
+/** Encodes a commitment as words that are easy to compare over the phone or on paper. */
 import { bitsToWords } from '../../record/journal/hash-to-words.ts';
 
 /**
- * The first 80 bits of a commitment as eight words of the BIP-39 English list, filled up with zero bits. For comparing, not for
- * restoring: the commitment itself decides.
+ * Encodes the first 80 bits of a commitment as eight BIP-39 English words, padded with zero bits. The words are only
+ * for comparison by eye and cannot restore anything. Verification uses the full commitment.
  * @param digest at least 20 hex digits
  */
 export function commitmentToWords(digest: string): string {

@@ -1,4 +1,7 @@
-/** Public commitments to shares and keys. Their bytes: docs/spec/escrow.md. Runs only in the escrow child. */
+/**
+ * Computes the commitments (public hashes) of shares and keys. See docs/spec/escrow.md for the format. Runs only in the
+ * escrow child.
+ */
 import { createHash, hkdfSync, randomBytes, scryptSync, timingSafeEqual } from 'node:crypto';
 import type { CommitmentMethod, KeyCommitment, ShareCommitment, ShareScheme } from '../../../contract/escrow.ts';
 import type { Share } from '../share/share.ts';
@@ -7,7 +10,7 @@ const SHARE_LABEL = 'blackstart/share/v1';
 const KEY_LABEL = 'blackstart/key/v1';
 const SCRYPT = { N: 2 ** 17, r: 8, p: 1, maxmem: 256 * 2 ** 17 * 8 };
 const BYTES = 32;
-/** A secret of at least this many bytes can be a generated key of 128 bits. */
+/** Minimum length of a secret that can hold 128 random bits. */
 export const MIN_GENERATED_KEY_BYTES = 16;
 
 export function commitShare(share: Share, scheme: ShareScheme, method: CommitmentMethod): ShareCommitment {
@@ -44,7 +47,7 @@ function shareDigest(share: Share, scheme: ShareScheme, method: CommitmentMethod
   return digest;
 }
 
-/** Every field behind its length in four bytes, big-endian: no two lists of fields give the same bytes. */
+/** Prefixes each field with its length as a big-endian uint32, which makes the encoding unambiguous. */
 function prefixed(...fields: readonly Buffer[]): Buffer {
   return Buffer.concat(
     fields.flatMap((field) => {
@@ -55,7 +58,7 @@ function prefixed(...fields: readonly Buffer[]): Buffer {
   );
 }
 
-/** @param material the secret's bytes, or what a key format names instead (`OpenedKey.material`) */
+/** @param material the secret, or the canonical form defined by its key format (`OpenedKey.material`) */
 export function commitKey(material: Buffer): KeyCommitment {
   const salt = randomBytes(BYTES);
   return { v: 1, salt: salt.toString('hex'), digest: keyDigest(material, salt).toString('hex') };
@@ -68,14 +71,14 @@ export function keyMatches(material: Buffer, commitment: KeyCommitment): boolean
   );
 }
 
-/** scrypt makes guessing expensive; HKDF binds the result to its use. */
+/** scrypt slows down brute-force attacks, and HKDF provides domain separation. */
 function keyDigest(material: Buffer, salt: Buffer): Buffer {
   return Buffer.from(hkdfSync('sha256', scryptSync(material, salt, BYTES, SCRYPT), salt, KEY_LABEL, BYTES));
 }
 
 /**
- * SHA-256 is safe for the shares of a generated key alone: t − 1 shares and a fast digest of the t-th are a guessing oracle for a
- * text. Generated means here: bytes that are no text, or 128 bits in hex.
+ * SHA-256 is only safe for shares of a generated key. For a passphrase, t − 1 shares plus a fast hash of one more would
+ * be a guessing oracle. A key counts as generated if it is binary or has 128 bits in hex.
  */
 export function commitmentMethodFor(secret: Buffer): CommitmentMethod {
   const isText = secret.every(

@@ -1,4 +1,4 @@
-/** Fixes commitments. Runs only in the escrow child; everything that leaves it is public. */
+/** Computes commitments at enrollment. Runs only in the escrow child and returns only public data. */
 import type { CommitmentMethod, KeyFormat, ShareTextLengths } from '../../../contract/escrow.ts';
 import { passphraseSpellings } from '../../base/files/typed-secret.ts';
 import type { KeyInput } from '../key/key.ts';
@@ -14,7 +14,7 @@ import { describeLockedFile } from '../key/locked-file.ts';
 
 const refuse = (detail: string, index: number | null = null): EscrowReply => ({ do: 'refused', index, detail });
 
-/** Every share must be good, and all must agree as far as they can tell: what is enrolled wrong is believed for years. */
+/** Every share must be valid and consistent with the others, because a bad enrollment would be trusted for years. */
 export function commitShares(source: ShareSource, asked: CommitmentMethod | null): Promise<EscrowReply> {
   return withScheme(source, async (scheme): Promise<EscrowReply> => {
     const selected = selectUsableShares(scheme, source, []);
@@ -50,7 +50,7 @@ export function commitShares(source: ShareSource, asked: CommitmentMethod | null
   });
 }
 
-/** Only shares of ssss have a token, if only an empty one. */
+/** Only ssss shares have a token, which may be empty. */
 function textLengthsOf(share: Share | undefined): ShareTextLengths | undefined {
   if (share === undefined || !('token' in share)) return undefined;
   const token = typeof share.token === 'string' ? share.token.replace(/\s/gu, '').length : 0;
@@ -80,7 +80,7 @@ function problemOf<S extends Share>(
   );
 }
 
-/** A paper key of Borg is read as one also when it is given as bytes, or a typo in it would be enrolled. */
+/** A Borg paper key is parsed even if the format is `raw`. Otherwise a typo in it would be enrolled unnoticed. */
 export async function commitWholeKey(asked: KeyFormat, input: KeyInput): Promise<EscrowReply> {
   const format = asked === 'raw' && isBorgPaperKey(input.bytes) ? 'borg' : asked;
   const opened = await openKey(format, input);

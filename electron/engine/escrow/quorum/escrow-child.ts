@@ -1,4 +1,4 @@
-/** The escrow child: gets shares or a key on standard input, answers with verdicts, zeroes, ends. */
+/** The escrow child process. It reads shares or a key from stdin, writes the results, zeroes the secrets and exits. */
 import { closeSync, constants, fsyncSync, openSync, rmSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type ChildResponse, serveOneRequest, type DecodedFrame } from '../child/frame.ts';
@@ -73,7 +73,7 @@ function withSamples(question: KeyQuestionMessage, take: Take): VerificationQues
   };
 }
 
-/** A refuted key goes nowhere; one that nothing proves, only when the caller says so. */
+/** A key that failed verification is never released. An unverified key is released only if the caller opts in. */
 function release(
   { verdict, secret }: ExaminedKey,
   wish: Extract<EscrowRequest, { do: 'examine' }>['release'],
@@ -101,7 +101,10 @@ function release(
 
 await serveOneRequest(work);
 
-/** Never over a file or through a link; mode 0600; synced with its folder. @returns why nothing was written, or null */
+/**
+ * Creates the file with mode 0600, without overwriting or following symlinks, and fsyncs it and its directory.
+ * @returns the reason for failure, or null on success
+ */
 function writeKeyFile(path: string, key: Uint8Array): string | null {
   let file: number;
   try {

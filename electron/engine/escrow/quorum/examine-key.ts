@@ -1,4 +1,4 @@
-/** L3 and L4 for a key that is held whole. Runs only in the escrow child. */
+/** Verifies an unsplit key (L3 and L4). Runs only in the escrow child. */
 import type { KeyFormat, KeyVerdict } from '../../../contract/escrow.ts';
 import { enrolledSpellings } from '../key/bare-key.ts';
 import { isBorgPaperKey } from '../key/borg-key.ts';
@@ -35,7 +35,7 @@ export async function examineKey(
   return { verdict: summariseVerdict({ ...nothing, key, proofs }, asked.trials.length), secret: opened.secret };
 }
 
-/** A key that was enrolled in another spelling is still the same one. */
+/** Also matches a key that was enrolled in a different representation. */
 async function openCommitted(
   format: KeyFormat,
   input: KeyInput,
@@ -51,7 +51,7 @@ async function openCommitted(
   if (committed !== undefined) return committed;
   if (format !== 'raw' || !isBorgPaperKey(input.bytes)) return first;
   const isCommitted = typeof first !== 'string' && keyMatches(first.material, commitment);
-  return isCommitted ? first : openKey('borg', input); // it names the line with the typo
+  return isCommitted ? first : openKey('borg', input); // The Borg parser reports which line has the typo.
 }
 
 function judge(opened: OpenedKey, commitment: KeyQuestionMessage['keyCommitment']): KeyVerdict {

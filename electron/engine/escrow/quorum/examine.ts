@@ -1,4 +1,7 @@
-/** L1 to L4 over shares. Runs only in the escrow child; what it returns beside the key holds nothing of it. */
+/**
+ * Verifies shares (L1 to L4). Runs only in the escrow child. Apart from the key itself, the results contain no key
+ * material.
+ */
 import type {
   ShareAgreement,
   EscrowLevel,
@@ -20,9 +23,12 @@ import type { VerificationQuestion } from './protocol.ts';
 import { type ParsedShare, parseShares, withScheme } from './read-shares.ts';
 import { hexOfBinaryKey } from '../proof/key-spellings.ts';
 
-/** Quorums that are tried against the key's commitment when the shares disagree: each takes scrypt's half second. */
+/**
+ * Maximum number of quorums tested against the key's commitment when the shares are inconsistent. Each costs about 0.5
+ * s of scrypt.
+ */
 const MOST_QUORUMS = 24;
-/** Choices of shares that are looked at for one that is a quorum: with groups most are none. */
+/** Maximum number of share combinations to enumerate. With groups, most combinations are not a quorum. */
 const MOST_CHOICES = 5_000;
 
 export interface ShareSource {
@@ -32,17 +38,17 @@ export interface ShareSource {
   diffusion: boolean;
   shares: readonly Buffer[];
   passphrase: Buffer | null;
-  /** Search path for gfcombine. */
+  /** PATH used to find gfcombine. */
   programs?: string;
 }
 
 export interface ExaminedKey {
   verdict: EscrowVerdict;
-  /** The rebuilt secret, whatever the verdict says of it; the caller overwrites it. */
+  /** The reconstructed secret, even if verification failed. The caller must zero it. */
   secret: Buffer | null;
 }
 
-/** Shares that can be used together, and what they say of each other. */
+/** Shares that can be combined, and the result of their consistency check. */
 export interface UsableShares<S extends Share> {
   entries: ParsedShare<S>[];
   usable: { share: S; index: number }[];
@@ -69,7 +75,7 @@ export function examineShares(source: ShareSource, asked: VerificationQuestion):
   });
 }
 
-/** Reads, compares with the commitments, and leaves out what cannot be used with the others. */
+/** Parses the shares, checks them against the commitments, and drops those that cannot be combined with the rest. */
 export function selectUsableShares<S extends Share>(
   scheme: ShareSchemeReader<S>,
   source: ShareSource,
@@ -85,7 +91,7 @@ export function selectUsableShares<S extends Share>(
       : { ...entry, verdict: { ...entry.verdict, fault: faults[at] } },
   );
   const candidates = judged.filter(isCandidate);
-  // those that were enrolled come first: a quorum takes the others only when it has to
+  // Put enrolled shares first, so a quorum uses the others only if necessary.
   const ordered = [
     ...candidates.filter((entry) => entry.verdict.commitment !== 'not-enrolled'),
     ...candidates.filter((entry) => entry.verdict.commitment === 'not-enrolled'),
@@ -105,9 +111,9 @@ export function selectUsableShares<S extends Share>(
 interface Rebuilt {
   secret: Buffer | null;
   key: KeyVerdict;
-  /** Positions in the given list. */
+  /** Indexes into the input list. */
   used: number[];
-  /** Bad shares that only the key's commitment could name. */
+  /** Bad shares that could only be identified with the key's commitment. */
   bad: number[];
 }
 
@@ -118,7 +124,7 @@ const nothing = (detail: string): Rebuilt => ({
   bad: [],
 });
 
-/** The passphrase as it is typed, then as its file has it, until the committed key comes out. */
+/** Tries the passphrase as typed, then exactly as stored in its file, until the key matches the commitment. */
 async function rebuildByAny<S extends Share>(
   scheme: ShareSchemeReader<S>,
   selected: UsableShares<S>,
@@ -136,7 +142,10 @@ async function rebuildByAny<S extends Share>(
   return first;
 }
 
-/** From the shares that agree; when they do not, from the quorum that makes the committed key, if there is one. */
+/**
+ * Reconstructs the key from the consistent shares. If they are inconsistent, searches for a quorum that matches the
+ * commitment.
+ */
 async function rebuild<S extends Share>(
   scheme: ShareSchemeReader<S>,
   selected: UsableShares<S>,
@@ -197,7 +206,7 @@ async function combined<S extends Share>(
   return { secret, key: { state: 'mismatch', detail: wrong, facts: null }, used, bad: [] };
 }
 
-/** The first quorum that makes the committed key, and which shares do not fit it. */
+/** Finds the first quorum that matches the key's commitment, and the shares that are inconsistent with it. */
 async function findQuorum<S extends Share>(
   scheme: ShareSchemeReader<S>,
   selected: UsableShares<S>,
@@ -223,7 +232,7 @@ async function findQuorum<S extends Share>(
   return null;
 }
 
-/** L2 in positions of the given list; what the key's commitment named is certain. */
+/** Maps the L2 result to input indexes. Bad shares that were identified with the key's commitment are certain. */
 function agreementOf<S extends Share>(selected: UsableShares<S>, named: readonly number[]): ShareAgreement {
   const { fit, usable } = selected;
   if (named.length > 0)
@@ -241,7 +250,7 @@ function agreementOf<S extends Share>(selected: UsableShares<S>, named: readonly
   };
 }
 
-/** What opens an authenticated sample is the key of that sample, whether or not it was committed to. */
+/** A key that decrypts an authenticated sample is the right key for that sample, even without a commitment. */
 export function acceptSampleProof(key: KeyVerdict, proofs: readonly NamedProof[]): KeyVerdict {
   if (key.state !== 'unproven' || proofs.length === 0) return key;
   const proven =
@@ -252,7 +261,7 @@ export function acceptSampleProof(key: KeyVerdict, proofs: readonly NamedProof[]
     : key;
 }
 
-/** @param asked how many proofs were asked for */
+/** @param asked number of sample tests requested */
 export function summariseVerdict(found: Omit<EscrowVerdict, 'ok' | 'level' | 'detail'>, asked: number): EscrowVerdict {
   const opens = found.proofs.length > 0 && found.proofs.every(({ proof }) => proof.verdict === 'opens');
   const sharesHold = found.shares.every((share) => holds(share, found.key));
@@ -262,7 +271,7 @@ export function summariseVerdict(found: Omit<EscrowVerdict, 'ok' | 'level' | 'de
   return { ...found, ok, level: levelOf(found, opens), detail: sentence(found, opens, ok) };
 }
 
-/** A share that was never enrolled is vouched for by the committed key alone. */
+/** A share that was never enrolled is accepted only if the reconstructed key matches its commitment. */
 const holds = (share: ShareVerdict, key: KeyVerdict): boolean =>
   share.fault === null &&
   (share.commitment === 'match' ||
@@ -294,7 +303,7 @@ function sentence(found: Omit<EscrowVerdict, 'ok' | 'level' | 'detail'>, opens: 
   return [...new Set(parts)].join('; ');
 }
 
-/** L4: the rebuilt or opened key on samples of the backups. */
+/** Tests the reconstructed or parsed key against backup samples (L4). */
 export async function tryKey(
   secret: Buffer,
   asked: VerificationQuestion,

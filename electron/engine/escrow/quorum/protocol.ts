@@ -1,4 +1,6 @@
-/** What the engine asks the escrow child: lengths stand for payloads, which follow in the order of the fields. */
+/**
+ * Messages between the engine and the escrow child. Length fields describe the payloads, which follow in field order.
+ */
 import { z } from 'zod';
 import {
   CommitmentMethod,
@@ -31,7 +33,7 @@ const Whole = z.object({
   format: KeyFormat,
   bytes: Bytes,
   passphrase: Bytes.nullable(),
-  /** In base64. */
+  /** Base64-encoded. */
   publicKey: z.string().optional(),
   programs: z.string(),
 });
@@ -49,7 +51,7 @@ export const KeyQuestionMessage = z.object({
     }),
   ),
   now: z.number(),
-  /** Search path for gpg and for the commands of known answers: the child has no environment. */
+  /** PATH used to find gpg and canary commands, because the child has no environment. */
   programs: z.string(),
 });
 export type KeyQuestionMessage = z.infer<typeof KeyQuestionMessage>;
@@ -61,14 +63,14 @@ export const EscrowRequest = z.discriminatedUnion('do', [
     do: z.literal('examine'),
     source: KeySource,
     question: KeyQuestionMessage,
-    /** What becomes of the key when it may be released. */
+    /** Where to send the key if it may be released. */
     release: z.object({ to: z.enum(['nobody', 'engine', 'file']), path: z.string(), acceptUnproven: z.boolean() }),
   }),
 ]);
 export type EscrowRequest = z.infer<typeof EscrowRequest>;
 
 export const EscrowReply = z.discriminatedUnion('do', [
-  /** The input is at fault; `index` names the share. */
+  /** The input is invalid. `index` identifies the share. */
   z.object({ do: z.literal('refused'), index: z.int().nullable(), detail: z.string() }),
   z.object({ do: z.literal('enrolled-shares'), enrolled: EnrolledShares }),
   z.object({ do: z.literal('enrolled-key'), enrolled: EnrolledKey }),
@@ -83,7 +85,7 @@ export const EscrowReply = z.discriminatedUnion('do', [
 ]);
 export type EscrowReply = z.infer<typeof EscrowReply>;
 
-/** The question with its samples' bytes. */
+/** The request with its sample bytes attached. */
 export interface VerificationQuestion extends Omit<KeyQuestionMessage, 'trials'> {
   trials: readonly (Omit<KeyQuestionMessage['trials'][number], 'samples'> & { samples: readonly EncryptedSample[] })[];
 }

@@ -1,60 +1,66 @@
 /**
- * Whether shares, a quorum or a whole key are the enrolled ones, and open the backups: asked of a short-lived child that alone
- * ever holds the key. Callers give bytes and get verdicts.
+ * Types for verifying that shares, a quorum or an unsplit key match the enrollment and decrypt the backups. Only a
+ * short-lived child process ever holds the key. Callers pass in bytes and get back results.
  */
 import type { KeyCommitment, KeyFormat, ShareCommitment, ShareScheme } from '../../../contract/escrow.ts';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
 import type { EncryptedSample } from '../proof/sample.ts';
 
-/** One share as its file or a person gave it. `label` names it in messages: a file name or a custodian, never content. */
+/**
+ * One share from a file or user input. `label` identifies it in messages and is a file or custodian name, never share
+ * content.
+ */
 export interface ShareInput {
   label: string;
   bytes: Uint8Array;
-  /** A person typed it: the label is no file. */
+  /** True if the share was typed, in which case `label` is not a file name. */
   typed?: boolean | undefined;
 }
 
 export interface ShareSet {
   scheme: ShareScheme;
   shares: readonly ShareInput[];
-  /** Null: taken from the shares where they tell it (slip39, horcrux), else all that are given. */
+  /** If null, the threshold is read from the shares (slip39, horcrux) or defaults to the number of shares provided. */
   threshold: number | null;
-  /** Only `ssss`: false for shares made with -D; default true. */
+  /** `ssss` only. False for shares created with -D. Defaults to true. */
   diffusion?: boolean | undefined;
-  /** Only `ssss`: the shares make an age identity, which opens the wrapped key on their sheets. */
+  /** `ssss` only. True if the shares reconstruct an age identity that decrypts the wrapped key on the sheets. */
   isWrapped?: boolean | undefined;
-  /** Only `slip39`. */
+  /** `slip39` only. */
   passphrase?: Uint8Array | undefined;
 }
 
 export interface WholeKey {
   format: KeyFormat;
   bytes: Uint8Array;
-  /** What unlocks the file: age sealed identities, PKCS#12, encrypted PEM, OpenPGP. */
+  /** Passphrase for an encrypted age identity, PKCS#12, PEM or OpenPGP file. */
   passphrase?: Uint8Array | undefined;
-  /** Only `openpgp`: what a printout of paperkey is joined with. */
+  /** `openpgp` only. The public key needed to restore a paperkey printout. */
   publicKey?: Uint8Array | undefined;
 }
 
-/** One known answer to try the key on; `id` comes back with its proof. */
+/** A canary to test the key against. `id` is echoed in the result. */
 export interface KnownAnswerWithSamples {
   id: string;
   answer: KnownAnswer;
   samples: readonly EncryptedSample[];
 }
 
-/** What is known and asked about a key. */
+/** The commitments and samples to verify a key against. */
 export interface KeyQuestion {
-  /** All that may fit, of every generation; a verdict names the position of the one that did. */
+  /** Candidate commitments from every generation. The result contains the index of the one that matched. */
   shareCommitments?: readonly ShareCommitment[];
   keyCommitment?: KeyCommitment | null;
   trials?: readonly KnownAnswerWithSamples[];
-  /** Milliseconds since 1970, for samples with a time to live; default the clock. */
+  /** Unix time in milliseconds, for samples with a TTL. Defaults to the current time. */
   now?: number;
 }
 
-/** What happens to a rebuilt key besides the verdict; a key that is not proven goes nowhere unless `acceptUnproven`. */
+/** Controls the release of a reconstructed key. An unverified key is withheld unless `acceptUnproven` is set. */
 export interface KeyReleaseOptions {
-  /** Only for keys without a commitment that no scheme authenticates; a refuted key is never released. */
+  /**
+   * Applies only to keys that have no commitment and are not authenticated by their scheme. A key that failed
+   * verification is never released.
+   */
   acceptUnproven?: boolean;
 }

@@ -1,4 +1,4 @@
-/** From what people gave to shares with verdicts (L1). Runs only in the escrow child. */
+/** Parses user input into shares and verifies each one (L1). Runs only in the escrow child. */
 import type { ShareCommitment, ShareFault, ShareScheme, ShareVerdict } from '../../../contract/escrow.ts';
 import { gfsplit } from '../share/gfsplit.ts';
 import { horcrux } from '../share/horcrux.ts';
@@ -9,7 +9,10 @@ import { undividedHashicorpVault, hashicorpVault } from '../share/hashicorp-vaul
 import { shareMatches } from './commitment.ts';
 import { type GivenSheets, withSheets } from '../sheet/with-sheets.ts';
 
-/** Calls back with the scheme, whose kind of share only it knows. @param threshold 1: Vault's key was never split */
+/**
+ * Passes the scheme's reader to a callback, because each scheme has its own share type.
+ * @param threshold for Vault, 1 means that the key was never split
+ */
 export function withScheme<R>(
   {
     scheme,
@@ -35,12 +38,12 @@ export function withScheme<R>(
 }
 
 export interface ParsedShare<S extends Share> {
-  /** Null when it has a fault. */
+  /** Null if the share is invalid. */
   share: S | null;
   verdict: ShareVerdict;
 }
 
-/** Each share by itself: readable, and the enrolled one. Without commitments only readable. */
+/** Parses each share and checks it against the commitments, if there are any. */
 export function parseShares<S extends Share>(
   scheme: ShareSchemeReader<S>,
   name: ShareScheme,
@@ -83,7 +86,7 @@ function entryOf<S extends Share>(
   return { share, verdict: { index, x: share.x, slot: share.slot, fault: null, commitment, matched } };
 }
 
-/** A text that reads in two ways is read as the others are. */
+/** Resolves ambiguous input by choosing the interpretation with the same length as the other shares. */
 function unjudged<S extends Share>(index: number, readings: readonly S[], length: string | null): ParsedShare<S> {
   const share = readings.find((reading) => String(reading.canonical.length) === length) ?? readings[0];
   return share === undefined

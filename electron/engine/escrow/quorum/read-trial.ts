@@ -1,15 +1,15 @@
-/** Reads what a known answer names, so that a key can be tried on it. */
+/** Loads the sample that a canary refers to. */
 import { sampleOf, type KnownAnswer } from '../../../contract/known-answer.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { readSample, toSample } from '../proof/sample.ts';
 import type { KnownAnswerWithSamples } from './quorum.ts';
 
 /**
- * @param resolve makes a path of the answer absolute
- * @throws EngineError `not-found` without the sample, `refused` when the answer names none
+ * @param resolve resolves a path in the canary to an absolute path
+ * @throws EngineError `not-found` if the sample is missing, or `refused` if the canary specifies none
  */
 export function loadTrial(id: string, answer: KnownAnswer, resolve: (path: string) => string): KnownAnswerWithSamples {
-  if (answer.kind === 'command') return { id, answer, samples: [toSample(Buffer.from(JSON.stringify(answer.run)))] }; // the command is all there is
+  if (answer.kind === 'command') return { id, answer, samples: [toSample(Buffer.from(JSON.stringify(answer.run)))] }; // There is no file, so the command itself serves as the sample.
   const sample = sampleOf(answer);
   if (sample === null)
     throw new EngineError('refused', `The known answer ${id} has no sample.`, {

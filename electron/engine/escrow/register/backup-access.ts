@@ -1,11 +1,11 @@
-/** What the register needs to know of backups. The code that finds and opens them stands above it, and is handed in. */
+/** The register's interface to backups. The implementation is in a higher layer and is injected. */
 import type { BackupsInSet, PlaceOptions, SampleProof } from '../../../contract/escrow-register.ts';
 import type { RegisteredBackupSet } from './events.ts';
 
 export interface BackupPlace extends PlaceOptions {
-  /** A file, a pattern, a folder, a repository or an address. */
+  /** A file, pattern, folder, repository or URL. */
   at: string;
-  /** All files are copies of one backup, whatever their names are. */
+  /** Treats all files as one backup series, regardless of their names. */
   isOneBackup?: boolean;
 }
 
@@ -14,21 +14,24 @@ export type TriedCopy = Omit<SampleProof, 'set' | 'sample_sha256'>;
 
 export interface KeyToTry {
   secret: Uint8Array;
-  /** Of a key that is locked. */
+  /** Passphrase for an encrypted key. */
   passphrase?: Uint8Array | undefined;
 }
 
 export interface SystemBackup {
   set: RegisteredBackupSet;
-  /** The escrowed keys that the system names for it. */
+  /** The escrowed keys that the system declares for this backup. */
   keys: string[];
 }
 
 export interface BackupAccess {
   listSystemBackups(): SystemBackup[];
-  /** Nothing is decrypted. What cannot be reached is among `lacks`. */
+  /** Lists backups without decrypting them. Unreachable locations are reported in `lacks`. */
   findBackups(place: BackupPlace): Promise<BackupsInSet>;
-  /** Every position gets at least one answer: what cannot be reached is `cannot-tell`. `warnings` are sentences. */
+  /**
+   * Returns at least one result per position, with `cannot-tell` for unreachable backups. `warnings` are full
+   * sentences.
+   */
   tryKey(
     place: BackupPlace,
     positions: readonly CopyPosition[],

@@ -1,4 +1,4 @@
-/** Where the copies of a set of backups are. */
+/** Resolves the locations of the backups in a set. */
 import { posix } from 'node:path';
 import type { BackupsInSet } from '../../../contract/escrow-register.ts';
 import type { BackupAccess, BackupPlace, CopyPosition } from './backup-access.ts';
@@ -6,7 +6,7 @@ import type { RegisteredBackupSet } from './events.ts';
 
 type SetPlace = Omit<RegisteredBackupSet, 'id' | 'title' | 'answer'>;
 
-/** Where the oldest and the newest copy of a set are looked for. */
+/** Returns the locations to search for the oldest and latest backups of a set. */
 export function placesOfSet(set: SetPlace, isOneBackup: boolean): { place: BackupPlace; positions: CopyPosition[] }[] {
   const { endpoint, region, credentials, stanza, system } = set;
   const byPlace = Map.groupBy(['oldest', 'newest'] as const, (which) => set[which] ?? set.samples);
@@ -24,7 +24,7 @@ export async function findBackupsOfSet(
   return { backups: found.flatMap((one) => one.backups), obstacles: found.flatMap((one) => one.obstacles) };
 }
 
-/** @param at the path or address of a copy, or of a repository */
+/** @param at path or URL of a backup or repository */
 export function isInSet({ samples, newest }: RegisteredBackupSet, at: string): boolean {
   const place = (newest ?? samples)?.replaceAll('\\', '/').replace(/\/+$/u, '');
   return place !== undefined && (`${at}/`.startsWith(`${place}/`) || posix.matchesGlob(at, place));

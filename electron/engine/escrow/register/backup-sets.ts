@@ -1,4 +1,4 @@
-/** The sets of backups of a key: those that a person registered, and those of systems that name the key. */
+/** Manages the backup sets of a key, both those registered by a user and those of systems that declare the key. */
 import { isAbsolute } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { SystemBackup } from './backup-access.ts';
@@ -13,8 +13,8 @@ export type NewBackupSet = Omit<Partial<RegisteredBackupSet>, 'id' | 'title' | '
 };
 
 /**
- * Replaces a set of the same id. A place is enough: `{ samples: PLACE }`.
- * @throws EngineError `usage` for a set that is invalid or names no backups
+ * Adds a set, or replaces the one with the same ID. Only the location is required: `{ samples: LOCATION }`.
+ * @throws EngineError `usage` if the set is invalid or has no backup location
  */
 export function defineBackupSet(
   host: EscrowRegisterHost,
@@ -27,7 +27,10 @@ export function defineBackupSet(
   return checked;
 }
 
-/** @param sets those that its key has already @throws EngineError as `defineBackupSet` */
+/**
+ * @param sets the key's existing sets
+ * @throws EngineError in the same cases as `defineBackupSet`
+ */
 export function checkBackupSet(set: NewBackupSet, sets: RegisteredKey['sets'] = new Map()): RegisteredBackupSet {
   const id = set.id ?? idForPlace(set, sets);
   const read = RegisteredBackupSet.safeParse({ ...set, id, title: set.title ?? id });
@@ -48,7 +51,7 @@ export function checkBackupSet(set: NewBackupSet, sets: RegisteredKey['sets'] = 
   return read.data;
 }
 
-/** The same place gets the same id again, and another place never takes it. */
+/** Reuses the ID of an existing set with the same location, and never reuses the ID of a different location. */
 function idForPlace({ samples, newest, stanza }: NewBackupSet, sets: RegisteredKey['sets']): string {
   const at = samples ?? newest ?? '';
   const same = [...sets.values()].find((one) => (one.samples ?? one.newest) === at && one.stanza === stanza);
@@ -60,7 +63,10 @@ function idForPlace({ samples, newest, stanza }: NewBackupSet, sets: RegisteredK
   return id;
 }
 
-/** Also one that was only seen. @throws EngineError `not-found` for a set that the key does not have */
+/**
+ * Also removes sets that only appear in past results.
+ * @throws EngineError `not-found` if the key has no such set
+ */
 export function removeBackupSet(host: EscrowRegisterHost, key: string, set: string, reason: string, by: string): void {
   const { sets, versions } = requireKey(host.registerState(), key);
   if (!sets.has(set) && !versions.some(({ tried }) => tried.has(set)))
@@ -73,7 +79,7 @@ export function removeBackupSet(host: EscrowRegisterHost, key: string, set: stri
   host.journal.append(toEscrowEvent('escrow.set-removed', { key, set, reason, by }));
 }
 
-/** A copy of the register in which each key also has the backups of the systems that name it. */
+/** Returns a copy of the register in which each key also has the backup sets of the systems that declare it. */
 export function withSystemSets(
   register: EscrowRegisterState,
   listSystemBackups: () => readonly SystemBackup[],

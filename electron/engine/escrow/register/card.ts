@@ -1,6 +1,6 @@
 /**
- * A custodian's card to print: what they hold, how it is checked, when next. It holds no secret, only room to write one by
- * hand. Built as a tree, so that no name can become markup.
+ * Renders printable custodian cards with share details, verification steps and the next due date. A card contains no
+ * secret, only boxes for writing one in. The HTML is built as a tree to prevent markup injection through names.
  */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
@@ -9,7 +9,7 @@ import { ESCROW_FORMAT_LABELS, isWholeKeyFormat } from '../../../contract/escrow
 import { capitalize, pluralize } from '../../../contract/wording.ts';
 import { htmlPage } from '../../base/document/html-page.ts';
 
-/** Room for a pen. */
+/** A blank to fill in on paper. */
 const TO_FILL_IN = '_'.repeat(20);
 
 const STYLE = `
@@ -23,7 +23,7 @@ dl { display: grid; grid-template-columns: 32mm 1fr 32mm 1fr; gap: .3mm 4mm; mar
 code, .words { font-family: 'JetBrains Mono Variable', 'JetBrains Mono', monospace; font-size: 8pt } ol { margin: 1mm 0; padding-left: 5mm } .sign { display: flex; gap: 8mm; margin-top: 6mm } .sign div { flex: 1; border-top: .2mm solid #111; padding-top: 1mm; color: #555; font-size: 8.5pt }
 `;
 
-/** One card a share; all that are given stand in one document, a page each. */
+/** Returns a single document with one page per share. */
 export function custodianCards(
   key: EscrowKeyView,
   version: KeyVersionView,

@@ -1,4 +1,4 @@
-/** A share on the table: what was seen of it in a ceremony, step by step. */
+/** Tracks the state of one share through the steps of a ceremony. */
 import type { CeremonyShare, VerifiedShare } from '../../../contract/escrow-register.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { currentGeneration, type KeyVersion } from './register-state.ts';
@@ -30,7 +30,7 @@ export function nameAttempt(count: number): string {
   return ordinal === undefined ? `attempt ${count}` : `the ${ordinal} attempt`;
 }
 
-/** @param isWhole the key is held in one piece */
+/** @param isWhole true if the key is not split */
 export function toVerifiedShare(version: KeyVersion, isWhole: boolean, x: number, step: ShareStep): VerifiedShare {
   const { generation, shares } = currentGeneration(version);
   const share = shares.get(x);
@@ -55,7 +55,10 @@ export function toVerifiedShare(version: KeyVersion, isWhole: boolean, x: number
   };
 }
 
-/** Of shares that were looked at each by itself. @param name key and version */
+/**
+ * Summarises the results of shares that were verified individually.
+ * @param name the key ID and version
+ */
 export function describeShareResults(name: string, given: readonly Pick<VerifiedShare, 'result' | 'slot'>[]): string {
   const bad = given.filter(({ result }) => result !== 'match');
   if (given.length === 0) return `${name}: only bags and seals were checked. No share was entered.`;

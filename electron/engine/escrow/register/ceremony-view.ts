@@ -1,4 +1,4 @@
-/** A ceremony as the window and the terminal show it. */
+/** Builds the ceremony view shown in the window and the terminal. */
 import type { CeremonyView, VerificationPurpose } from '../../../contract/escrow-register.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { slotOf, type ShareStep } from './ceremony-share.ts';
@@ -20,7 +20,7 @@ export interface CeremonyFacts extends Pick<CeremonyView, 'id' | 'network' | 'st
   request: CeremonyRequest;
   key: RegisteredKey;
   version: KeyVersion;
-  /** The key is held in one piece. */
+  /** True if the key is not split. */
   isWhole: boolean;
   beganAt: string;
   steps: ReadonlyMap<number, ShareStep>;

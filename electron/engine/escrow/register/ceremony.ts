@@ -1,7 +1,7 @@
 /**
- * One verification ceremony, custodian by custodian: who is here, the seal, the share, the verdict, a new bag, the signatures.
- * Shares that are needed for a quorum lie in memory handles until the ceremony ends; for L1 alone none is kept. A key that is
- * held whole is one item: it is compared and tried as soon as it is entered, and never kept.
+ * Runs a key ceremony one custodian at a time: attendance, seal check, share entry, result, resealing and signatures.
+ * Shares needed for a quorum are held in memory handles until the ceremony ends, and an L1 ceremony keeps none. An
+ * unsplit key is a single item that is verified and tested on entry and never kept.
  */
 import { capitalize } from '../../../contract/wording.ts';
 import {
@@ -35,11 +35,11 @@ import { examineEnrolledKey, requireVerifiableOffline, toShareSet, wholeKeyResul
 import type { NewEvent } from '../../record/journal/journal.ts';
 import { isWholeKeyFormat } from '../../../contract/escrow.ts';
 
-/** Shares that nobody touches for so long are overwritten. */
+/** Shares are wiped from memory after this much idle time. */
 const IDLE_MS = 60 * 60_000;
 const PHOTO_BYTES = 20 * 1024 * 1024;
 
-/** Several shares in one place are a ceremony: its beginning is recorded before the first share is examined. */
+/** Bringing several shares together counts as a ceremony. Its start is recorded before the first share is checked. */
 export function recordCeremonyStart(
   { journal }: EscrowRegisterHost,
   version: KeyVersion,
@@ -66,7 +66,7 @@ export class Ceremony {
   readonly #request: CeremonyRequest;
   readonly #version: KeyVersion;
   readonly #key: RegisteredKey;
-  /** Held in one piece. */
+  /** True if the key is not split. */
   readonly #whole: boolean;
   readonly #inspectNetwork: () => NetworkStatus;
   readonly #network: NetworkStatus;
@@ -81,7 +81,10 @@ export class Ceremony {
   #idle = new AbortController();
   #busy = false;
 
-  /** Journals that it begins. EngineError `not-found`, or `refused` when the rule of the key is not met. */
+  /**
+   * Records the start of the ceremony in the journal.
+   * @throws EngineError `not-found`, or `refused` if the key's policy is not met
+   */
   constructor(
     host: EscrowRegisterHost,
     request: CeremonyRequest,
@@ -148,7 +151,7 @@ export class Ceremony {
       this.#deviate(`${this.#slot(x)} was in bag ${found.bag}, and the register says ${expected}`);
   }
 
-  /** L1 of a share; L3 and, where it is the goal, L4 of a whole key. The bytes are overwritten in any case. */
+  /** Verifies a share (L1) or an unsplit key (L3, and L4 if that is the goal). Always zeroes `bytes`. */
   async enterShare(x: number, bytes: Uint8Array, passphrase: Uint8Array | undefined): Promise<void> {
     try {
       await this.#exclusively(async () =>
@@ -230,7 +233,10 @@ export class Ceremony {
     this.#deviate(text);
   }
 
-  /** L2 to L4. EngineError `refused` while too few shares were entered. */
+  /**
+   * Runs L2 to L4.
+   * @throws EngineError `refused` if too few shares have been entered
+   */
   async proveKey(): Promise<void> {
     await this.#exclusively(async () => {
       this.#requireOpen();
@@ -260,7 +266,11 @@ export class Ceremony {
     });
   }
 
-  /** Writes the record. EngineError `refused` when nothing was looked at yet, or a quorum was promised and not proven. */
+  /**
+   * Writes the verification record.
+   * @throws EngineError `refused` if nothing has been checked yet, or the goal requires a quorum that has not been
+   * tested
+   */
   finish(): void {
     this.#requireOpen();
     if (this.#request.goal !== 'L1' && this.#state !== 'proven')
@@ -290,7 +300,7 @@ export class Ceremony {
     this.#finishWhenSigned();
   }
 
-  /** Findings of the quorum, if there was one, with what was seen of every share. */
+  /** Merges the quorum results, if any, with the results of the individual shares. */
   #allFindings(): VerificationFindings {
     const seen = [...this.#steps].map(([x, step]) => toVerifiedShare(this.#version, this.#whole, x, step));
     const given = seen.filter(({ result }) => result !== 'not-entered');
@@ -318,7 +328,7 @@ export class Ceremony {
     };
   }
 
-  /** EngineError `refused` for somebody who is not one of the ceremony's witnesses, or its operator. */
+  /** @throws EngineError `refused` if the person is not the operator or a witness of this ceremony */
   async sign(person: string, passphrase: string, role: 'operator' | 'witness'): Promise<void> {
     if (this.#state !== 'signing')
       throw new EngineError(
@@ -358,8 +368,8 @@ export class Ceremony {
   }
 
   /**
-   * The key's bytes for a run or checks; the caller zeroes them.
-   * @throws EngineError `refused` before everybody who has to has signed, or when no quorum was proven
+   * Returns the key for use in a run or in checks. The caller must zero it.
+   * @throws EngineError `refused` if a required signature is missing or no quorum was verified
    */
   async releaseKey(secret: string, to: string, run: string | null): Promise<{ key: Uint8Array; source: string }> {
     return this.#exclusively(async () => {
@@ -407,7 +417,7 @@ export class Ceremony {
     });
   }
 
-  /** Ends it; every share is overwritten. A ceremony that was recorded stays recorded. */
+  /** Ends the ceremony and wipes all shares from memory. An existing verification record is kept. */
   abort(reason: string): void {
     if (this.#state !== 'finished' && this.#state !== 'signing' && this.#state !== 'aborted') {
       this.#host.journal.append(
@@ -519,7 +529,7 @@ export class Ceremony {
     );
   }
 
-  /** Two calls at once would speak of different shares. */
+  /** Rejects concurrent calls, which could operate on different sets of shares. */
   async #exclusively<T>(work: () => Promise<T>): Promise<T> {
     if (this.#busy) throw new EngineError('refused', 'Another check is running.', { hint: 'Wait for its result.' });
     this.#busy = true;
@@ -530,7 +540,7 @@ export class Ceremony {
     }
   }
 
-  /** A ceremony that everybody left does not keep shares in memory. */
+  /** Ensures that an abandoned ceremony does not keep shares in memory. */
   #watchIdle(): void {
     this.#idle.abort();
     const idle = new AbortController();

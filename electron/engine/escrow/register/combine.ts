@@ -1,4 +1,4 @@
-/** The emergency: the key is rebuilt and written to a file. What will be done is on record before the first byte is. */
+/** Reconstructs the key to a file in an emergency. The intent is journaled before anything is written. */
 import { capitalize } from '../../../contract/wording.ts';
 import { existsSync } from 'node:fs';
 import { EngineError } from '../../../contract/errors.ts';
@@ -13,14 +13,14 @@ import { knownCommitments, toShareCommitments, toShareSet } from './verify.ts';
 export interface CombineRequest {
   scheme: ShareScheme;
   shares: readonly ShareInput[];
-  /** Default: the enrolled key that the shares belong to, if there is one. */
+  /** Defaults to the enrolled key that the shares belong to, if any. */
   key?: string | undefined;
   version?: number | undefined;
-  /** Where no key is enrolled: how many shares make it; default all that are given. */
+  /** Threshold for a key that is not enrolled. Defaults to the number of shares provided. */
   threshold: number | null;
   diffusion?: boolean | undefined;
   passphrase?: Uint8Array | undefined;
-  out: string; // absolute; must not exist
+  out: string; // An absolute path that must not exist.
   by: string;
 }
 
@@ -30,16 +30,19 @@ export interface CombinedKey {
   version: number | null;
   path: string;
   bytes: number;
-  /** `commitment`: it is the enrolled key. `scheme`: the scheme itself says that it was rebuilt whole. `nothing`: it may be wrong. */
+  /**
+   * How the key was verified. `commitment`: it matches the enrolled key. `scheme`: the scheme's own integrity check
+   * passed. `nothing`: it is unverified and may be wrong.
+   */
   proven: 'commitment' | 'scheme' | 'nothing';
   detail: string;
-  /** Labels of shares that were left out, since they are not the enrolled ones. */
+  /** Labels of the shares that were skipped because they do not match the enrolled ones. */
   leftOut: string[];
 }
 
 /**
- * @throws EngineError `refused` for shares that cannot be read or a file that exists, `bad` when they do not make the enrolled
- *   key, `not-found` for a key that is not enrolled
+ * @throws EngineError `refused` if a share is unreadable or the file exists, `bad` if the shares do not reconstruct the
+ * enrolled key, or `not-found` if the key is not enrolled
  */
 export async function combineKeyToFile(host: EscrowRegisterHost, request: CombineRequest): Promise<CombinedKey> {
   if (existsSync(request.out))
@@ -125,7 +128,7 @@ interface Owner {
   leftOut: string[];
 }
 
-/** The enrolled key whose commitments the shares match; shares that do not match it are left out. */
+/** Finds the enrolled key that the shares belong to, and drops the shares that do not match it. */
 async function ownerOf(host: EscrowRegisterHost, request: CombineRequest): Promise<Owner> {
   const registerState = host.registerState();
   if (request.key !== undefined) return matching(host, request, requireKey(registerState, request.key));
@@ -171,7 +174,7 @@ async function matching(host: EscrowRegisterHost, request: CombineRequest, key: 
   return pick(request, key, requireKeyVersion(key, versionNumber), hits);
 }
 
-/** Shares of one generation make the key; the largest number of them is taken. */
+/** Generations cannot be mixed, so pick the generation with the most shares. */
 function pick(
   request: CombineRequest,
   key: RegisteredKey,
@@ -196,7 +199,7 @@ function pick(
   return { key, version, shares, leftOut };
 }
 
-/** Of two that are equally frequent, the higher. */
+/** Ties go to the higher number. */
 function mostFrequent(numbers: readonly number[]): number | undefined {
   const count = (number: number): number => numbers.filter((one) => one === number).length;
   return [...new Set(numbers)].sort((a, b) => count(b) - count(a) || b - a)[0];

@@ -1,6 +1,7 @@
 /**
- * Public commitments on their own: with this file and the command line a custodian proves a share unchanged (L1), without the
- * register or the laptop that keeps it. A signed note: `blackstart/escrow-commitments/v1`, then one line of JSON.
+ * The exported public hash file. It lets a custodian verify a share (L1) on the command line without the register or
+ * the laptop that stores it. The format is a signed note: `blackstart/escrow-commitments/v1` followed by one line of
+ * JSON.
  */
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
@@ -23,13 +24,16 @@ export const CommitmentsFile = z.object({
   total: z.int(),
   diffusion: z.boolean().nullable(),
   commitment: KeyCommitment.nullable(),
-  /** Of the generation in use, then superseded ones, so that an old share is named as old. */
+  /** The current generation followed by superseded ones, so an old share can be identified as such. */
   shares: z.array(z.object({ generation: z.int(), slot: z.string(), commitment: ShareCommitment })),
   issued_at: z.string(),
 });
 export type CommitmentsFile = z.infer<typeof CommitmentsFile>;
 
-/** The text to sign. EngineError `refused` for a key that has no shares. */
+/**
+ * Returns the text to sign.
+ * @throws EngineError `refused` if the key has no shares
+ */
 export function formatCommitmentsFile(key: RegisteredKey, version: KeyVersion, now: number): string {
   const { enrolled, generation } = currentGeneration(version);
   const scheme = ShareScheme.safeParse(enrolled.scheme);
@@ -64,14 +68,14 @@ export function formatCommitmentsFile(key: RegisteredKey, version: KeyVersion, n
 
 export interface VerifiedCommitments {
   file: CommitmentsFile;
-  /** Keys that are trusted here and whose signature holds; empty when nobody's is known. */
+  /** Trusted keys with a valid signature. Empty if no signer is known. */
   signers: string[];
 }
 
 /**
- * @param bytes the signed note, or its JSON alone
- * @param trusted keys to check the signature with; with any of them given, one must have signed
- * @throws EngineError `refused` for what is no such file, or whose signature does not hold
+ * @param bytes the signed note, or just its JSON body
+ * @param trusted keys to verify the signature with; if any are given, one of them must have signed
+ * @throws EngineError `refused` if the file or its signature is invalid
  */
 export function readCommitments(bytes: Uint8Array, trusted: readonly Verifier[] = []): VerifiedCommitments {
   if (bytes.length > SIZE_LIMITS.text) throw refused(`it is larger than ${formatSizeLimit(SIZE_LIMITS.text)}`);

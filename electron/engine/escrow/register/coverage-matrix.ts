@@ -1,4 +1,7 @@
-/** Key version against backup set: what was proven, how strongly, when; and the alarms that follow from it. Pure. */
+/**
+ * Pure functions that compute the matrix of key versions and backup sets (what was verified, how strongly and when) and
+ * the resulting alarms.
+ */
 import { basename } from 'node:path';
 import { stringify } from 'yaml';
 import type { BackupSetView, EscrowAlarm, CoverageCell } from '../../../contract/escrow-register.ts';
@@ -18,7 +21,7 @@ import { describeCopy, warnOfOldCopies } from '../../../contract/tried-copies.ts
 import { isInSet } from './backup-places.ts';
 import type { RegisteredBackupSet } from './events.ts';
 
-/** Samples of no set stand in a column of their own. */
+/** Samples that belong to no set get their own column. */
 export const SAMPLES_WITHOUT_SET = 'sample';
 
 export function viewBackupSet({ id, title, answer, ...place }: RegisteredBackupSet): BackupSetView {
@@ -32,7 +35,7 @@ export function viewBackupSet({ id, title, answer, ...place }: RegisteredBackupS
 }
 
 export function backupSetsOf(key: RegisteredKey): BackupSetView[] {
-  // The set of a system is changed in the system.
+  // A system's backup set can only be edited in the system itself.
   const defined = [...key.sets.values()].map((set) => ({
     ...viewBackupSet(set),
     ...(set.id === set.system ? { definition: null } : {}),
@@ -63,7 +66,7 @@ export function coverageMatrix(key: RegisteredKey, now: number): CoverageCell[] 
     );
 }
 
-/** What proofs saw of the backups of a set, or of a backup that is in no set. The latest first. */
+/** Returns the key's uses in restore tests, latest first, for a backup set or for a backup that is in no set. */
 function usesOf({ sets }: RegisteredKey, { used }: KeyVersion, id: string): KeyUse[] {
   const set = sets.get(id);
   return [...used.values()]
@@ -71,7 +74,7 @@ function usesOf({ sets }: RegisteredKey, { used }: KeyVersion, id: string): KeyU
     .toSorted((a, b) => compareCodeUnits(b.usedAt, a.usedAt));
 }
 
-/** A proof never makes a cell good: that takes the paper. */
+/** A restore test never makes a cell `good`, because that requires the escrowed copy of the key. */
 function withUses(cell: CoverageCell, uses: readonly KeyUse[], now: number): CoverageCell {
   const later = uses.filter(({ usedAt }) => usedAt > (cell.at ?? ''));
   const use = later.find(({ opens }) => !opens) ?? later[0];
@@ -104,7 +107,7 @@ function cellOf(key: RegisteredKey, version: KeyVersion, set: string, now: numbe
   return { ...base, level: opened.length === 0 ? underlying(version) : 'L4', ...judge(version, tried, now) };
 }
 
-/** What is proven of the key itself while no backup was opened with it. */
+/** Returns the verification level of the key itself, for use when it has not decrypted a backup. */
 function underlying(version: KeyVersion): CoverageCell['level'] {
   return version.quorumAt === null || isUnchecked(version) ? null : 'L3';
 }
@@ -152,7 +155,10 @@ function newestOf(times: readonly string[]): string | null {
   return times.toSorted().at(-1) ?? null;
 }
 
-/** The newest backups are sealed with a key that nobody escrowed, or with another than the oldest. */
+/**
+ * Raises an alarm if the latest backups are encrypted with a key that is not in escrow, or with a different key than
+ * the oldest.
+ */
 export function rotationAlarms(key: RegisteredKey): EscrowAlarm[] {
   return [...backupSetsOf(key).flatMap(({ id, title }) => rotationOf(key, id, title)), ...fingerprintAlarms(key)];
 }
@@ -197,7 +203,10 @@ function rotationOf(key: RegisteredKey, set: string, title: string): EscrowAlarm
   ];
 }
 
-/** A refusal stands until a verification opens that copy or a later one, or a newer version has opened the newest. */
+/**
+ * A failure persists until a verification decrypts that backup or a later one, or a newer key version decrypts the
+ * latest backup.
+ */
 function findUnopenedNewest(
   key: RegisteredKey,
   set: string,
@@ -218,7 +227,10 @@ function findUnopenedNewest(
   )?.name;
 }
 
-/** Sets whose newest backup the version in use has not opened, or which was old. Refusals have their own alarm. */
+/**
+ * Warns about sets whose latest backup is stale or has not been decrypted with the current version. Decryption failures
+ * have their own alarm.
+ */
 export function unprovenSetAlarms(key: RegisteredKey): EscrowAlarm[] {
   const version = currentVersion(key);
   if (version.retired !== null) return [];

@@ -1,4 +1,4 @@
-/** Who holds what: custody, absence, departure, destruction, and what else people say about a key in escrow. */
+/** Records custody, absences, revocations, share destruction and other user-reported facts about escrowed keys. */
 import { EngineError } from '../../../contract/errors.ts';
 import { type Custody, Custody as CustodySchema } from '../../../contract/escrow-register.ts';
 import { Day } from '../../../contract/scalars.ts';
@@ -11,7 +11,7 @@ import {
 } from './register-state.ts';
 import { toEscrowEvent, requireKey, requireKeyVersion, type EscrowRegisterHost } from './register.ts';
 
-/** Facts about a share's custody; what is left out stays as it was. */
+/** A partial update of a share's custody. Omitted fields are unchanged. */
 export type CustodyChange = { [K in keyof Custody]?: Custody[K] | undefined };
 
 export const NO_CUSTODY: Custody = {
@@ -30,7 +30,10 @@ export interface ShareReference {
   x: number;
 }
 
-/** @throws EngineError `not-found` for a share that the generation in use does not have, `usage` without a name */
+/**
+ * @throws EngineError `not-found` if the current generation has no such share, or `usage` if the custodian name is
+ * missing
+ */
 export function setCustody(
   host: EscrowRegisterHost,
   { key, version, x }: ShareReference,
@@ -77,7 +80,7 @@ function shareOf(generation: ShareGeneration, x: number): RegisteredShare {
   });
 }
 
-/** @param until the last day of the absence; null until they are marked as back */
+/** @param until the last day of absence, or null for an open-ended absence */
 export function setCustodianAway(
   host: EscrowRegisterHost,
   custodian: string,
@@ -89,7 +92,9 @@ export function setCustodianAway(
   host.journal.append(toEscrowEvent('escrow.away', { custodian, away, until, by }));
 }
 
-/** Their shares no longer count; they still have to be destroyed and the key re-split. */
+/**
+ * The custodian's shares stop counting towards the quorum. They must still be destroyed, and the key must be re-split.
+ */
 export function revokeCustodian(
   host: EscrowRegisterHost,
   custodian: string,
@@ -135,7 +140,10 @@ function requireCustodian(register: EscrowRegisterState, custodian: string): voi
     });
 }
 
-/** Superseded shares are proven destroyed; those in use only together with their key's retirement or a resharing. */
+/**
+ * Records superseded shares as destroyed. Current shares qualify only after the version is retired or the key is
+ * re-split.
+ */
 export function recordSharesDestroyed(
   host: EscrowRegisterHost,
   {
@@ -164,7 +172,7 @@ export function recordSharesDestroyed(
   );
 }
 
-/** @throws EngineError `refused` when it is retired already */
+/** @throws EngineError `refused` if the version is already retired */
 export function retireKeyVersion(
   host: EscrowRegisterHost,
   key: string,
@@ -180,7 +188,7 @@ export function retireKeyVersion(
   host.journal.append(toEscrowEvent('escrow.retired', { key, version, reason, by }));
 }
 
-/** What the newest backup of a set says about the key that sealed it: a key id, a recipient, a fingerprint. */
+/** Records the key ID, recipient or fingerprint found in the latest backup of a set. */
 export function recordKeyFingerprint(
   host: EscrowRegisterHost,
   key: string,
@@ -192,7 +200,7 @@ export function recordKeyFingerprint(
   host.journal.append(toEscrowEvent('escrow.fingerprint', { key, set, fingerprint, by }));
 }
 
-/** @param folder absolute; null takes the word back */
+/** @param folder an absolute path, or null to clear the setting */
 export function setShareFolder(host: EscrowRegisterHost, key: string, folder: string | null, by: string): void {
   requireKey(host.registerState(), key);
   host.journal.append(toEscrowEvent('escrow.place', { key, folder, by }));

@@ -1,4 +1,4 @@
-/** What of an escrowed key has to be looked at again, and by when. Pure. */
+/** Pure functions that compute which verifications of an escrowed key are due, and when. */
 import { DAY_MS, capitalize } from '../../../contract/wording.ts';
 import type { DueVerification } from '../../../contract/escrow-register.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
@@ -15,14 +15,14 @@ import {
 } from './register-state.ts';
 import { isWholeKeyFormat } from '../../../contract/escrow.ts';
 
-/** After a rotation, a resharing or a change of custodian there are so many days to prove quorum and backups again. */
+/** Days allowed to re-verify the quorum and backups after a rotation, re-split or change of custodian. */
 const GRACE_DAYS = 30;
-/** A drill that used the key owes a proof on a backup at once: by the end of the next day. */
+/** After an exercise uses the key, a backup decryption test is due by the end of the next day. */
 const DRILL_DAYS = 1;
 
 type Item = Pick<DueVerification, 'version' | 'x' | 'level' | 'what'> & { at: Date };
 
-/** Of every version that is not retired, the soonest first. */
+/** Covers every version that is not retired, sorted by due date. */
 export function dueVerifications(register: EscrowRegisterState, key: RegisteredKey, now: number): DueVerification[] {
   const items = key.versions
     .filter(({ retired }) => retired === null)
@@ -48,7 +48,7 @@ export function compareByDueTime(a: DueVerification, b: DueVerification): number
   );
 }
 
-/** Null for a share that cannot be compared with anything, or whose custodian left. */
+/** Returns null if the share has no commitment or its custodian has left. */
 export function shareDueDate(register: EscrowRegisterState, version: KeyVersion, share: RegisteredShare): Date | null {
   const generation = currentGeneration(version);
   const { enrolled, enrolledAt } = generation;
@@ -62,7 +62,7 @@ export function isCustodianRevoked(register: EscrowRegisterState, { custody }: R
   return custody !== null && register.revoked.has(custody.custodian);
 }
 
-/** No period runs from an enrolment that nothing has checked. */
+/** The regular intervals do not start until the enrollment has been verified. */
 function firstCheckDue(version: KeyVersion): Item {
   return {
     version: version.version,
@@ -93,8 +93,8 @@ function sharesDue(register: EscrowRegisterState, version: KeyVersion): Item[] {
 
 function quorumDue(version: KeyVersion): Item[] {
   const { enrolled, enrolledAt } = currentGeneration(version);
-  if (enrolled.commitment === null) return []; // nothing to compare a key with: a key service keeps it
-  if (isWholeKeyFormat(enrolled.scheme)) return []; // its one item is due, and more often
+  if (enrolled.commitment === null) return []; // A KMS-wrapped key has no commitment to compare with.
+  if (isWholeKeyFormat(enrolled.scheme)) return []; // An unsplit key is already covered by the more frequent share check.
   const failed = version.quorumFailedAt !== null && version.quorumFailedAt > (version.quorumAt ?? '');
   const at =
     failed && version.quorumFailedAt !== null
@@ -115,7 +115,7 @@ function backupsDue(key: RegisteredKey, version: KeyVersion): Item[] {
   const { enrolled } = currentGeneration(version);
   if (enrolled.commitment === null) return [];
   const isCurrent = currentVersion(key).version === version.version;
-  if (!isCurrent && version.openedAt === null) return []; // replaced before any backup was made with it
+  if (!isCurrent && version.openedAt === null) return []; // This version was replaced before any backup used it.
   const item = (what: string, at: Date): Item => ({
     version: version.version,
     x: null,
@@ -137,7 +137,10 @@ function backupsDue(key: RegisteredKey, version: KeyVersion): Item[] {
   return [due, ...owed];
 }
 
-/** One period after the proof, or sooner when something changed since. */
+/**
+ * Returns the date one period after the last verification, or an earlier date if the key or its custody has changed
+ * since.
+ */
 function afterProof(provenAt: string, { changed }: KeyVersion, period: string): Date {
   const regular = addPeriod(new Date(provenAt), period);
   if (changed === null || changed.at <= provenAt) return regular;

@@ -1,4 +1,4 @@
-/** A key comes into escrow: public commitments of its shares and of itself go into the journal, and nothing else of it. */
+/** Enrolls a key in escrow. Only the public commitments of the key and its shares are written to the journal. */
 import { randomUUID } from 'node:crypto';
 import { basename } from 'node:path';
 import type {
@@ -24,22 +24,25 @@ import {
 } from './register-state.ts';
 import { toEscrowEvent, type EscrowRegisterHost } from './register.ts';
 
-/** What people say about a key when it is enrolled; what is left out is taken over from the version before. */
+/** Key metadata supplied at enrollment. Omitted fields are inherited from the previous version. */
 export interface EnrolmentDetails {
   key: string;
   title?: string | undefined;
   purpose?: string | undefined;
   algorithm?: string | undefined;
-  /** Public: of a public key, or what a key manager calls the version. */
+  /** A public key fingerprint or a key manager's version ID. Not secret. */
   fingerprint?: string | undefined;
   witnesses?: number | undefined;
-  /** Of sheets that were made here, from a key that was held against the register before. */
+  /** Set for sheets created by Blackstart, whose key has already been checked against the register. */
   sheets?: KeyEnrolledEvent['sheets'];
-  /** Recorded in the same commit, so that a power cut leaves all or nothing. */
+  /** Extra events to commit in the same transaction, so the enrollment is atomic even after a power failure. */
   alongside?: (at: { key: string; version: number; generation: number }) => NewEvent[];
   periods?: Partial<VerificationPeriods> | undefined;
   by: string;
-  /** `new`: the key must be unknown; `rotate`: another key takes its place; `reshare`: the same key in new shares; `correct`: the same paper again. */
+  /**
+   * `new`: the key must not exist yet. `rotate`: a different key replaces it. `reshare`: new shares of the same key.
+   * `correct`: the same shares, entered again.
+   */
   as: 'new' | 'rotate' | 'reshare' | 'correct';
 }
 
@@ -53,18 +56,19 @@ export interface EnrolmentResult {
   shares: { x: number; slot: string; file: string; commitment: ShareCommitment }[];
   commitment: KeyCommitment | null;
   superseded: { generation: number; shares: number[] } | null;
-  /** What the person who enrolled it has to know, in sentences. */
+  /** Notes to show to the user, as full sentences. */
   notes: string[];
 }
 
-/** Shares in one event, of at most 16 KiB. */
+/** Shares per event, chosen to keep each event within 16 KiB. */
 const SHARES_AN_EVENT = 15;
 const FILE_NAME_LENGTH = 80;
 const NOT_SPLIT = { threshold: 1, total: 1, diffusion: null, secret_bytes: null, kms: null, shares: [] };
 
 /**
- * @param total how many shares there are in all; those that are not available stay without a commitment
- * @throws EngineError `refused` when the shares do not fit each other, the key or what is enrolled already; `usage` for a wrong number
+ * @param total total number of shares; any that are not provided get no commitment
+ * @throws EngineError `refused` if the shares conflict with each other, the key or the existing enrollment, or `usage`
+ * if a count is invalid
  */
 export async function enrollFromShares(
   host: EscrowRegisterHost,
@@ -110,7 +114,7 @@ export async function enrollFromShares(
   });
 }
 
-/** @throws EngineError as `enrollFromShares` */
+/** @throws EngineError in the same cases as `enrollFromShares` */
 export async function enrollWholeKey(
   host: EscrowRegisterHost,
   details: EnrolmentDetails,
@@ -134,13 +138,13 @@ export async function enrollWholeKey(
   return { ...result, notes: enrolled.note === undefined ? [] : [enrolled.note] };
 }
 
-/** Of an OpenPGP key, for a printout of paperkey. */
+/** Returns the stored OpenPGP public key, which is needed to restore a paperkey printout. */
 export function keptPublicKey({ journal }: EscrowRegisterHost, version: KeyVersion): Uint8Array | undefined {
   const { public_key: blob } = currentGeneration(version).enrolled;
   return blob === undefined ? undefined : journal.blobs.read(blob.sha256);
 }
 
-/** What a key service keeps cannot be proven offline; the record says what is known of it. */
+/** A KMS-wrapped key cannot be verified offline, so only its metadata is recorded. */
 export function enrollKmsKey(
   host: EscrowRegisterHost,
   details: EnrolmentDetails,
@@ -153,7 +157,7 @@ export function enrollKmsKey(
   return write(host, named, place, { ...NOT_SPLIT, scheme: 'kms-wrapped', commitment: null, kms, facts: null });
 }
 
-/** @param threshold null where the shares themselves say it */
+/** @param threshold null if the shares encode their own threshold */
 function requireNumbers(threshold: number | null, total: number, given: number): void {
   if (given > total)
     throw new EngineError('refused', `There are ${given} share files, but the total was given as ${total}.`, {
@@ -179,7 +183,7 @@ interface Place {
   before: RegisteredKey | null;
 }
 
-/** @throws EngineError when the id is invalid, taken, or not there to be changed */
+/** @throws EngineError if the ID is invalid, is already taken, or does not exist when updating a key */
 export function requireEnrolable(host: EscrowRegisterHost, details: EnrolmentDetails): void {
   placeOf(host, details);
 }
@@ -216,7 +220,10 @@ function placeOf({ registerState }: EscrowRegisterHost, { key, as }: EnrolmentDe
   return { version: current.version, generation: currentGeneration(current).generation + 1, why: 'resharing', before };
 }
 
-/** New shares of the same key must make that key; a rotation must not; a correction may bring another key only while nothing has confirmed the enrolled one. */
+/**
+ * A re-split must yield the same key, and a rotation must yield a different one. A correction may change the key only
+ * while the enrollment is unconfirmed.
+ */
 async function requireRightKey(
   { nodePath }: EscrowRegisterHost,
   { key, as, sheets }: EnrolmentDetails,
@@ -257,7 +264,7 @@ interface Facts extends Pick<
 > {
   kms: KmsKeyRecord | null;
   shares: EnrolmentResult['shares'];
-  /** Labels of shares that came from no file. */
+  /** Labels of the shares that were typed rather than read from a file. */
   typed?: readonly string[];
   facts: { algorithm: string | null; fingerprint: string | null } | null;
 }
@@ -313,7 +320,7 @@ function write(
   };
 }
 
-/** Of verifications, ceremonies and emergencies: sortable by time, unique. */
+/** Returns a unique, time-sortable ID for a verification, ceremony or emergency reconstruction. */
 export function newEscrowRecordId(now: number): string {
   return `${new Date(now).toISOString().slice(0, 19).replace(/[-:]/gu, '').toLowerCase()}-${randomUUID().slice(0, 6)}`;
 }

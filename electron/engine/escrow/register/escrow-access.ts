@@ -1,4 +1,7 @@
-/** Keys out of escrow for runs and checks: by a quorum of share files, each compared first, all of it on record. */
+/**
+ * Provides escrowed keys to runs and checks from a quorum of share files. Each share is verified first, and every
+ * access is recorded.
+ */
 import { readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { EngineError, describeError } from '../../../contract/errors.ts';
@@ -85,7 +88,10 @@ function filesAt({ sharesAt }: RegisteredKey): string[] {
   return shareFilesIn(sharesAt);
 }
 
-/** One share a file; hidden files are none. In order of their names. EngineError `not-found` for a folder that cannot be read */
+/**
+ * Lists the share files in a folder, sorted by name. Each file holds one share, and hidden files are skipped.
+ * @throws EngineError `not-found` if the folder is unreadable
+ */
 export function shareFilesIn(folder: string): string[] {
   try {
     return readdirSync(folder, { withFileTypes: true })
@@ -100,7 +106,7 @@ export function shareFilesIn(folder: string): string[] {
   }
 }
 
-/** EngineError `not-found` or `refused`, as `readChosenShareFile` */
+/** @throws EngineError `not-found` or `refused`, in the same cases as `readShareFile` */
 export function readShareFiles(files: readonly string[], scheme: ShareScheme): ShareInput[] {
   return joinPages(files.map((path) => ({ label: basename(path), bytes: readShareFile(path, scheme) })));
 }

@@ -1,4 +1,4 @@
-/** What people export on paper or in a file: cards, the calendar, public commitments, the record of a verification. */
+/** Renders the exportable escrow documents: custodian cards, the calendar, public hashes and verification records. */
 import { createHash } from 'node:crypto';
 import ical, { ICalAlarmType, ICalCalendarMethod } from 'ical-generator';
 import { EngineError } from '../../../contract/errors.ts';
@@ -19,10 +19,13 @@ import type { DueVerification } from '../../../contract/escrow-register.ts';
 import { formatCalendar } from '../../base/files/calendar-text.ts';
 import { DAY_S } from '../../../contract/wording.ts';
 
-/** A week's notice. */
+/** Reminders fire one week before the due date. */
 const NOTICE_S = 7 * DAY_S;
 
-/** An all-day event for each thing that is due, with dates and names only. It keeps its id, so that a later file moves it. */
+/**
+ * Creates an all-day event for each due verification, with only dates and names. Event IDs are stable, so importing a
+ * later export updates the events.
+ */
 export function escrowCalendar(due: readonly DueVerification[], now: number): string {
   const calendar = ical({
     name: 'Blackstart escrow',
@@ -51,11 +54,14 @@ interface DocumentSelection {
   version?: number | undefined;
   x?: number | undefined;
   id?: string | undefined;
-  /** Of a report; default html. */
+  /** Report format. Defaults to html. */
   format?: VerificationFormat | undefined;
 }
 
-/** The text of something to export. EngineError `not-found`, or `usage` when it does not say of what. */
+/**
+ * Returns the contents of the requested document.
+ * @throws EngineError `not-found`, or `usage` if a required ID is missing
+ */
 export function renderEscrowDocument(
   host: EscrowRegisterHost,
   what: 'card' | 'calendar' | 'commitments' | 'record' | 'report',
@@ -100,7 +106,7 @@ function calendarOf(host: EscrowRegisterHost, only: string | undefined): string 
   );
 }
 
-/** Of one share, or of every share that has a commitment. */
+/** Renders the card for one share, or for every share that has a commitment. */
 export function renderCustodianCards(
   host: EscrowRegisterHost,
   { key: id, version: number, x }: { key: string; version?: number | undefined; x?: number | undefined },

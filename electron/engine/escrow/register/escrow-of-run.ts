@@ -1,10 +1,10 @@
-/** What a run's report says of the escrowed keys that it touched (group 12 of a report). */
+/** Builds the section of a run report that lists the escrowed keys used in the run (report group 12). */
 import type { VerificationRecord, VerifiedShare } from '../../../contract/escrow-register.ts';
 import type { EscrowedKey } from '../../../contract/report.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
 import { readRegister, readVerificationRecord } from './register.ts';
 
-/** One for each verification that the run's quorums made. */
+/** Returns one entry per quorum verification in the run. */
 export function escrowedKeysOfRun(journal: Pick<JournalReader, 'events' | 'blobs'>, run: string): EscrowedKey[] {
   const registerState = readRegister(journal);
   return registerState.verifications
@@ -43,7 +43,7 @@ function escrowedKey(record: VerificationRecord, sha256: string): EscrowedKey {
   };
 }
 
-/** Of the samples that opened; null where none was tried. */
+/** Returns the highest strength among the decrypted samples, or null if there are none. */
 function strongest({ proofs }: VerificationRecord): string | null {
   const opened = proofs.filter(({ verdict }) => verdict === 'opens').map(({ strength }) => strength);
   return (['authenticated', 'structural', 'none'] as const).find((strength) => opened.includes(strength)) ?? null;

@@ -1,4 +1,6 @@
-/** The report of one verification: what an auditor asks of a key ceremony, in every format alike. No secret is in it. */
+/**
+ * Renders the audit report of one verification, with the same content in every format. The report contains no secrets.
+ */
 import { stringify } from 'csv-stringify/sync';
 import type { VerificationRecord, VerificationRow, VerifiedShare } from '../../../contract/escrow-register.ts';
 import { ESCROW_FORMAT_LABELS, ESCROW_LEVEL_MEANINGS } from '../../../contract/escrow.ts';
@@ -18,7 +20,7 @@ const PURPOSE: Readonly<Record<VerificationRecord['purpose'], string>> = {
   transfer: 'Transfer of custody',
 };
 
-/** @param format csv holds a row a share and a row a sample, for a spreadsheet over the years */
+/** @param format csv has one row per share and per sample, for tracking results in a spreadsheet over time */
 export function renderVerificationReport(
   record: VerificationRecord,
   signatures: Signatures,
@@ -52,10 +54,13 @@ function sheetOf(record: VerificationRecord, signatures: Signatures): ReportShee
   };
 }
 
-/** A share that was not brought, or has no commitment, is none of these. */
+/** Results that count as a failure. Shares that were absent or have no commitment do not. */
 const WRONG: ReadonlySet<VerifiedShare['result']> = new Set(['no-match', 'superseded', 'destroyed', 'unreadable']);
 
-/** A key that is rebuilt although a share is not the enrolled one holds in part: recovery works, and a custodian is to be seen. */
+/**
+ * If the key is reconstructed despite a bad share, the result is partial: recovery works, but the custodian needs a
+ * follow-up.
+ */
 function verdictOf({ ok, result, shares, quorum, proofs, ended_at }: VerificationRecord): ReportSheet['verdict'] {
   const old = warnOfOldCopies(proofs, Date.parse(ended_at));
   if (ok && old.length > 0)
@@ -185,7 +190,7 @@ function circumstancesPart(record: VerificationRecord): ReportPart {
   };
 }
 
-/** Only a copy that was opened by content has no digest. */
+/** The digest is missing only for backups that were decrypted by format detection instead of a canary. */
 function describeTemporaryMaterial({ proofs }: VerificationRecord): string {
   const held = proofs.some(({ sample_sha256 }) => sample_sha256 === null)
     ? 'This check held the shares only in memory. Blackstart gave the key to the programs that open the backups. Their temporary files were private, in memory where the system allows it, and were removed.'

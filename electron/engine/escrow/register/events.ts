@@ -1,6 +1,6 @@
 /**
- * Events of the register, as the journal holds them. All of it is public: commitments, people, places, verdicts. What can be
- * long (many shares) comes in several events of one transaction, so that none outgrows 16 KiB.
+ * Journal events of the escrow register. They contain only public data: commitments, people, locations and results.
+ * Long lists are split across several events in one transaction to keep each event within 16 KiB.
  */
 import { z } from 'zod';
 import {
@@ -26,17 +26,17 @@ import { SheetLayout, SheetTarget } from '../../../contract/escrow-sheets.ts';
 const Blob = z.object({ sha256: z.string(), size: z.int() });
 const Said = z.string().max(500);
 const Name = z.string().min(1).max(200);
-/** Which shares of which key are meant. */
+/** Identifies one generation of a key's shares. */
 const generation = { key: EscrowKeyId, version: z.int().min(1), generation: z.int().min(1) };
 
-/** How often L1, and L3 with L4, are due. */
+/** Intervals between share checks (L1) and between quorum checks (L3 and L4). */
 export const VerificationPeriods = z.object({ share: Period, quorum: Period });
 export type VerificationPeriods = z.infer<typeof VerificationPeriods>;
 export const DEFAULT_VERIFICATION_PERIODS: VerificationPeriods = { share: '6mo', quorum: '1y' };
 
 /**
- * A set of backups that a key seals. `samples` is its place, of which the oldest and the newest copy count, unless `oldest`
- * or `newest` names one. Without `answer`, the encryption is recognised by content.
+ * A set of backups encrypted with a key. `samples` is the location, and its oldest and latest backups are tested unless
+ * `oldest` or `newest` overrides them. Without `answer`, the encryption is detected from the content.
  */
 export const RegisteredBackupSet = z.object({
   id: Id,
@@ -51,7 +51,10 @@ export type RegisteredBackupSet = z.infer<typeof RegisteredBackupSet>;
 
 export const KeyEnrolledEvent = z.object({
   ...generation,
-  /** Why: the key is new, it was rotated, the same key was re-split, or this takes the place of a wrong enrolment. */
+  /**
+   * The reason for the enrollment: a new key, a rotation, a re-split of the same key, or a correction of a bad
+   * enrollment.
+   */
   why: z.enum(['first', 'rotation', 'resharing', 'correction']),
   title: Name,
   purpose: Name,
@@ -59,17 +62,17 @@ export const KeyEnrolledEvent = z.object({
   scheme: EscrowFormat,
   threshold: z.int(),
   total: z.int(),
-  diffusion: z.boolean().nullable(), // ssss only
+  diffusion: z.boolean().nullable(), // ssss only.
   commitment: KeyCommitment.nullable(),
-  secret_bytes: z.int().nullable(), // of a generated key; a chosen passphrase keeps its length to itself
-  share_text: ShareTextLengths.optional(), // likewise
-  /** Of an OpenPGP key: with it, a printout of paperkey makes the key. */
+  secret_bytes: z.int().nullable(), // Generated keys only, to avoid leaking the length of a passphrase.
+  share_text: ShareTextLengths.optional(), // Generated keys only, for the same reason.
+  /** The OpenPGP public key, which is needed to restore the key from a paperkey printout. */
   public_key: Blob.optional(),
   fingerprint: z.string().max(500).nullable(),
   kms: KmsKeyRecord.nullable(),
   witnesses: z.int().min(0).max(8),
   periods: VerificationPeriods,
-  /** Of sheets that Blackstart printed. They count only when they were read back from paper. */
+  /** Set for share sheets printed by Blackstart. They only count once they have been read back from paper. */
   sheets: SheetLayout.optional(),
   by: Name,
 });
@@ -79,7 +82,7 @@ export const SharesCommittedEvent = z.object({
   ...generation,
   shares: z.array(z.object({ slot: z.string(), commitment: ShareCommitment, file: z.string().optional() })),
 });
-/** Before sheets leave the memory. `place` is the printer or the folder. */
+/** Journaled before the sheets are printed or saved. `place` is the printer or folder. */
 export const SheetsPrintingEvent = z.object({
   key: EscrowKeyId,
   sheets: z.array(z.int()),
@@ -99,13 +102,16 @@ export const SharesDestroyedEvent = z.object({
 });
 export const VersionRetiredEvent = z.object({ key: EscrowKeyId, version: z.int(), reason: Said, by: Name });
 export const BackupSetDefinedEvent = z.object({ key: EscrowKeyId, set: RegisteredBackupSet, by: Name });
-/** Nothing of the set counts from then on; records that name it stay. */
+/** The set's results no longer count after this event. Verification records that mention it are kept. */
 export const BackupSetRemovedEvent = z.object({ key: EscrowKeyId, set: z.string(), reason: Said, by: Name });
-/** A folder where files of the shares are looked for when nobody enters them: a stick that custodians brought, the drill's invented safes. Null: nowhere. */
+/**
+ * Sets the folder to search for share files when none are entered, such as the custodians' USB drive or the demo's
+ * simulated safes. Null clears the setting.
+ */
 export const ShareFolderSetEvent = z.object({ key: EscrowKeyId, folder: z.string().max(1000).nullable(), by: Name });
 export const FingerprintSeenEvent = z.object({ key: EscrowKeyId, set: Id, fingerprint: z.string().max(500), by: Name });
 
-/** The record itself is a blob; here stands what the register goes on with. */
+/** The full verification record is stored as a blob. This event holds only the fields needed for the register state. */
 export const KeyVerifiedEvent = z.object({
   id: z.string(),
   ...generation,
@@ -113,11 +119,11 @@ export const KeyVerifiedEvent = z.object({
   level: EscrowLevel.nullable(),
   ok: z.boolean(),
   result: Said,
-  /** Whether a quorum rebuilt the committed key: null when none was asked. */
+  /** Whether a quorum reconstructed the committed key, or null if no quorum was tested. */
   quorum: z.boolean().nullable(),
-  /** The shares were shown to be good, and the commitments of an enrolment that nothing had checked to be wrong. */
+  /** True if the shares turned out to be valid and the commitments of an unverified enrollment wrong. */
   register_wrong: z.boolean().optional(),
-  /** Nothing had checked the enrolment before, so a quorum alone only repeats it. */
+  /** True if the enrollment was still unverified, in which case a matching quorum alone confirms nothing. */
   unchecked: z.boolean().optional(),
   run: z.string().nullable(),
   record: Blob,
@@ -137,7 +143,7 @@ export const SharesVerifiedEvent = z.object({
     }),
   ),
 });
-/** `set` null: a single sample that belongs to no set of the register. */
+/** `set` is null for a single sample that belongs to no registered set. */
 export const SamplesTriedEvent = z.object({
   id: z.string(),
   key: EscrowKeyId,
@@ -156,7 +162,10 @@ export const SamplesTriedEvent = z.object({
     }),
   ),
 });
-/** A proof used a copy of this version that did not come from a verification. `backup` finds all copies, `at` is the one that was tried. */
+/**
+ * A restore test used a copy of this key version that did not come from a verification. `backup` locates the backup
+ * series, and `at` is the backup that was tested.
+ */
 export const KeyUsedEvent = z.object({
   key: EscrowKeyId,
   version: z.int(),
@@ -167,7 +176,7 @@ export const KeyUsedEvent = z.object({
   size: z.int().optional(),
   made_at: z.string().optional(),
 });
-/** A signed note over the digest of a record. */
+/** A signed note over the digest of a verification record. */
 export const RecordSignedEvent = z.object({
   id: z.string(),
   person: z.string(),
@@ -200,7 +209,10 @@ export const CeremonyEndedEvent = z.object({
   reason: Said,
 });
 
-/** Before the key is rebuilt and written; `combined` says what came of it. One without the other: outcome unknown. */
+/**
+ * Journaled before the key is reconstructed and written. `combined` records the result, and the outcome is unknown if
+ * it is missing.
+ */
 export const KeyCombineStartedEvent = z.object({
   id: z.string(),
   key: EscrowKeyId.nullable(),
@@ -212,7 +224,7 @@ export const KeyCombineStartedEvent = z.object({
   proven_by: z.enum(['commitment', 'nothing']),
 });
 export const KeyCombinedEvent = z.object({ id: z.string(), ok: z.boolean(), detail: Said, bytes: z.int() });
-/** A run or a check was given the key in memory. */
+/** The key was passed to a run or check in memory. */
 export const KeyObtainedEvent = z.object({
   id: z.string(),
   key: EscrowKeyId,
@@ -223,7 +235,7 @@ export const KeyObtainedEvent = z.object({
   used: z.array(z.int()),
 });
 
-/** Every type with the schema of its data. */
+/** Maps each event type to its data schema. */
 export const ESCROW_EVENTS = {
   'escrow.printing': SheetsPrintingEvent,
   'escrow.enrolled': KeyEnrolledEvent,
@@ -250,11 +262,11 @@ export const ESCROW_EVENTS = {
   'escrow.obtained': KeyObtainedEvent,
 } as const;
 export type EscrowEventType = keyof typeof ESCROW_EVENTS;
-/** The end of a run that used a key counts as well: the whole way was walked. */
+/** The register also consumes this event, because a finished run that used a key is an end-to-end test of it. */
 export const RUN_FINISHED = 'run.finished';
 export const ESCROW_EVENT_TYPES: readonly string[] = [...Object.keys(ESCROW_EVENTS), RUN_FINISHED];
 
-/** For lists that take several events. */
+/** Splits a list that is too long for a single event. */
 export function inChunks<T>(items: readonly T[], size = 25): T[][] {
   return Array.from({ length: Math.ceil(items.length / size) }, (_, at) => items.slice(at * size, (at + 1) * size));
 }

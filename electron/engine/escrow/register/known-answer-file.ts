@@ -1,4 +1,7 @@
-/** `--known-answer FILE`, or the text of a form: the `answer:` mapping of the runbook format, on its own or under that name. */
+/**
+ * Parses a canary definition from `--known-answer FILE` or a form. The input is the runbook `answer:` mapping, with or
+ * without the top-level key.
+ */
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, resolve } from 'node:path';
 import { z } from 'zod';
@@ -11,8 +14,8 @@ import { toSampleTrial, type SampleTrial } from './trials.ts';
 const Wrapped = z.looseObject({ answer: KnownAnswer });
 
 /**
- * @param path of the file; null for what was typed
- * @throws EngineError `refused` when the text is no known answer, with the line and what to write there
+ * @param path the file path, or null for typed input
+ * @throws EngineError `refused` if the text is not a valid canary definition; the error gives the line and a fix
  */
 export function parseKnownAnswer(text: string, path: string | null): KnownAnswer {
   const read = /^\s*\{?\s*["']?answer["']?\s*:/mu.test(text)
@@ -36,7 +39,10 @@ function unwrapped(read: YamlResult<z.output<typeof Wrapped>>): YamlResult<Known
   return read.ok ? { ok: true, value: read.value.answer } : read;
 }
 
-/** Paths in the answer start from the answer's own folder, as in a runbook; else from the caller's. */
+/**
+ * Relative paths are resolved against the canary file's folder, as in a runbook, with the caller's folder as a
+ * fallback.
+ */
 export function readKnownAnswer(
   text: string,
   path: string,

@@ -1,10 +1,10 @@
-/** Which enrolled version a key is, that came from somewhere else than its custodians. */
+/** Identifies the enrolled version of a key that was not obtained from its custodians. */
 import { proveKey } from '../quorum/ask-quorum.ts';
 import type { KeyToTry } from './backup-access.ts';
 import { currentGeneration, type EscrowRegisterState } from './register-state.ts';
 import { wholeFormat } from './verify.ts';
 
-/** The newest versions first. Each comparison takes the half second of scrypt. */
+/** Checks the latest versions first, because each comparison costs about 0.5 s of scrypt. */
 export async function findEnrolledVersion(
   register: EscrowRegisterState,
   { secret, passphrase }: KeyToTry,
@@ -28,7 +28,10 @@ export async function findEnrolledVersion(
   }
 }
 
-/** What was split may have had a final newline, been the number behind hex digits, or only the identity of an age file. */
+/**
+ * The secret that was split may have had a trailing newline, been hex-decoded, or been just the identity line of an age
+ * file.
+ */
 function rawSpellings(secret: Buffer): Buffer[] {
   const text = secret.toString('latin1');
   const identity = /^AGE-SECRET-KEY-\S+/mu.exec(text)?.[0] ?? text;

@@ -1,4 +1,7 @@
-/** Whether this laptop could reach anything: looked at before shares come out of their bags, and kept in the record. */
+/**
+ * Detects whether this laptop is offline. The check runs before any share is unsealed, and its result is stored in the
+ * verification record.
+ */
 import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import type { NetworkStatus } from '../../../contract/escrow-register.ts';
@@ -6,16 +9,16 @@ import { tryReadText } from '../../base/files/file-access.ts';
 
 export interface NetworkSources {
   interfaces: () => ReturnType<typeof networkInterfaces>;
-  /** Root of the `proc` and `sys` file systems; null where there are none. */
+  /** Root of the `proc` and `sys` file systems, or null on platforms without them. */
   root: string | null;
 }
 
 const HERE: NetworkSources = { interfaces: networkInterfaces, root: process.platform === 'linux' ? '/' : null };
 
 /**
- * Looks at addresses and routes; sends nothing. A radio that is on without an address, or a phone on a cable that comes up a
- * minute later, shows only in a later look: a ceremony looks again at its end.
- * @param now milliseconds since 1970
+ * Inspects addresses and routes without sending traffic. This misses a radio that is on but has no address yet, or a
+ * tethered phone that connects later, so a ceremony repeats the check at the end.
+ * @param now Unix time in milliseconds
  */
 export function inspectNetwork(now: number, { interfaces, root }: NetworkSources = HERE): NetworkStatus {
   const up = Object.entries(interfaces()).flatMap(([name, addresses]) => {
@@ -47,7 +50,7 @@ export function inspectNetwork(now: number, { interfaces, root }: NetworkSources
   };
 }
 
-/** Reading `carrier` of an interface that is down is an error: nobody knows then. */
+/** Returns null for an interface that is down, because reading its `carrier` fails. */
 function carrierOf(root: string, name: string): boolean | null {
   const text = tryReadText(join(root, 'sys/class/net', name, 'carrier'));
   return text === null ? null : text.trim() === '1';
@@ -60,7 +63,7 @@ function routesOf(root: string): string[] {
   ];
 }
 
-/** Columns: Iface, Destination, Gateway, Flags, …, Mask; addresses as little-endian hex. */
+/** The columns are Iface, Destination, Gateway, Flags, …, Mask. Addresses are little-endian hex. */
 function ipv4Routes(table: string): string[] {
   return table
     .split('\n')
@@ -80,7 +83,10 @@ function dotted(hex: string): string {
     .join('.');
 }
 
-/** Columns: destination, prefix length, …, interface last. Link-local and multicast routes come with every interface. */
+/**
+ * The columns are destination, prefix length, …, interface. Link-local and multicast routes are ignored because every
+ * interface has them.
+ */
 function ipv6Routes(table: string): string[] {
   return table.split('\n').flatMap((line) => {
     const fields = line.trim().split(/\s+/u);

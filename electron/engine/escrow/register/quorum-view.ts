@@ -1,4 +1,4 @@
-/** Which shares count, and whether the available people can rebuild the key. Pure. */
+/** Pure functions that compute which shares count and whether the available custodians form a quorum. */
 import type {
   EscrowAlarm,
   QuorumView,
@@ -61,7 +61,7 @@ function stateOf(
   return isCustodianAway(register, share, now) ? 'away' : 'verified';
 }
 
-/** Somebody who is away until a day is back on the day after it. */
+/** `until` is inclusive, so the custodian is back on the following day. */
 export function isCustodianAway(register: EscrowRegisterState, { custody }: RegisteredShare, now: number): boolean {
   const entry = custody === null ? undefined : register.away.get(custody.custodian);
   return entry !== undefined && (entry.until === null || Date.parse(`${entry.until}T23:59:59.999Z`) >= now);
@@ -95,7 +95,7 @@ export function quorumView(version: KeyVersion, rows: readonly ShareRow[]): Quor
   };
 }
 
-/** `escrow status --json` gives these words to programs: they stay as they were released. */
+/** Scripts read these strings from `escrow status --json`, so they must stay as released. */
 function wordsFor(threshold: number, total: number, verified: number, reachable: number): string {
   if (total === 1)
     return verified === 1
@@ -111,7 +111,7 @@ function wordsFor(threshold: number, total: number, verified: number, reachable:
     : `${begin}: ${spare === 1 ? 'one' : spare} may be lost`;
 }
 
-/** What `words` says, in sentences for people; without the last full stop. */
+/** Returns the human-readable form of `words`, without the final full stop. */
 export function quorumSentences({ threshold, total, ...shares }: QuorumView): string {
   const [verified, reachable] = [shares.verified.length, shares.reachable.length];
   if (shares.unchecked !== undefined) return describeUnchecked(threshold, total, shares.unchecked.length);
@@ -129,21 +129,24 @@ export function quorumSentences({ threshold, total, ...shares }: QuorumView): st
   return `${counts} You can still recover if ${pluralize(verified - threshold, 'share is', 'shares are')} lost`;
 }
 
-/** Without the last full stop. @param available how many of the enrolled shares can be used now */
+/**
+ * Returns a message without the final full stop.
+ * @param available number of enrolled shares that are currently usable
+ */
 export function describeUnchecked(threshold: number, total: number, available = threshold): string {
   const missing = available < threshold ? ` Only ${available} of them can be used now.` : '';
   const more = total > threshold ? ', or check them together with one more share' : '';
   return `The shares are not verified: exactly ${threshold} were enrolled, too few to check them against each other, so one may have a typo.${missing} Open a backup with them${more}`;
 }
 
-/** An alarm as people get it: with sentences where JSON has the `words` of a quorum. */
+/** Returns the alarm text for display. Quorum alarms use full sentences instead of the terse JSON `words`. */
 export function describeAlarm({ kind, version, words }: EscrowAlarm, { versions }: EscrowKeyView): string {
   const quorum = versions.find((one) => one.version === version)?.quorum;
   const isOfQuorum = kind === 'too-few' || kind === 'exactly-enough';
   return isOfQuorum && quorum !== undefined ? `Version ${version}: ${quorumSentences(quorum)}` : words;
 }
 
-/** n over k, at most 2^53 - 1. */
+/** Returns n choose k, capped at 2^53 - 1. */
 export function binomial(n: number, k: number): number {
   if (k < 0 || k > n) return 0;
   let result = 1n;

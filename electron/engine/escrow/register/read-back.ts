@@ -1,4 +1,7 @@
-/** Sheets are read back from paper, each as a verification of its own. Those that match stay in memory for the trial on a backup. */
+/**
+ * Reads back printed share sheets, recording each as a separate verification. Matching shares stay in memory for the
+ * backup test.
+ */
 import { createHash } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
 import type { ShareResult, VerificationRecord } from '../../../contract/escrow-register.ts';
@@ -15,7 +18,7 @@ import { sheetProgress } from './sheet-progress.ts';
 import { verifyKey, wholeKeyResult } from './verify.ts';
 
 export interface SheetReading {
-  /** Null when it is no sheet of this escrow. */
+  /** Null if the sheet does not belong to this key. */
   x: number | null;
   result: ShareResult;
   detail: string;
@@ -26,7 +29,7 @@ export class SheetReadBack {
   readonly #host: EscrowRegisterHost;
   readonly #held = new Map<number, ShareInput>();
 
-  /** @throws EngineError `not-found`; `refused` for a key whose shares were made elsewhere */
+  /** @throws EngineError `not-found`, or `refused` if the shares were not created by Blackstart */
   constructor(host: EscrowRegisterHost, key: string) {
     this.#host = host;
     this.key = key;
@@ -37,12 +40,12 @@ export class SheetReadBack {
     return currentGeneration(currentVersion(requireKey(this.#host.registerState(), this.key)));
   }
 
-  /** Numbers of the sheets that are in memory. */
+  /** Numbers of the sheets currently held in memory. */
   get held(): number[] {
     return [...this.#held.keys()];
   }
 
-  /** How many more have to be read before the key can be made. */
+  /** Number of additional sheets required to reconstruct the key. */
   get needed(): number {
     return Math.max(0, this.generation.enrolled.threshold - this.#held.size);
   }
@@ -59,7 +62,10 @@ export class SheetReadBack {
     );
   }
 
-  /** The bytes are overwritten. @throws EngineError `refused` for a typo or missing lines, which is not recorded */
+  /**
+   * Zeroes `bytes`.
+   * @throws EngineError `refused` for a typo or missing lines; such attempts are not recorded
+   */
   async read({ label, bytes }: ShareInput): Promise<SheetReading> {
     try {
       const { layout } = this.progress();
@@ -80,7 +86,7 @@ export class SheetReadBack {
     }
   }
 
-  /** Makes the key from the sheets that were read, and from nothing else, and tries it on the backups. */
+  /** Reconstructs the key using only the sheets that were read back, and tests it against the backups. */
   async prove(): Promise<VerificationRecord> {
     const shares = [...this.#held.values()];
     const [first] = shares;
@@ -104,7 +110,7 @@ export class SheetReadBack {
   }
 }
 
-/** A bad print of any line has to show today. @returns the wrapped key */
+/** Requires every line, so that any misprint is caught now. Returns the wrapped key. */
 function requireWholeSheet({ label, bytes }: ShareInput, layout: SheetLayout): Buffer | null {
   const refuse = (detail: string): never => {
     throw new EngineError('refused', `"${label}" cannot be read back: ${detail}.`, {

@@ -1,4 +1,4 @@
-/** A check in a run that an escrowed key passed or failed: L4 of that key, put on record with the run. */
+/** Records the result of a run's check that used an escrowed key as an L4 verification linked to that run. */
 import { basename } from 'node:path';
 import type { Probe } from '../../../contract/check.ts';
 import { ProofStrength } from '../../../contract/known-answer.ts';
@@ -7,7 +7,7 @@ import type { Journal } from '../../record/journal/journal.ts';
 import type { RegisteredKey, SamplePosition } from './register-state.ts';
 import { toEscrowEvent, readRegister } from './register.ts';
 
-/** Nothing happens for other checks, and for secrets that did not come out of escrow in this run. */
+/** Does nothing for other kinds of check, or if the secret was not obtained from escrow in this run. */
 export function recordProofOfRun(
   journal: Journal,
   run: string,
@@ -15,7 +15,7 @@ export function recordProofOfRun(
   { outcome, evidence }: ProbeResult,
 ): void {
   const secret = probe.kind === 'known-answer' ? probe.secret : probe.kind === 'backup' ? probe.key?.secret : undefined;
-  // a backup that could not be restored says nothing of the key
+  // A failed restore is not evidence about the key.
   if (secret === undefined || outcome === 'unknown' || (probe.kind === 'backup' && evidence['level'] !== 'key-proven'))
     return;
   const registerState = readRegister(journal);
@@ -43,7 +43,7 @@ export function recordProofOfRun(
   );
 }
 
-/** The sets whose oldest or newest sample this file is; else it stands by itself. */
+/** Returns the sets in which this file is the oldest or latest sample. If there are none, it is a standalone sample. */
 function placesOf({ sets }: RegisteredKey, path: string): { set: string | null; which: SamplePosition }[] {
   const places = [...sets.values()].flatMap(({ id, oldest, newest }) => [
     ...(oldest === path ? [{ set: id, which: 'oldest' as const }] : []),

@@ -1,4 +1,7 @@
-/** The record of one verification: everything that an auditor asks, as a blob, with what the register goes on with as events. */
+/**
+ * Stores a verification. The full record for auditors goes into a blob, and the fields needed for the register state go
+ * into events.
+ */
 import { z } from 'zod';
 import { type NetworkStatus, VerificationRecord } from '../../../contract/escrow-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
@@ -12,7 +15,7 @@ import { findGeneration, findVersion, isUnchecked, reduceRegisterEvents } from '
 import { toEscrowEvent, requireKey, requireVerification, type EscrowRegisterHost } from './register.ts';
 import { signRecord } from './sign-record.ts';
 
-/** What was found, before it is put on record. */
+/** The results of a verification before they are recorded. */
 export interface VerificationFindings
   extends
     Pick<VerificationRecord, 'id' | 'key' | 'version' | 'generation' | 'purpose' | 'operator' | 'witnesses'>,
@@ -20,13 +23,16 @@ export interface VerificationFindings
   beganAt: string;
   network: NetworkStatus | null;
   run: string | null;
-  /** As the event has it. */
+  /** See `KeyVerifiedEvent`. */
   register_wrong?: boolean;
 }
 
 const Json = z.record(z.string(), z.json());
 
-/** Journals the record; a verification of more than one share is checkpointed as well. @param more events of the same transaction */
+/**
+ * Journals the verification record, and also writes a checkpoint if more than one share was verified.
+ * @param more additional events for the same transaction
+ */
 export function recordVerification(
   host: EscrowRegisterHost,
   findings: VerificationFindings,
@@ -50,14 +56,14 @@ function eventsOf(
   const { id, key, version, generation, result, quorum, run, proofs } = findings;
   const proven =
     quorum === null || quorum.state === 'none' ? null : quorum.state === 'match' || quorum.state === 'self-proven';
-  // a share whose number is not known is in the record only
+  // Shares with an unknown number appear only in the blob.
   const numbered = findings.shares.flatMap(({ x, ...share }) =>
     x === null ? [] : [{ ...share, x, generation: share.generation ?? generation, bag: share.bag_found }],
   );
   const tried = proofs.map((proof) => ({ ...proof, name: proof.name.slice(0, 300) }));
   const known = findVersion(host.registerState(), key, version);
   const doubt = known !== null && isUnchecked(known) ? { unchecked: true } : {};
-  // each event keeps only the fields of its schema
+  // Each event's schema strips the fields that it does not define.
   return [
     toEscrowEvent('escrow.verified', { ...findings, ...doubt, result: result.slice(0, 500), quorum: proven, record }),
     ...inChunks(numbered).map((shares) => toEscrowEvent('escrow.verified-shares', { id, shares })),
@@ -65,7 +71,7 @@ function eventsOf(
   ].map((event) => ({ ...event, run }));
 }
 
-/** What is due once these findings count, tried out on a copy of the register. */
+/** Computes the next due dates by applying the results to a copy of the register. */
 function dueAfterwards(host: EscrowRegisterHost, findings: VerificationFindings): VerificationRecord['next_due'] {
   const now = host.clock.now();
   const wall = new Date(now).toISOString();
@@ -120,8 +126,9 @@ function buildRecord(
 }
 
 /**
- * Adds a person's signature to a record.
- * @throws EngineError `not-found` for an unknown verification or person; `refused` for a wrong passphrase, or somebody who signed already
+ * Adds a person's signature to a verification record.
+ * @throws EngineError `not-found` if the verification or person is unknown, or `refused` if the passphrase is wrong or
+ * the person has already signed
  */
 export async function signVerification(
   host: EscrowRegisterHost,

@@ -1,4 +1,7 @@
-/** What the journal says of escrowed keys, their shares and those who hold them. Pure; the views are made of it. */
+/**
+ * A pure reducer from journal events to the state of escrowed keys, shares and custodians. All views derive from this
+ * state.
+ */
 import {
   type EscrowLevel,
   type ShareCommitment,
@@ -25,12 +28,12 @@ import {
 export interface RegisteredShare {
   x: number;
   slot: string;
-  file?: string; // the name of the file that it was enrolled from
-  commitment: ShareCommitment | null; // null: the share was not there when its set was enrolled
+  file?: string; // Name of the file that the share was enrolled from.
+  commitment: ShareCommitment | null; // Null if the share was not provided at enrollment.
   custody: Custody | null;
-  /** The newest look at it, whatever it found. */
+  /** The latest check, whether it passed or failed. */
   last: { at: string; level: EscrowLevel; result: ShareResult } | null;
-  /** It has matched in a verification at least once. */
+  /** Set once the share has matched in a verification. */
   wasRead?: true;
   seen: { at: string; seal: SealState; bag: string | null } | null;
   destroyed: { at: string; by: string; witness: string | null; how: string } | null;
@@ -38,18 +41,21 @@ export interface RegisteredShare {
 
 export interface ShareGeneration {
   generation: number;
-  /** When the key that these very shares make last opened a backup. */
+  /** When the key reconstructed from this generation last decrypted a backup. */
   provenAt?: string;
   enrolledAt: string;
   supersededAt: string | null;
   enrolled: z.infer<typeof KeyEnrolledEvent>;
   shares: Map<number, RegisteredShare>;
-  /** What showed, after the enrolment, whether its commitments are right: another share, or the shares before a re-split. */
+  /**
+   * Whether the commitments were later confirmed or disproved, by an additional share or by the shares from before a
+   * re-split.
+   */
   shownToBe: 'right' | 'wrong' | null;
 }
 
 export type SamplePosition = 'oldest' | 'newest' | 'given';
-/** One try of a key version on a sample. */
+/** One test of a key version against a sample. */
 export interface SampleAttempt {
   at: string;
   which: SamplePosition;
@@ -57,7 +63,7 @@ export interface SampleAttempt {
   opens: boolean | null;
   strength: ProofStrength;
   sampleSha256: string | null;
-  /** The id of the verification. */
+  /** The verification ID. */
   id?: string;
   kind?: string | undefined;
   size?: number | undefined;
@@ -70,29 +76,31 @@ export interface KeyVersion {
   version: number;
   since: string;
   retired: { at: string; reason: string; by: string } | null;
-  generations: ShareGeneration[]; // the one in use last
-  /** By set; `''` holds samples of no set. Of each set the newest try of each sample. */
+  generations: ShareGeneration[]; // The current generation is last.
+  /** The latest attempt per sample, keyed by set. Samples without a set are under `''`. */
   tried: Map<string, Map<SamplePosition, SampleAttempt>>;
-  /** By backup: the newest copy that a proof tried this version on. No due date follows from it. */
+  /**
+   * The latest backup that a restore test tried this version on, keyed by backup series. It does not affect due dates.
+   */
   used: Map<string, KeyUse>;
-  quorumAt: string | null; // the newest proof that a quorum rebuilds the key
+  quorumAt: string | null; // When a quorum last reconstructed the key.
   quorumFailedAt: string | null;
-  openedAt: string | null; // the newest proof on a sample
-  /** What makes L3 and L4 due again before their period is over. */
+  openedAt: string | null; // When the key last decrypted a sample.
+  /** A change that makes L3 and L4 due before the end of their interval. */
   changed: { at: string; why: string } | null;
   drilledAt: string | null;
-  rehearsed: Map<string, { at: string; run: string }>; // by set
+  rehearsed: Map<string, { at: string; run: string }>; // Keyed by set.
 }
 
 export interface RegisteredKey {
   key: string;
   title: string;
   witnesses: number;
-  versions: KeyVersion[]; // oldest first
+  versions: KeyVersion[]; // Oldest first.
   sets: Map<string, RegisteredBackupSet>;
-  /** Where files of the shares are looked for when nobody enters them. */
+  /** Folder to search for share files when none are entered. */
   sharesAt: string | null;
-  fingerprints: Map<string, { fingerprint: string; at: string }>; // as seen on the newest backup of a set
+  fingerprints: Map<string, { fingerprint: string; at: string }>; // The fingerprint seen on the latest backup of each set.
 }
 
 export interface RegisteredVerification extends z.infer<typeof KeyVerifiedEvent> {
@@ -102,16 +110,16 @@ export interface RegisteredVerification extends z.infer<typeof KeyVerifiedEvent>
 
 export interface EscrowRegisterState {
   keys: Map<string, RegisteredKey>;
-  verifications: RegisteredVerification[]; // oldest first
+  verifications: RegisteredVerification[]; // Oldest first.
   away: Map<string, { by: string; at: string; until: string | null }>;
   revoked: Map<string, { at: string; reason: string; by: string }>;
   openCeremonies: Map<string, { key: string; at: string }>;
-  /** `ended` null: begun, and neither done nor refused; the outcome is unknown. */
+  /** `ended` is null if a reconstruction started but recorded no result, so its outcome is unknown. */
   combines: Map<
     string,
     z.infer<typeof KeyCombineStartedEvent> & { at: string; ended: z.infer<typeof KeyCombinedEvent> | null }
   >;
-  /** Samples that keys opened in runs that are not over yet. */
+  /** Samples that were decrypted in runs that are still in progress. */
   openedInRuns: Map<string, { key: string; version: number; set: string }[]>;
   obtained: (z.infer<typeof KeyObtainedEvent> & { at: string; run: string | null })[];
 }
@@ -129,7 +137,7 @@ export function emptyRegisterState(): EscrowRegisterState {
   };
 }
 
-/** @param registerState is continued, so that a second look costs only the new events */
+/** @param registerState updated in place, so later calls only have to process new events */
 export function reduceRegisterEvents(
   events: Iterable<JournalEvent>,
   registerState = emptyRegisterState(),
@@ -145,7 +153,7 @@ function isEscrowEvent(type: string): type is EscrowEventType {
   return Object.hasOwn(ESCROW_EVENTS, type);
 }
 
-/** A rehearsal or a recovery that got to its end, with backups that the key opened on the way: L5 for their sets. */
+/** A successful rehearsal or recovery counts as L5 for the sets whose backups the key decrypted during the run. */
 function takeFinishedRun(register: EscrowRegisterState, { run, wall, data }: JournalEvent): void {
   if (run === null || data['state'] !== 'succeeded') return;
   for (const { key, version, set } of register.openedInRuns.get(run) ?? [])
@@ -271,7 +279,7 @@ function takeEnrolled(
     supersededAt: null,
     enrolled,
     shares: new Map(),
-    shownToBe: enrolled.sheets === undefined ? null : 'right', // nobody typed the shares that were made here
+    shownToBe: enrolled.sheets === undefined ? null : 'right', // Shares generated by Blackstart cannot contain typos.
   };
   if (isWholeKeyFormat(enrolled.scheme) && enrolled.commitment !== null)
     generation.shares.set(1, {
@@ -301,11 +309,14 @@ function takeEnrolled(
   if (!isUnchecked(known)) generation.shownToBe = 'right';
   for (const older of known.generations) older.supersededAt ??= wall;
   known.generations.push(generation);
-  known.quorumAt = wall; // the shares were there and made the committed key
+  known.quorumAt = wall; // The new shares reconstructed the committed key at enrollment.
   known.changed = { at: wall, why: 'the key was re-split' };
 }
 
-/** The same paper is enrolled again: who holds it stays, and what was found with the wrong commitments goes. */
+/**
+ * Handles a re-enrollment of the same shares. Custody is kept, and results based on the wrong commitments are
+ * discarded.
+ */
 function takeCorrection(version: KeyVersion, generation: ShareGeneration): void {
   for (const { x, custody, seen } of version.generations.pop()?.shares.values() ?? [])
     if (custody !== null) generation.shares.set(x, { ...(generation.shares.get(x) ?? unseenShare(x)), custody, seen });
@@ -315,7 +326,7 @@ function takeCorrection(version: KeyVersion, generation: ShareGeneration): void 
   if (version.openedAt === null) version.tried.clear();
 }
 
-/** The first word on who holds a share is no change of custodian. */
+/** The first assignment of a share does not count as a change of custodian. */
 function takeCustody(
   register: EscrowRegisterState,
   { key, version, generation, x, custody }: z.infer<(typeof ESCROW_EVENTS)['escrow.custody']>,
@@ -342,11 +353,11 @@ function takeVerified(
   if (verified.quorum === false) version.quorumFailedAt = wall;
   const current = currentGeneration(version);
   if (verified.register_wrong === true) current.shownToBe = 'wrong';
-  // Earlier versions recorded no doubt, and a quorum that they have verified stays verified.
+  // Earlier releases did not record `unchecked`, so quorums that they verified stay verified.
   if (verified.quorum === true && verified.unchecked !== true && verified.generation === current.generation)
     current.shownToBe = 'right';
   const [share] = current.shares.values();
-  // Brought whole, it is its one item that was looked at, also where the record has no row for it.
+  // Verifying an unsplit key also counts as checking its single item, even if the verification has no row for it.
   if (share !== undefined && isWholeKeyFormat(current.enrolled.scheme) && verified.quorum !== null) {
     share.last = { at: wall, level: 'L3', result: verified.quorum ? 'match' : 'no-match' };
     if (verified.quorum) takeReading(current, share, verified, wall);
@@ -373,11 +384,11 @@ function takeVerifiedShares(
   for (const { x, generation, result, level, seal, bag, new_bag, new_seal } of shares) {
     const found = findGeneration(register, verification.key, verification.version, generation);
     const share = found?.shares.get(x);
-    // A share without a commitment matches only by fitting those that have one.
+    // A share without a commitment can only match by being consistent with the committed shares, which confirms them.
     if (found !== null && result === 'match' && (share?.commitment ?? null) === null) found.shownToBe = 'right';
     if (share === undefined || verification.register_wrong === true) continue;
     if (result !== 'not-entered') share.last = { at: wall, level: level ?? 'L0', result };
-    if (seal !== 'not-looked') share.seen = { at: wall, seal, bag: share.custody === null ? (new_bag ?? bag) : bag }; // where nobody is named, nothing else says where it lies now
+    if (seal !== 'not-looked') share.seen = { at: wall, seal, bag: share.custody === null ? (new_bag ?? bag) : bag }; // Without a custodian, this is the only field that tracks the current bag.
     if (result === 'match' && found !== null) takeReading(found, share, verification, wall);
     if (share.custody !== null && new_bag !== null)
       share.custody = { ...share.custody, bag: new_bag, seal: new_seal ?? share.custody.seal };
@@ -390,7 +401,7 @@ function takeSamples(
   { wall, run }: JournalEvent,
 ): void {
   const found = findVersion(register, key, version);
-  // What another key than the enrolled one opened says nothing about this version.
+  // Results obtained with a key other than the enrolled one do not apply to this version.
   if (found === null || register.verifications.findLast((one) => one.id === id)?.quorum === false) return;
   for (const { set, which, name, verdict, strength, sample_sha256, ...copy } of samples) {
     const ofSet = found.tried.get(set ?? '') ?? new Map<SamplePosition, SampleAttempt>();
@@ -405,7 +416,10 @@ function takeSamples(
   }
 }
 
-/** A try without an answer does not lift a refusal. Of several backups in one set, the worst counts, and then the oldest. */
+/**
+ * An inconclusive attempt does not clear a failure. Among several backups in a set, the worst result wins, then the
+ * oldest backup.
+ */
 function replacesAttempt(attempt: SampleAttempt, before: SampleAttempt | undefined): boolean {
   if (before === undefined) return true;
   if (before.id !== attempt.id) return attempt.opens !== null || before.opens !== false;
@@ -430,7 +444,7 @@ export function findGeneration(
   return findVersion(register, key, version)?.generations.find((one) => one.generation === generation) ?? null;
 }
 
-/** Whether there is something to compare the share with. */
+/** Returns true if there is a commitment to verify the share against. */
 export function hasCommitment({ enrolled }: ShareGeneration, share: RegisteredShare): boolean {
   return share.commitment !== null || (isWholeKeyFormat(enrolled.scheme) && enrolled.commitment !== null);
 }
@@ -439,7 +453,10 @@ export function hasOpenedBackup({ openedAt, rehearsed, used }: KeyVersion): bool
   return openedAt !== null || rehearsed.size > 0 || [...used.values()].some(({ opens }) => opens);
 }
 
-/** The shares in use were too few to check each other when they were enrolled, and nothing has confirmed them since: one may have a typo. */
+/**
+ * Returns true if the current shares were too few to cross-check at enrollment and have not been confirmed since, so
+ * one may have a typo.
+ */
 export function isUnchecked(version: KeyVersion): boolean {
   const { enrolled, shares, shownToBe } = currentGeneration(version);
   const committed = [...shares.values()].filter(({ commitment }) => commitment !== null).length;
@@ -447,14 +464,13 @@ export function isUnchecked(version: KeyVersion): boolean {
   return cannotCheckEachOther(enrolled.scheme, enrolled.threshold, committed);
 }
 
-/** The generation in use. */
 export function currentGeneration(version: KeyVersion): ShareGeneration {
   const last = version.generations.at(-1);
   if (last === undefined) throw new Error(`version ${version.version} has no shares`);
   return last;
 }
 
-/** The newest version that was not retired, else the newest. */
+/** Returns the latest version that is not retired, or the latest version if all are retired. */
 export function currentVersion(key: RegisteredKey): KeyVersion {
   const current = key.versions.findLast(({ retired }) => retired === null) ?? key.versions.at(-1);
   if (current === undefined) throw new Error(`the key ${key.key} has no version`);

@@ -1,4 +1,7 @@
-/** The register over a journal: each event is read once, read by everybody, written through the verbs beside this file. */
+/**
+ * Read access to the escrow register, which processes each journal event once. Writes go through the other modules in
+ * this folder.
+ */
 import { z } from 'zod';
 import {
   type EscrowKeyView,
@@ -24,21 +27,21 @@ import { verifyRecordSignature } from './sign-record.ts';
 import { escrowView, keyView } from './view-register.ts';
 import type { BackupAccess } from './backup-access.ts';
 
-/** What the verbs of the register work with. */
+/** Dependencies of the register operations. */
 export interface EscrowRegisterHost {
   journal: Journal;
   people: People;
   clock: Clock;
   runTool: RunTool;
   nodePath: string;
-  /** Environment of tools: gpg and the commands of known answers. */
+  /** Environment for gpg and canary commands. */
   env: Readonly<Record<string, string>>;
   backups: BackupAccess;
-  /** Up to the newest event. */
+  /** Returns the state as of the latest event. */
   registerState(): EscrowRegisterState;
 }
 
-/** Goes on from the entry that was seen last. */
+/** Returns an incremental reader that resumes from the last entry it processed. */
 export function createRegisterReader(journal: Pick<JournalReader, 'events' | 'head'>): () => EscrowRegisterState {
   const registerState = emptyRegisterState();
   let seen = 0;
@@ -62,7 +65,7 @@ export function viewEscrowRegister(
   return escrowView(register, now, historyOf(register, readPeople(journal)));
 }
 
-/** Newest first; a signature holds when it is the person's, over exactly this record. */
+/** Returns the verifications, latest first. A signature is valid if that person made it over exactly that record. */
 function historyOf(register: EscrowRegisterState, people: ReadonlyMap<string, EnrolledPerson>): VerificationRow[] {
   return register.verifications
     .toReversed()
@@ -91,7 +94,10 @@ function historyOf(register: EscrowRegisterState, people: ReadonlyMap<string, En
     }));
 }
 
-/** @param wanted an id, or `last` @throws EngineError `not-found` */
+/**
+ * @param wanted a verification ID, or `last`
+ * @throws EngineError `not-found`
+ */
 export function requireVerification(
   register: EscrowRegisterState,
   wanted: string,
@@ -107,7 +113,7 @@ export function requireVerification(
   return found;
 }
 
-/** @throws EngineError `not-found` for an unknown verification, or one whose record is missing */
+/** @throws EngineError `not-found` if the verification is unknown or its record is missing */
 export function readVerificationRecord(
   register: EscrowRegisterState,
   journal: Pick<JournalReader, 'blobs'>,
@@ -117,7 +123,7 @@ export function readVerificationRecord(
   return VerificationRecord.parse(JSON.parse(Buffer.from(journal.blobs.read(found.record.sha256)).toString('utf8')));
 }
 
-/** What the register says of one key; null when it has none of that id. */
+/** Returns the view of one key, or null if the ID is unknown. */
 export function viewEscrowKey(journal: Pick<JournalReader, 'events'>, key: string, now: number): EscrowKeyView | null {
   const registerState = readRegister(journal);
   const found = registerState.keys.get(key);
@@ -134,7 +140,10 @@ export function requireKey(register: EscrowRegisterState, key: string): Register
   });
 }
 
-/** @param version default the one in use. EngineError `not-found` */
+/**
+ * @param version defaults to the current version
+ * @throws EngineError `not-found`
+ */
 export function requireKeyVersion(key: RegisteredKey, version: number | undefined): KeyVersion {
   if (version === undefined) return currentVersion(key);
   const found = key.versions.find((one) => one.version === version);
@@ -144,7 +153,7 @@ export function requireKeyVersion(key: RegisteredKey, version: number | undefine
   });
 }
 
-/** An event of the register as the journal takes it; its data is what the schema says. */
+/** Builds a journal event, parsing `data` with the schema for its type. */
 export function toEscrowEvent<T extends EscrowEventType>(
   type: T,
   data: z.input<(typeof ESCROW_EVENTS)[T]>,
@@ -154,5 +163,5 @@ export function toEscrowEvent<T extends EscrowEventType>(
   return { type, run, actor, data: Json.parse(JSON.parse(JSON.stringify(ESCROW_EVENTS[type].parse(data)))) };
 }
 
-/** `undefined` is left out. */
+/** `undefined` values are omitted. */
 const Json = z.record(z.string(), z.json());

@@ -1,10 +1,13 @@
-/** Who may run and watch a verification. */
+/** Rules for who may operate or witness a verification. */
 import { EngineError } from '../../../contract/errors.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import { currentGeneration, type RegisteredKey, type KeyVersion } from './register-state.ts';
 import type { EscrowRegisterHost } from './register.ts';
 
-/** Dual control: enough witnesses, each enrolled, none of them the operator or a custodian of this key. */
+/**
+ * Enforces dual control. There must be enough enrolled witnesses, and none may be the operator or a custodian of this
+ * key.
+ */
 export function requireDualControl(
   { people }: Pick<EscrowRegisterHost, 'people'>,
   { operator, witnesses }: { operator: string | null; witnesses: readonly string[] },

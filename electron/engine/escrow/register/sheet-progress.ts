@@ -1,23 +1,23 @@
-/** How far an escrow has come whose sheets Blackstart printed. Pure. */
+/** Pure functions that compute the setup progress of a key whose share sheets Blackstart printed. */
 import type { EscrowAlarm, KeyVersionView } from '../../../contract/escrow-register.ts';
 import { isEscrowFinished, type SheetProgress } from '../../../contract/escrow-sheets.ts';
 import type { ShareGeneration } from './register-state.ts';
 
-/** Undefined for shares that were made elsewhere. */
+/** Returns undefined if the shares were not created by Blackstart. */
 export function sheetProgress({ enrolled, enrolledAt, shares, provenAt }: ShareGeneration): SheetProgress | undefined {
   if (enrolled.sheets === undefined) return undefined;
   const unread = [...shares.values()].filter(({ wasRead }) => wasRead !== true).map(({ x }) => x);
   return { layout: enrolled.sheets, printed_at: enrolledAt, unread, is_proven: provenAt !== undefined };
 }
 
-/** While an escrow is half made, one alarm with the next step stands for those that follow from it. */
+/** While setup is incomplete, a single alarm with the next step replaces the alarms that it causes. */
 export function withUnfinished(view: KeyVersionView, alarms: EscrowAlarm[]): EscrowAlarm[] {
   const unfinished = unfinishedAlarm(view);
   if (unfinished === null) return alarms;
   const isUnread = view.sheets?.unread.length !== 0;
   const follows = ({ kind }: EscrowAlarm): boolean =>
     kind === 'never-proven' || (isUnread && (kind === 'too-few' || kind === 'exactly-enough'));
-  // The old sheets are kept until the new ones are proven.
+  // The old sheets must be kept until the new ones are verified.
   return [unfinished, ...alarms.filter((alarm) => !follows(alarm) && alarm.kind !== 'not-destroyed')];
 }
 

@@ -1,17 +1,20 @@
-/** How many characters a share has in the form that people write down, for cards and entry fields. */
+/** Computes the length of a share in its written form, for custodian cards and input fields. */
 import type { EscrowFormat } from '../../../contract/escrow.ts';
 import type { KeyEnrolledEvent } from './events.ts';
 
-/** Null where the form has no fixed length, or the register does not know it. */
+/** Returns null if the length is variable or was not recorded. */
 export function expectedShareLength(enrolled: KeyEnrolledEvent): number | null {
   const { scheme, secret_bytes: secretBytes, share_text: text } = enrolled;
   if (secretBytes === null) return null;
-  if (scheme === 'vault') return Math.ceil((secretBytes + 1) / 3) * 4; // base64 of y and x
-  if (scheme === 'ssss') return optionalCharacters(enrolled) + 2 + (text?.digits ?? secretBytes * 2); // "3-" and hex
+  if (scheme === 'vault') return Math.ceil((secretBytes + 1) / 3) * 4; // Base64 of y and x.
+  if (scheme === 'ssss') return optionalCharacters(enrolled) + 2 + (text?.digits ?? secretBytes * 2); // A prefix such as "3-", then hex digits.
   return null;
 }
 
-/** The padding of base64; of ssss the token with its hyphen, and zeros before the number. */
+/**
+ * Counts the characters that may be omitted: base64 padding or, for ssss, the token, its hyphen and leading zeros in
+ * the index.
+ */
 export function optionalCharacters({ scheme, total, share_text: text }: KeyEnrolledEvent): number {
   if (scheme !== 'ssss') return 2;
   const token = text?.token ?? 0;

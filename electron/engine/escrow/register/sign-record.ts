@@ -1,13 +1,13 @@
-/** Signatures under the record of a verification: a signed note that names the record by its digest. */
+/** Signs verification records. A signature is a signed note that references the verification record by its digest. */
 import { type Signer, signNote } from '../../base/signed-note/note.ts';
 import { noteSays } from '../../record/people/people.ts';
 
 export interface RecordStatement {
-  /** Of the verification. */
+  /** The verification ID. */
   id: string;
   person: string;
   role: 'operator' | 'witness';
-  /** SHA-256 of the record's bytes, hex. */
+  /** Hex-encoded SHA-256 of the verification record. */
   record: string;
 }
 

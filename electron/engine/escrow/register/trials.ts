@@ -1,4 +1,4 @@
-/** Known answers that a key is tried on, in the child that holds it. */
+/** Prepares the canaries that the escrow child tests a key against. */
 import { basename } from 'node:path';
 import type { SampleProof } from '../../../contract/escrow-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
@@ -6,22 +6,22 @@ import { sampleOf, type KeyProof, type KnownAnswer } from '../../../contract/kno
 import { loadTrial } from '../quorum/ask-quorum.ts';
 import type { KnownAnswerWithSamples } from '../quorum/quorum.ts';
 
-/** One sample with the way in which it is sealed. */
+/** A sample and a description of its encryption. */
 export interface SampleTrial {
   set: string | null;
   which: 'oldest' | 'newest' | 'given';
-  /** What the record calls it: a file's name. */
+  /** The file name shown in the verification record. */
   name: string;
   answer: KnownAnswer;
-  /** Absolute; null for what needs no file: a command, a public key that stands in the answer. */
+  /** An absolute path, or null if no file is needed (a command or an inline public key). */
   path: string | null;
-  /** Of a copy of a set. */
+  /** Set if the sample is a backup from a set. */
   copy?: Pick<SampleProof, 'size' | 'made_at'>;
 }
 
 /**
- * @param resolve absolute path of one that the answer names
- * @throws EngineError `refused` when the answer names no sample
+ * @param resolve resolves a path in the canary to an absolute path
+ * @throws EngineError `refused` if the canary specifies no sample
  */
 export function toSampleTrial(
   answer: KnownAnswer,
@@ -38,7 +38,10 @@ export function toSampleTrial(
   return { ...of, answer, name: basename(sample.file), path: resolve(sample.file) };
 }
 
-/** @param index becomes the id. EngineError `not-found` or `refused` for a sample that cannot be read */
+/**
+ * @param index used as the ID
+ * @throws EngineError `not-found` or `refused` if the sample is unreadable
+ */
 export function loadSampleTrial({ answer, path }: SampleTrial, index: number): KnownAnswerWithSamples {
   return loadTrial(
     String(index),

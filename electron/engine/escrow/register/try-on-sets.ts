@@ -1,4 +1,7 @@
-/** Tries a key on the oldest and the newest copy of each of its sets: by the set's known answer where that fits, else by content. */
+/**
+ * Tests a key against the oldest and latest backups of each set. It uses the set's canary where applicable and
+ * otherwise detects the encryption from the content.
+ */
 import { basename, dirname } from 'node:path';
 import type { BackupInSet, SampleProof } from '../../../contract/escrow-register.ts';
 import type { KnownAnswer } from '../../../contract/known-answer.ts';
@@ -12,7 +15,7 @@ import { type EscrowRegisterHost, requireKey } from './register.ts';
 import type { SampleTrial } from './trials.ts';
 
 const SAMPLE = /\{\{\s*sample\s*\}\}/gu;
-/** The kinds of known answer that say no more than the first bytes of a file do. */
+/** Canary kinds that add nothing to what can be detected from the file header. */
 const PROGRAMS: Readonly<Partial<Record<KnownAnswer['kind'], string>>> = {
   age: 'age',
   openpgp: 'gpg',
@@ -27,7 +30,7 @@ interface ContentTrial {
 
 export interface SetTrials {
   byAnswer: SampleTrial[];
-  /** For these, the key has to leave its child. */
+  /** These tests require the key to leave the child process. */
   byContent: ContentTrial[];
 }
 
@@ -49,12 +52,12 @@ export async function planSetTrials(host: EscrowRegisterHost, key: string): Prom
   return plan;
 }
 
-/** Before a set could be a repository, people named its file `config`. */
+/** Before repositories were supported as sets, users registered the repository's `config` file instead. */
 function repositoryAround(place: BackupPlace): BackupPlace {
   return basename(place.at) === 'config' ? { ...place, at: dirname(place.at) } : place;
 }
 
-/** @returns nothing where the answer cannot speak for this copy */
+/** Returns an empty list if the canary does not apply to this backup. */
 function trialByAnswer(set: string, answer: KnownAnswer, backup: BackupInSet, which: CopyPosition): SampleTrial[] {
   const { name, at, size, made_at } = backup[which];
   if (backup.is_repository) return [];

@@ -1,4 +1,4 @@
-/** What a verification found, share by share, in words. */
+/** Builds the per-share results and the summary text of a verification. */
 import type {
   ShareAgreementView,
   NetworkStatus,
@@ -23,7 +23,7 @@ import type { SampleTrial } from './trials.ts';
 import { describeCopy, withoutRepeats } from '../../../contract/tried-copies.ts';
 import { IF_SHARE_IS_RIGHT } from './enrol-again.ts';
 
-/** Outside of a ceremony, nobody looks at the bag of a share. */
+/** Bags are only inspected during a ceremony. */
 const BAG_NOT_SEEN = {
   bag_found: null,
   seal: 'not-looked',
@@ -37,25 +37,28 @@ const BAG_NOT_SEEN = {
 export interface VerificationRequest {
   key: string;
   version?: number | undefined;
-  /** L1 alone: no key comes into being, whatever is given. */
+  /** Limits the verification to L1. The key is never reconstructed, even if a quorum is provided. */
   sharesOnly?: boolean;
   brought: { shares: readonly ShareInput[] } | { whole: Uint8Array };
   passphrase?: Uint8Array | undefined;
   trials: readonly SampleTrial[];
-  /** Also the oldest and the newest copy of each set of the key. Without any, the verification fails. */
+  /** Also tests the oldest and latest backups of each set. The verification fails if there are none. */
   backups?: boolean;
   purpose: VerificationPurpose;
   operator: string | null;
   witnesses?: readonly { id: string; name: string }[];
   network: NetworkStatus | null;
   deviations?: readonly string[];
-  /** Of a ceremony that has begun already; else one is made. */
+  /** ID of a ceremony that is already in progress. Generated if omitted. */
   id?: string;
   beganAt?: string;
   run?: string | null;
 }
 
-/** Commitments of every version and generation, so that a share that turns up is named even when it is long superseded. */
+/**
+ * A commitment from any version or generation. Old ones are included so that a long-superseded share can still be
+ * identified.
+ */
 export interface KnownCommitment {
   version: number;
   generation: number;
@@ -69,7 +72,7 @@ export interface ShareFindings {
   inputs: readonly ShareInput[];
   verdict: EscrowVerdict | null;
   proofs: SampleProof[];
-  /** Of the places of the backups. */
+  /** Warnings about the backup locations. */
   warnings?: readonly string[];
 }
 
@@ -112,7 +115,7 @@ export function verifiedShare(
   };
 }
 
-/** It helped to make the committed key, or agrees with the shares that did. */
+/** Returns true if the share was used to reconstruct the committed key or is consistent with the shares that were. */
 function fitsEnrolledKey(verdict: EscrowVerdict | null, position: number): boolean {
   return verdict?.key.state === 'match' && (verdict.used.includes(position) || verdict.agreement?.state === 'agree');
 }
@@ -157,7 +160,7 @@ function detailOf(
   }
 }
 
-/** Which share is of which generation, where they are not all of the one in use. */
+/** Lists the generation of each share if any of them is not current. */
 export function mixedWords(shares: readonly VerifiedShare[]): string[] {
   const old = shares.filter(({ result }) => result === 'superseded' || result === 'destroyed');
   if (old.length === 0) return [];
@@ -233,7 +236,7 @@ export function resultWords(
   return `${about}${named}${untried}${describeUnopened(found.proofs, now)}`;
 }
 
-/** A command of no set does not say what it has opened. */
+/** A command that is not tied to a backup set does not report what it decrypted. */
 function describeOpened(proofs: readonly SampleProof[], now: number): string {
   const names = proofs.map((proof) =>
     proof.kind === 'command' && proof.made_at === undefined

@@ -1,4 +1,7 @@
-/** Verifies shares, or a whole key, of an enrolled key: L1 to L4, as far as what was brought along allows; and records it. */
+/**
+ * Verifies shares or an unsplit key against the register, up to the highest level (L1 to L4) that the inputs allow, and
+ * records the result.
+ */
 import { capitalize } from '../../../contract/wording.ts';
 import type { QuorumResult, SampleProof, ShareResult, VerificationRecord } from '../../../contract/escrow-register.ts';
 import {
@@ -40,13 +43,14 @@ import { readSheet } from '../sheet/read-sheet.ts';
 
 export interface VerificationOutcome {
   record: VerificationRecord;
-  sha256: string; // of the record
-  verdict: EscrowVerdict | null; // null for L1 alone
+  sha256: string; // Digest of the verification record.
+  verdict: EscrowVerdict | null; // Null for an L1-only verification.
 }
 
 /**
- * @param more events of the same transaction as the record
- * @throws EngineError `not-found` for an unknown key or an unreadable sample, `refused` for a key that cannot be verified here
+ * @param more additional events for the same transaction as the verification record
+ * @throws EngineError `not-found` if the key is unknown or a sample is unreadable, or `refused` if the key cannot be
+ * verified offline
  */
 export async function verifyKey(
   host: EscrowRegisterHost,
@@ -58,10 +62,11 @@ export async function verifyKey(
 }
 
 /**
- * Rebuilds the key for a run or a check, which gets its bytes when it is the committed one; recorded as a verification.
- * @param says what `escrow.obtained` tells: the secret's name, and what it is for
- * @param strict nothing is given when any of the shares is bad, even if the others make the key
- * @returns `key` null when it was not rebuilt or is another; the caller zeroes the bytes
+ * Reconstructs the key for a run or check and returns it if it matches the commitment. This is recorded as a
+ * verification.
+ * @param says the secret's name and purpose, for the `escrow.obtained` event
+ * @param strict withholds the key if any share is bad, even if the rest form a quorum
+ * @returns `key` is null if it could not be reconstructed or does not match; the caller must zero it
  */
 export async function obtainVerifiedKey(
   host: EscrowRegisterHost,
@@ -103,7 +108,7 @@ export async function obtainVerifiedKey(
 
 type Examination = { findings: VerificationFindings; verdict: EscrowVerdict | null };
 
-/** Everything but the record: nothing is journaled. */
+/** Runs the verification without writing to the journal. */
 export async function examineEnrolledKey(host: EscrowRegisterHost, asked: VerificationRequest): Promise<Examination> {
   const request = { ...asked, beganAt: asked.beganAt ?? new Date(host.clock.now()).toISOString() };
   const key = requireKey(host.registerState(), request.key);
@@ -118,7 +123,10 @@ export async function examineEnrolledKey(host: EscrowRegisterHost, asked: Verifi
 
 type PlannedRequest = VerificationRequest & Pick<SetTrials, 'byContent'>;
 
-/** The key leaves its child only when nothing refutes it, and a backup has to be opened by content. */
+/**
+ * The key leaves the child process only if it has not failed verification and a backup has to be decrypted without a
+ * canary.
+ */
 async function proveOnBackups(
   host: EscrowRegisterHost,
   source: ShareSet | WholeKey,
@@ -140,7 +148,7 @@ async function proveOnBackups(
   }
 }
 
-/** @throws EngineError `refused` for a key of which nothing can be proven on this laptop */
+/** @throws EngineError `refused` if the key cannot be verified offline */
 export function requireVerifiableOffline(key: string, version: KeyVersion): void {
   const { enrolled } = currentGeneration(version);
   if (enrolled.scheme === 'kms-wrapped')
@@ -149,7 +157,7 @@ export function requireVerifiableOffline(key: string, version: KeyVersion): void
     });
 }
 
-/** What looking at a whole key says of it, in the terms of a share. */
+/** Converts the result for an unsplit key to a share result. */
 export function wholeKeyResult(quorum: QuorumResult | null): { result: ShareResult; detail: string } {
   switch (quorum?.state) {
     case 'match':
@@ -185,7 +193,10 @@ export function knownCommitments(key: RegisteredKey, scheme: ShareScheme): Known
     );
 }
 
-/** For the core, which takes the shares of the newest generation: those in use of this version, and all others. */
+/**
+ * The core only combines shares of the latest generation, so mark this version's current shares as latest and all
+ * others as older.
+ */
 export function toShareCommitments(known: readonly KnownCommitment[], version: KeyVersion): ShareCommitment[] {
   const { generation } = currentGeneration(version);
   return known.map((one) => ({
@@ -194,7 +205,7 @@ export function toShareCommitments(known: readonly KnownCommitment[], version: K
   }));
 }
 
-/** EngineError `refused` when the key was enrolled whole. */
+/** @throws EngineError `refused` if the key was enrolled unsplit */
 export function toShareSet(
   version: KeyVersion,
   shares: readonly ShareInput[],
@@ -242,7 +253,7 @@ async function examineGivenShares(
   return { findings: blamed ?? withDoubt(findings, version), verdict };
 }
 
-/** Shares that only repeat an unchecked enrolment confirm nothing. */
+/** Entering the same shares as in an unverified enrollment does not confirm it. */
 function withDoubt(findings: VerificationFindings, version: KeyVersion): VerificationFindings {
   const { enrolled, shares } = currentGeneration(version);
   const isConfirmed =
@@ -255,7 +266,7 @@ function withDoubt(findings: VerificationFindings, version: KeyVersion): Verific
   return { ...findings, result, deviations: [...findings.deviations, doubt] };
 }
 
-/** The version that most of the shares belong to; the one in use unless another has more. */
+/** Returns the version that most of the shares belong to. Ties go to the current version. */
 function versionMeant(verdicts: readonly ShareVerdict[], known: readonly KnownCommitment[], current: number): number {
   const counts = new Map<number, number>();
   for (const { matched } of verdicts) {
@@ -291,7 +302,7 @@ async function examineWholeKey(
   };
 }
 
-/** A key that is enrolled as shares may be brought whole as well: then its bytes are what counts. */
+/** A key that was enrolled as shares can also be provided unsplit, in which case it is compared as raw bytes. */
 export function wholeFormat(scheme: KeyFormat | ShareScheme): KeyFormat {
   return KeyFormats.safeParse(scheme).data ?? 'raw';
 }

@@ -1,4 +1,4 @@
-/** The register as people see it: keys with their state in one word and one sentence. Pure. */
+/** Pure functions that build the register view, with a status and a one-sentence summary for each key. */
 import type {
   EscrowAlarm,
   EscrowKeyView,
@@ -26,7 +26,7 @@ import { quorumView, shareRows, describeAlarm, quorumSentences } from './quorum-
 import { isWholeKeyFormat } from '../../../contract/escrow.ts';
 import { ENROL_AGAIN, IF_SHARE_IS_RIGHT } from './enrol-again.ts';
 
-/** Without the ceremony, which lives in the engine, and with signatures judged by the caller. */
+/** Excludes the ceremony, which is engine state. The caller validates the signatures in `history`. */
 export function escrowView(
   register: EscrowRegisterState,
   now: number,
@@ -46,7 +46,7 @@ export function escrowView(
   };
 }
 
-/** For alarms whose released words name no next step. */
+/** Next steps appended to alarms whose JSON text does not include one. */
 const NEXT_STEPS: Readonly<Partial<Record<EscrowAlarm['kind'], string>>> = {
   'share-wrong': '. Verify it again. If it still fails, re-split or replace the key',
   'never-proven': '. Add a backup set if there is none, then verify the key on it',
@@ -58,7 +58,7 @@ function nextStepOf({ kind, version }: EscrowAlarm, { versions }: EscrowKeyView)
   return isUnchecked && kind === 'share-wrong' ? `. Type it again. ${IF_SHARE_IS_RIGHT}` : (NEXT_STEPS[kind] ?? '');
 }
 
-/** The register for the window and the terminal. */
+/** Rewrites the view's messages for display in the window and the terminal. */
 export function registerForPeople<View extends Pick<EscrowView, 'keys' | 'detail'>>(view: View): View {
   const keys = view.keys.map((key) => {
     const [first] = key.alarms;
@@ -243,7 +243,7 @@ function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<Escr
 
 type MakeAlarm = (kind: EscrowAlarm['kind'], severity: EscrowAlarm['severity'], words: string) => EscrowAlarm;
 
-/** A custodian who left still knows a share; enough of them know the key. */
+/** A former custodian may still know their share. If enough have left, they can reconstruct the key together. */
 function* custodianAlarms(view: KeyVersionView, alarm: MakeAlarm): Iterable<EscrowAlarm> {
   const left = view.shares.filter(({ revoked }) => revoked);
   if (left.length === 0) return;
@@ -274,7 +274,7 @@ function* generationAlarms(version: KeyVersion, alarm: MakeAlarm): Iterable<Escr
   }
 }
 
-/** A share that did not match is named as such already. */
+/** Skips shares that failed verification, because they already have their own alarm. */
 function overdueAlarms(due: EscrowKeyView['due'], versions: readonly KeyVersionView[]): EscrowAlarm[] {
   const failed = (number: number, x: number | null): boolean =>
     versions.some(

@@ -1,16 +1,19 @@
-/** A typo in an enrolment that nothing could check: how it shows later. */
+/** Detects, during a later verification, a typo in an enrollment that could not be cross-checked. */
 import type { SampleProof } from '../../../contract/escrow-register.ts';
 import type { EscrowVerdict } from '../../../contract/escrow.ts';
 import { ENROL_AGAIN } from './enrol-again.ts';
 import type { VerificationFindings } from './record-verification.ts';
 
-/** What shares said of themselves, without any commitment. */
+/** The result of checking the shares against each other, ignoring all commitments. */
 export interface SharesAlone {
   verdict: EscrowVerdict;
   proofs: readonly SampleProof[];
 }
 
-/** They do not make the enrolled key, though each can be read and one is an enrolled one: so they are of the enrolled splitting. */
+/**
+ * Returns true if the shares do not reconstruct the enrolled key, although all are readable and at least one matches,
+ * so they come from the enrolled split.
+ */
 export function mayShowWrongEnrolment({ quorum, shares, generation }: VerificationFindings): boolean {
   return (
     quorum !== null &&
@@ -22,7 +25,10 @@ export function mayShowWrongEnrolment({ quorum, shares, generation }: Verificati
   );
 }
 
-/** The findings as they are if the shares are good: more than needed agree, or their key opens a backup. Else null. */
+/**
+ * Returns revised results that blame the enrollment if the shares are valid, that is, if more than the threshold are
+ * consistent or their key decrypts a backup. Otherwise returns null.
+ */
 export function blameEnrolment(
   findings: VerificationFindings,
   { verdict, proofs }: SharesAlone,

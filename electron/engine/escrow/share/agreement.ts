@@ -1,21 +1,22 @@
 /**
- * L2: which shares do not lie on one polynomial of degree t − 1 with the others. It proves what comparing all t-subsets does
- * (and more than comparing their keys, since two subsets with a bad share can make the same wrong key) and builds no key: n
- * shares are a word of a generalised Reed–Solomon code, a bad share is an error in it, and everything follows from n − t
- * syndromes per place of the secret, which do not depend on the secret.
+ * Consistency check (L2): finds the shares that are not on the same polynomial of degree t − 1 as the rest, without
+ * reconstructing the key. This is equivalent to comparing all t-subsets. It is stronger than comparing their keys,
+ * because two subsets with a bad share can yield the same wrong key. The n shares form a codeword of a generalised
+ * Reed–Solomon code in which a bad share is an error. The check needs only the n − t syndromes per symbol, which are
+ * independent of the secret.
  *
- * Up to ⌊(n − t) / 2⌋ bad shares are located by Berlekamp and Massey's algorithm: no other explanation has as few. Above that,
- * all ways to leave shares out are tried, up to a bound; the only smallest one is named, as likely rather than certain.
+ * Berlekamp–Massey uniquely locates up to ⌊(n − t) / 2⌋ bad shares. Beyond that, a bounded search tries excluding
+ * subsets of shares. If there is a unique smallest subset, it is reported as likely rather than certain.
  */
 import type { FiniteField } from './field.ts';
 import { evaluatePolynomial, polynomialWithRoots } from './polynomial.ts';
 import { type ShareComparison, inconclusiveComparison } from './share.ts';
 import { pluralize } from '../../../contract/wording.ts';
 
-/** Ways to leave shares out that are tried: a second or two. */
+/** Maximum number of subsets to try, which takes a second or two. */
 const MOST_TRIES = 20_000;
 
-/** @param columns for every place of the secret the shares' values, in the order of the points, which differ */
+/** @param columns the share values for each symbol of the secret, in the order of `points`, which must be distinct */
 export function compareShares<T>(
   field: FiniteField<T>,
   points: readonly T[],
@@ -58,8 +59,9 @@ const disagree = (bad: number[], certain: boolean, detail: string): ShareCompari
 });
 
 /**
- * The fewest shares that make the key, recognised by the shares themselves, or null when they do not: then as many as there are, or
- * more, are needed. Chance makes it too small for one set of random shares in 256 to the power of the secret's length.
+ * Infers the threshold from the shares. Returns null if it cannot be inferred, which means that it is at least the
+ * number of shares given. Random shares yield too low a value with a probability of 1 in 256^length, where length is
+ * the size of the secret.
  */
 export function inferThreshold<T>(
   field: FiniteField<T>,
@@ -75,7 +77,10 @@ export function inferThreshold<T>(
   return leading > 0 && Number.isFinite(leading) ? points.length - leading : null;
 }
 
-/** Per column: ∑ vᵢ·yᵢ·xᵢʲ for j < count, with vᵢ = 1 / ∏ (xᵢ − xⱼ). All zero for values of a polynomial of degree below n − count. */
+/**
+ * Computes ∑ vᵢ·yᵢ·xᵢʲ for j < count in each column, with vᵢ = 1 / ∏ (xᵢ − xⱼ). All syndromes are zero if the values
+ * are on a polynomial of degree below n − count.
+ */
 function syndromesOf<T>(
   field: FiniteField<T>,
   points: readonly T[],
@@ -100,7 +105,7 @@ function syndromesOf<T>(
   });
 }
 
-/** Positions that are wrong in any column; null when one column has more errors than can be located. */
+/** Returns the positions with an error in any column, or null if a column has too many errors to locate. */
 function locateAll<T>(
   field: FiniteField<T>,
   points: readonly T[],
@@ -116,7 +121,10 @@ function locateAll<T>(
   return [...bad].sort((a, b) => a - b);
 }
 
-/** Berlekamp–Massey: the monic Λ of least degree with ∑ Λₘ·S₍ⱼ₊ₘ₎ = 0 for all j that the sequence has. Its roots are the wrong points. */
+/**
+ * Berlekamp–Massey: finds the monic Λ of least degree with ∑ Λₘ·S₍ⱼ₊ₘ₎ = 0 for every j in the sequence. Its roots are
+ * the error locations.
+ */
 function shortestRecurrence<T>(field: FiniteField<T>, sequence: readonly T[]): T[] {
   let [current, previous]: [T[], T[]] = [[field.one], [field.one]];
   let [length, gap, lastDiscrepancy] = [0, 1, field.one];
@@ -143,7 +151,10 @@ function shortestRecurrence<T>(field: FiniteField<T>, sequence: readonly T[]): T
   return Array.from({ length: length + 1 }, (_, at) => current[length - at] ?? field.zero);
 }
 
-/** The only smallest set of positions without which all columns agree, or null; more than t shares stay. */
+/**
+ * Returns the unique smallest set of positions whose removal makes all columns consistent, or null. More than t shares
+ * always remain.
+ */
 function leaveOut<T>(field: FiniteField<T>, points: readonly T[], columns: readonly (readonly T[])[]): number[] | null {
   let tries = 0;
   const spare = columns[0]?.length ?? 0;
@@ -163,7 +174,10 @@ function leaveOut<T>(field: FiniteField<T>, points: readonly T[], columns: reado
   return null;
 }
 
-/** Exactly when all errors lie at the locator's roots: what remains are the syndromes of the code without those points. */
+/**
+ * Returns true if and only if all errors are at the locator's roots. Applying the locator yields the syndromes of the
+ * code without those points.
+ */
 function explains<T>(field: FiniteField<T>, locator: readonly T[], syndromes: readonly T[]): boolean {
   return syndromes
     .slice(0, syndromes.length - locator.length + 1)
@@ -177,7 +191,7 @@ function explains<T>(field: FiniteField<T>, locator: readonly T[], syndromes: re
     );
 }
 
-/** All ways to take `count` of the positions 0…n−1. */
+/** Yields every combination of `count` indexes from 0…n−1. */
 export function* combinations(n: number, count: number, from = 0): Generator<number[]> {
   if (count === 0) {
     yield [];

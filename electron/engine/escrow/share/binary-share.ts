@@ -1,4 +1,4 @@
-/** Random bytes that were given where a text is expected. Saving them "as UTF-8" would ruin them. */
+/** Messages for binary input where text was expected. The usual advice to save the file as UTF-8 would corrupt it. */
 import { gfsplitNumberOf } from '../../../contract/gfsplit-name.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
 import { encryptedFileFault } from './sealed-share.ts';
@@ -8,7 +8,10 @@ export const GFSPLIT_SHARE =
 export const BINARY_DATA =
   'it is binary data, not text, so do not save it with an editor. Shares of gfsplit have the scheme gfsplit, and a key of bare bytes has the format raw';
 
-/** Half of random bytes are above 127, and a tenth are control characters. A share in an old encoding has few of the first and none of the second. */
+/**
+ * In random data, half of the bytes are above 127 and a tenth are control characters. Text in a legacy encoding has few
+ * high bytes and no control characters.
+ */
 export function isBinary(bytes: Uint8Array): boolean {
   const decoded = decodeText(bytes);
   if (decoded.ok && !/[^\P{Cc}\t\n]/u.test(decoded.text)) return false;

@@ -1,19 +1,19 @@
 /**
- * The layer that ssss puts between secret and shares from 64 bits up: 40 passes of XTEA, without a key, over overlapping
- * slices, so that every bit of the secret depends on every bit of the field's element. No secrecy of its own.
+ * The diffusion layer that ssss applies to secrets of 64 bits or more: 40 passes of keyless XTEA over overlapping
+ * slices. It makes every bit of the secret depend on every bit of the field element, but adds no secrecy.
  */
 const ROUNDS = 32;
 const DELTA = 0x9e3779b9;
 const PASSES = 40;
 
-/** @param value the element's bytes, most significant first; overwritten */
+/** @param value the field element in big-endian order; modified in place */
 export function undiffuse(value: Buffer): void {
   const slices = toSlices(value);
   for (let at = PASSES * value.length - 2; at >= 0; at -= 2) decipherSlice(slices, at);
   fromSlices(slices, value);
 }
 
-/** ssss exports its number in 16-bit words, the least significant first and each big-endian; an odd top byte comes last. */
+/** ssss exports the number as big-endian 16-bit words, least significant word first. An odd top byte comes last. */
 function toSlices(value: Buffer): Buffer {
   const slices = Buffer.alloc(value.length);
   for (let at = 0; at + 1 < value.length; at += 2) {
@@ -35,7 +35,7 @@ function fromSlices(slices: Buffer, value: Buffer): void {
 
 type Pair = [number, number];
 
-/** Eight bytes from `at` on, around the end. */
+/** Deciphers the eight bytes starting at `at`, wrapping around the end of the buffer. */
 function decipherSlice(bytes: Buffer, at: number): void {
   const place = (offset: number): number => (at + offset) % bytes.length;
   const word = (offset: number): number =>

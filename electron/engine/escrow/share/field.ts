@@ -1,16 +1,19 @@
-/** Finite fields of characteristic 2: addition is XOR, and every element is its own negative. */
+/** A finite field of characteristic 2, in which addition is XOR and every element is its own additive inverse. */
 
 export interface FiniteField<T> {
   zero: T;
   one: T;
   add(a: T, b: T): T;
   mul(a: T, b: T): T;
-  /** Never of zero. */
+  /** `a` must not be zero. */
   inv(a: T): T;
   isZero(a: T): boolean;
 }
 
-/** GF(2⁸) by tables. @param generator 2 or 3, whichever has all other elements as its powers */
+/**
+ * Implements GF(2⁸) with log and exp tables.
+ * @param generator 2 or 3, whichever is a primitive element for this modulus
+ */
 export function byteField(modulus: number, generator: 2 | 3): FiniteField<number> {
   const exp = new Uint8Array(512);
   const log = new Uint8Array(256);
@@ -31,11 +34,11 @@ export function byteField(modulus: number, generator: 2 | 3): FiniteField<number
   };
 }
 
-/** With x⁸ + x⁴ + x³ + x + 1, as Vault, SLIP-39 and AES have it. */
+/** Uses the modulus x⁸ + x⁴ + x³ + x + 1, like Vault, SLIP-39 and AES. */
 export const BYTE_FIELD = byteField(0x11b, 3);
 
 /**
- * GF(2^degree) over integers whose bits are the coefficients.
+ * Implements GF(2^degree) with bigints whose bits are the polynomial coefficients.
  * @param low the modulus without its highest term
  */
 export function binaryField(degree: number, low: bigint): FiniteField<bigint> {
@@ -56,7 +59,7 @@ export function binaryField(degree: number, low: bigint): FiniteField<bigint> {
   };
 }
 
-/** Schoolbook multiplication of polynomials, along the bits of the shorter one. */
+/** Schoolbook polynomial multiplication that iterates over the shorter operand. */
 export function carrylessProduct(a: bigint, b: bigint): bigint {
   const [long, short] = a > b ? [a, b] : [b, a];
   const digits = short.toString(16);
@@ -78,7 +81,7 @@ function times4Bits(value: bigint, digit: number): bigint {
 
 export const degreeOf = (value: bigint): number => (value === 0n ? -1 : value.toString(2).length - 1);
 
-/** Extended Euclid on polynomials. */
+/** Uses the extended Euclidean algorithm for polynomials. */
 function inverse(value: bigint, modulus: bigint): bigint {
   let [a, b, u, v] = [value, modulus, 1n, 0n];
   let [degreeA, degreeB] = [degreeOf(a), degreeOf(b)];

@@ -1,6 +1,7 @@
 /**
- * Shares of libgfshare's `gfsplit`: as many bytes as the secret, over GF(2⁸) with x⁸ + x⁴ + x³ + x² + 1. Nothing in the format says
- * whether a share or the key that it makes is right. They are compared here; `gfcombine` makes the key.
+ * Reads shares from libgfshare's `gfsplit`. Each is as long as the secret and uses GF(2⁸) with x⁸ + x⁴ + x³ + x² + 1.
+ * The format has no integrity check for the shares or the key. This module compares the shares, and `gfcombine`
+ * reconstructs the key.
  */
 import { closeSync, openSync, rmSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,13 +20,13 @@ import { type Share, type ShareSchemeReader, shareFault } from './share.ts';
 import { fromHex } from './share-text.ts';
 import { correctHexDigits, readTypedText, removeGrouping } from './typed-text.ts';
 
-/** A share of 64 KiB in hex, with room for blanks. */
+/** Fits a 64 KiB share in hex, plus whitespace. */
 const MAX_BYTES = 256 * 1024;
 const FIELD = byteField(0x11d, 2);
 const MEMORY = '/dev/shm';
 const GFCOMBINE_MS = 60_000;
 
-/** A file with its number, or from paper: the number, a hyphen, and the bytes in hex. */
+/** Accepts a file tagged with its share number, or the typed form NUMBER-HEX. */
 function parse(bytes: Buffer): readonly Share[] | ShareFault {
   const start = GFSPLIT_MARK.length + 3;
   if (bytes.toString('latin1', 0, GFSPLIT_MARK.length) === GFSPLIT_MARK) {
@@ -43,7 +44,7 @@ function parse(bytes: Buffer): readonly Share[] | ShareFault {
     : shareOf(number, value);
 }
 
-/** In Vault's layout: the bytes, then the number. */
+/** The canonical form uses Vault's layout: the data followed by the share number. */
 function shareOf(number: string, value: Buffer): readonly Share[] | ShareFault {
   const x = Number(number);
   if (!(x >= 1 && x <= 255)) return shareFault('index', 'its number is not one of 001 to 255');
@@ -52,8 +53,9 @@ function shareOf(number: string, value: Buffer): readonly Share[] | ShareFault {
 }
 
 /**
- * gfcombine reads only files, with their numbers in their names. So each share is a file in memory that has no name, and ends with
- * this process; gfcombine gets a link to it. The key comes back through a pipe.
+ * gfcombine only reads files and takes the share numbers from their names. Each share is therefore written to an
+ * unlinked in-memory file that disappears when this process exits, and gfcombine gets a link to it. The key is returned
+ * over a pipe.
  */
 function combine(shares: readonly Share[], programs: string): Buffer | string {
   if (process.platform !== 'linux' || !isFolder(MEMORY))
@@ -91,7 +93,7 @@ function combine(shares: readonly Share[], programs: string): Buffer | string {
 const pointsOf = (shares: readonly Share[]): ReturnType<typeof splitVaultShares> =>
   splitVaultShares(shares.map(({ canonical }) => canonical));
 
-/** @param programs a search path */
+/** @param programs the PATH to search for gfcombine */
 export function gfsplit(programs: string): ShareSchemeReader<Share> {
   return {
     ...hashicorpVault,

@@ -1,6 +1,6 @@
 /**
- * Shares of HashiCorp Vault and OpenBao: bytes y₀…y₍L₋₁₎ ‖ x over GF(2⁸), as base64 or hex. Nothing in the format says
- * whether a share or the key that it makes is right.
+ * Reads HashiCorp Vault and OpenBao shares: the bytes y₀…y₍L₋₁₎ ‖ x over GF(2⁸), in base64 or hex. The format has no
+ * integrity check for the shares or the key.
  */
 import { combine } from 'shamir-secret-sharing';
 import type { ShareFault } from '../../../contract/escrow.ts';
@@ -19,14 +19,14 @@ import { encryptedShareFault } from './sealed-share.ts';
 import { fromBase64, fromHex, isBase64Text } from './share-text.ts';
 import { correctHexDigits, shareCandidates, readTypedText, removeGrouping, removeNumbering } from './typed-text.ts';
 
-/** A key of 16 KiB in hex, with room for line ends. */
+/** Fits a 16 KiB key in hex, plus line breaks. */
 const MAX_BYTES = 64 * 1024;
-/** The shortest key that Vault splits has 16 bytes; what is shorter may be a part of a share. */
+/** Vault only splits keys of 16 bytes or more, so anything shorter than this may be a fragment of a share. */
 const WHOLE_BYTES = 17;
 
 /**
- * Hex digits alone can be base64 as well, and a line above the share a title or its first half: all readings are kept until the other
- * shares or a commitment decide.
+ * Input can be ambiguous: hex is also valid base64, and a line above the share may be a title or its first half. All
+ * interpretations are kept until the other shares or a commitment select one.
  */
 function parseWith(shareOf: (bytes: Buffer) => Share | ShareFault, bytes: Buffer): readonly Share[] | ShareFault {
   const text = readTypedText(bytes, MAX_BYTES);
@@ -47,7 +47,7 @@ function parseWith(shareOf: (bytes: Buffer) => Share | ShareFault, bytes: Buffer
   return good.length > 0 ? good : (shares.find(isShareFault) ?? []);
 }
 
-/** Words alone, whose letters base64 has as well: something else was pasted. */
+/** Detects ordinary words that were pasted by mistake. Their letters would otherwise pass as base64. */
 function isProse(text: string): boolean {
   const groups = text.split(/[^\p{L}\p{N}+/=]+/u).filter((group) => group !== '');
   return groups.length > 1 && groups.every((group) => /^\p{L}\p{Ll}*$/u.test(group));
@@ -61,7 +61,7 @@ function decoded(text: string): Buffer[] {
   );
 }
 
-/** Lines that are shares by themselves, all of one length: more than one share was put into the file. */
+/** Counts equal-length lines that are each a complete share, to detect a file with several shares. */
 function countWhole(text: string): number {
   const shares = new Set(
     shareCandidates(text)
@@ -80,7 +80,7 @@ function pointOf(bytes: Buffer): Share | ShareFault {
     : { x, slot: `share ${x}`, canonical: bytes };
 }
 
-/** Points and columns of shares in Vault's layout. */
+/** Splits shares in Vault's layout into x coordinates and columns of y values. */
 export function splitVaultShares(shares: readonly Buffer[]): { points: number[]; columns: number[][] } {
   const length = (shares[0]?.length ?? 1) - 1;
   return {
@@ -89,7 +89,7 @@ export function splitVaultShares(shares: readonly Buffer[]): { points: number[];
   };
 }
 
-/** The library demands its own kind of array; its copies are overwritten. */
+/** The library requires plain Uint8Arrays, so the shares are copied and the copies zeroed afterwards. */
 export async function combineVaultShares(shares: readonly Buffer[]): Promise<Buffer> {
   const copies = shares.map((share) => new Uint8Array(share));
   const secret = await combine(copies);
@@ -124,7 +124,9 @@ export const hashicorpVault: ShareSchemeReader<Share> = {
       : combineVaultShares(shares.map((share) => share.canonical)),
 };
 
-/** `vault operator init -key-shares=1 -key-threshold=1` splits nothing: the one share is the key itself. */
+/**
+ * `vault operator init -key-shares=1 -key-threshold=1` does not split the key, so the single share is the key itself.
+ */
 export const undividedHashicorpVault: ShareSchemeReader<Share> = {
   ...hashicorpVault,
   parse: (bytes) => parseWith((canonical) => ({ x: 1, slot: 'share 1', canonical }), bytes),

@@ -1,7 +1,7 @@
 /**
- * Files of the program horcrux: text, a JSON header with a fragment in Vault's layout, and the secret file encrypted with
- * AES-256-OFB under the key that the fragments make. When all parts are needed, the cipher text is dealt out in stripes of
- * 100 bytes; else every part holds the whole. Nothing is authenticated.
+ * Reads horcrux files. Each has a text preamble, a JSON header with a key fragment in Vault's layout, and the secret
+ * file encrypted with AES-256-OFB under the reconstructed key. If all parts are required, the ciphertext is striped
+ * across them in 100-byte chunks. Otherwise every part contains all of it. Nothing is authenticated.
  */
 import { createDecipheriv } from 'node:crypto';
 import { z } from 'zod';
@@ -22,7 +22,7 @@ import { fromBase64 } from './share-text.ts';
 import { combineVaultShares, splitVaultShares } from './hashicorp-vault.ts';
 
 const MAX_BYTES = 1024 * 1024;
-/** The text before the header, and the header's line. */
+/** Fits the preamble and the header line. */
 const HEADER_BYTES = 8192;
 const STRIPE = 100;
 const KEY_BYTES = 32;
@@ -40,7 +40,7 @@ export interface HorcruxShare extends Share {
   index: number;
   total: number;
   needed: number;
-  /** Tells one splitting from another: time, file name and numbers. */
+  /** Identifies the split by its timestamp, file name and part counts. */
   splitting: string;
   fragment: Buffer;
   body: Buffer;
@@ -67,7 +67,7 @@ function parse(bytes: Buffer): readonly HorcruxShare[] | ShareFault {
 }
 
 function headerOf(line: Buffer): z.output<typeof Header> | null {
-  return Header.safeParse(parseJson(line.toString('utf8'))).data ?? null; // never with a message, which would quote the line
+  return Header.safeParse(parseJson(line.toString('utf8'))).data ?? null; // Discard the parser's error message, which would quote the line.
 }
 
 function shareOf(
@@ -96,7 +96,7 @@ function shareOf(
   ];
 }
 
-/** Bodies that ought to be the same, beside what the fragments say. */
+/** Checks the key fragments for consistency, and also compares the bodies where they should be identical. */
 function fit(shares: readonly HorcruxShare[]): ShareComparison {
   const { points, columns } = splitVaultShares(shares.map((share) => share.fragment));
   const [first] = shares;
@@ -117,7 +117,7 @@ function fit(shares: readonly HorcruxShare[]): ShareComparison {
   };
 }
 
-/** The cipher text in one piece, or null when the parts' lengths do not fit each other. */
+/** Reassembles the ciphertext, or returns null if the part lengths are inconsistent. */
 function unstripe(shares: readonly HorcruxShare[]): Buffer | null {
   const parts = [...shares].sort((a, b) => a.index - b.index).map((share) => share.body);
   const whole: Buffer[] = [];

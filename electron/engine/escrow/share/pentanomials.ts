@@ -1,6 +1,7 @@
 /**
- * For every degree 8, 16, … 1024 the lexicographically first irreducible x^degree + x^a + x^b + x^c + 1 over GF(2) with
- * a > b > c > 0, as "a b c". Computed by Rabin's test; a test computes some of them again, and ssss itself agrees with all.
+ * For each degree 8, 16, … 1024, the lexicographically first irreducible x^degree + x^a + x^b + x^c + 1 over GF(2) with
+ * a > b > c > 0, written as "a b c". The table was computed with Rabin's test. A unit test recomputes some entries, and
+ * all of them match ssss.
  */
 const EXPONENTS = `
 4 3 1, 5 3 1, 4 3 1, 7 3 2, 5 4 3, 5 3 2, 7 4 2, 4 3 1, 10 9 3, 9 4 2, 7 6 2, 10 9 6, 4 3 1, 5 4 3, 4 3 1, 7 2 1,
@@ -20,7 +21,10 @@ const TABLE: readonly bigint[] = EXPONENTS.split(',').map((cell) =>
     .reduce((sum, exponent) => sum | (1n << BigInt(exponent)), 1n),
 );
 
-/** The modulus of GF(2^degree) without its highest term. @param degree a multiple of 8 from 8 to 1024 */
+/**
+ * Returns the modulus of GF(2^degree) without its highest term.
+ * @param degree a multiple of 8 from 8 to 1024
+ */
 export function pentanomial(degree: number): bigint {
   const low = TABLE[degree / 8 - 1];
   if (low === undefined) throw new RangeError(`no field of ${degree} bits`);

@@ -1,11 +1,11 @@
-/** Polynomials over a field; coefficients from the constant term up. */
+/** Polynomial arithmetic over a finite field. Coefficients start with the constant term. */
 import type { FiniteField } from './field.ts';
 
 export function evaluatePolynomial<T>(field: FiniteField<T>, terms: readonly T[], x: T): T {
   return terms.reduceRight((value, term) => field.add(field.mul(value, x), term), field.zero);
 }
 
-/** ∏ (z − root). */
+/** Returns ∏ (z − root). */
 export function polynomialWithRoots<T>(field: FiniteField<T>, roots: readonly T[]): T[] {
   return roots.reduce<T[]>(
     (terms, root) =>
@@ -16,7 +16,7 @@ export function polynomialWithRoots<T>(field: FiniteField<T>, roots: readonly T[
   );
 }
 
-/** What the value at each of the points counts for at `target`: Lagrange's weights. The points differ from each other. */
+/** Returns the Lagrange basis weights for interpolating at `target`. The points must be distinct. */
 export function lagrangeWeights<T>(field: FiniteField<T>, points: readonly T[], target: T): T[] {
   return points.map((point, at) => {
     let [above, below] = [field.one, field.one];

@@ -1,12 +1,12 @@
 /**
- * Shares that are still encrypted for their custodians, as `vault operator init -pgp-keys=…` prints them, or as people send them to each
- * other. They are no shares yet: anybody who compares or enrols them has proven nothing.
+ * Detects shares that are still encrypted for their custodians, such as the output of `vault operator init -pgp-keys=…`
+ * or a share sent as an encrypted message. Comparing or enrolling the ciphertext would verify nothing.
  */
 import type { ShareFault } from '../../../contract/escrow.ts';
 import { PACKET_TAG, readPacketHeader } from '../key/openpgp-packets.ts';
 import { shareFault } from './share.ts';
 
-/** By how the text or the file begins. */
+/** Formats that can be detected by their prefix. */
 const BEGINNINGS: readonly (readonly [begin: RegExp, by: string, how: string])[] = [
   [/^-----BEGIN PGP MESSAGE-----/u, 'OpenPGP', 'with gpg --decrypt'],
   [/^(?:-----BEGIN AGE ENCRYPTED FILE-----|age-encryption\.org\/v1\n)/u, 'age', 'with age --decrypt'],
@@ -19,9 +19,11 @@ const BEGINNINGS: readonly (readonly [begin: RegExp, by: string, how: string])[]
   [/^\$ANSIBLE_VAULT;/u, 'Ansible Vault', 'with ansible-vault decrypt'],
   [/^vault:v\d+:/u, 'Vault’s transit engine', 'with vault write transit/decrypt'],
 ];
-/** Every sealed message is longer than this. */
-const SHORTEST_MESSAGE = 64; // bytes
-/** What follows the session keys: encrypted data in its old, today's and newest form, or padding in between. */
+/** Every encrypted message is longer than this. */
+const SHORTEST_MESSAGE = 64; // In bytes.
+/**
+ * Packets that may follow a session key: another session key, encrypted data in any of its three formats, or padding.
+ */
 const FOLLOWING: ReadonlySet<number> = new Set([
   PACKET_TAG.sessionKeyByPublicKey,
   PACKET_TAG.sessionKeyByPassphrase,
@@ -42,7 +44,7 @@ export function encryptedFileFault(file: Buffer): ShareFault | null {
   return isOpenpgpMessage(file) ? sealed('OpenPGP', 'with gpg --decrypt') : null;
 }
 
-/** @param decoded what the text of a share stands for: Vault prints the message in base64 */
+/** @param decoded the decoded share text, because Vault prints the message in base64 */
 export function encryptedShareFault(decoded: Buffer): ShareFault | null {
   return isOpenpgpMessage(decoded)
     ? sealed('OpenPGP', 'with "base64 --decode FILE | gpg --decrypt", without the words before the share')
@@ -56,7 +58,10 @@ function sealed(by: string, how: string): ShareFault {
   );
 }
 
-/** A session key that is sealed, and behind it a packet that may follow one (RFC 9580, 10.3): no share looks so by chance. */
+/**
+ * Requires an encrypted session key followed by a packet that is valid after one (RFC 9580, section 10.3). A share will
+ * not match this by chance.
+ */
 function isOpenpgpMessage(bytes: Buffer): boolean {
   if (bytes.length < SHORTEST_MESSAGE) return false;
   const first = readPacketHeader(bytes, 0);

@@ -1,6 +1,6 @@
-/** Bytes out of their spelling. Reading is strict: every digit and every bit counts. */
+/** Strict hex and base64 decoders for shares. Every digit and bit is significant. */
 
-/** Null unless it is pairs of hex digits. */
+/** Returns null unless the text is an even number of hex digits. */
 export function fromHex(text: Buffer): Buffer | null {
   if (text.length === 0 || text.length % 2 !== 0) return null;
   const bytes = Buffer.alloc(text.length / 2);
@@ -21,7 +21,7 @@ function hexDigit(byte = 0): number {
 const BASE64 = Buffer.from('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/');
 const BASE64_VALUE = new Map([...BASE64].map((byte, value) => [byte, value]));
 
-/** Null unless it is base64 with right or no padding, and without bits left over: every bit of the text counts. */
+/** Returns null unless the text is canonical base64, with correct or no padding and no stray trailing bits. */
 export function fromBase64(text: Buffer): Buffer | null {
   let end = text.length;
   while (end > 0 && text[end - 1] === 0x3d) end--;

@@ -1,20 +1,20 @@
-/** What the schemes have in common. A share's bytes exist only in the escrow child. */
+/** Types and helpers shared by all schemes. Share bytes exist only in the escrow child. */
 import type { ShareFault, ShareFaultCode } from '../../../contract/escrow.ts';
 
 export interface Share {
-  /** Number within its set, as in `ShareCommitment.x`. */
+  /** The share's number within its set, as in `ShareCommitment.x`. */
   x: number;
-  /** For people: "share 3". */
+  /** Display name, such as "share 3". */
   slot: string;
-  /** What a commitment covers: the same for every way to write the share down. */
+  /** The bytes covered by the commitment. They are identical for every representation of the share. */
   canonical: Buffer;
 }
 
-/** What shares say about each other; positions count in the list that was given. */
+/** The result of cross-checking shares. Positions are indexes into the input list. */
 export interface ShareComparison {
   state: 'agree' | 'disagree' | 'cannot-tell';
   bad: number[];
-  /** Holds whenever at most ⌊(n − t) / 2⌋ of the shares are bad; otherwise forgers could have arranged it. */
+  /** True if at most ⌊(n − t) / 2⌋ shares are bad. Beyond that, forged shares could have produced the result. */
   certain: boolean;
   detail: string;
 }
@@ -23,22 +23,31 @@ export interface CombineOptions {
   passphrase: Buffer | null;
 }
 
-/** One way to split a key. `fit` to `combine` take shares without faults. */
+/** A secret sharing scheme. `fit`, `quorum`, `doubt` and `combine` expect valid shares. */
 export interface ShareSchemeReader<S extends Share> {
-  /** Bytes of the largest file that can be one share. */
+  /** Maximum size of a share file in bytes. */
   maxBytes: number;
-  /** A text that reads in two ways has two readings; the likelier first. */
+  /** Returns every interpretation of ambiguous input, most likely first. */
   parse(bytes: Buffer): readonly S[] | ShareFault;
-  /** Faults that only the set shows (duplicates, other lengths, another splitting), by position; null shares are skipped. */
+  /**
+   * Returns the errors that are only visible across the set (duplicates, different lengths, different splits), by
+   * position. Null shares are skipped.
+   */
   faultsOfSet(shares: readonly (S | null)[]): (ShareFault | null)[];
-  /** How many shares make the key. @param asked what the register says; null when nobody knows */
+  /**
+   * Returns the number of shares required to reconstruct the key.
+   * @param asked the threshold from the register, or null if unknown
+   */
   threshold(shares: readonly S[], asked: number | null): number;
   fit(shares: readonly S[], threshold: number): ShareComparison;
-  /** Positions of the first shares that make a quorum, or null when there are too few. */
+  /** Returns the positions of the first shares that form a quorum, or null if there are too few. */
   quorum(shares: readonly S[], threshold: number): number[] | null;
-  /** A likely slip in how a quorum was read, in words that hold nothing of it, or null; only where a scheme can see one. */
+  /**
+   * Describes a likely mistake in how the quorum was interpreted, or returns null. The message contains no secret data.
+   * Only some schemes can detect this.
+   */
   doubt?(shares: readonly S[]): string | null;
-  /** The secret's bytes, or why these shares make none (words that hold nothing of them). */
+  /** Returns the secret, or an error message that contains no share data. */
   combine(shares: readonly S[], options: CombineOptions): Promise<Buffer | string>;
 }
 
@@ -55,7 +64,7 @@ export const inconclusiveComparison = (detail: string): ShareComparison => ({
   detail,
 });
 
-/** The value that more shares have than any other; null when two are equally frequent. */
+/** Returns the most frequent value, or null on a tie. */
 export function mostCommon(values: readonly string[]): string | null {
   const counts = new Map<string, number>();
   for (const value of values) counts.set(value, (counts.get(value) ?? 0) + 1);
@@ -63,7 +72,7 @@ export function mostCommon(values: readonly string[]): string | null {
   return first === undefined || first[1] === second?.[1] ? null : first[0];
 }
 
-/** Marks those that differ from the most common value; all of them when none is most common. */
+/** Flags the values that differ from the most frequent one, or all values on a tie. */
 export function findOutliers(
   values: readonly (string | null)[],
   make: (known: boolean) => ShareFault,
@@ -74,7 +83,10 @@ export function findOutliers(
   return values.map((value) => (value === null || value === common ? null : make(common !== null)));
 }
 
-/** The same share twice: the later one is left out. Two shares of one number that differ: neither can be trusted. */
+/**
+ * If the same share appears twice, the later one is dropped. If two different shares have the same number, both are
+ * rejected.
+ */
 function duplicates(shares: readonly (Share | null)[]): (ShareFault | null)[] {
   return shares.map((share, at) => {
     if (share === null) return null;
@@ -89,7 +101,7 @@ function duplicates(shares: readonly (Share | null)[]): (ShareFault | null)[] {
   });
 }
 
-/** The first fault of each position; duplicates are looked for among those that have none. */
+/** Returns the first error for each position. Only shares without other errors are checked for duplicates. */
 export function faultsWithDuplicates(
   shares: readonly (Share | null)[],
   ...lists: readonly (readonly (ShareFault | null)[])[]

@@ -1,4 +1,7 @@
-/** The 1024 words of SLIP-0039 (Trezor, SatoshiLabs; the list is part of the standard), sorted; the first four letters are unique. */
+/**
+ * The 1024-word list defined by SLIP-0039 (Trezor, SatoshiLabs). It is sorted, and the first four letters of each word
+ * are unique.
+ */
 export const SLIP39_WORDS: readonly string[] = `
 academic acid acne acquire acrobat activity actress adapt adequate adjust admit adorn adult advance advocate afraid
 again agency agree aide aircraft airline airport ajar alarm album alcohol alien alive alpha already alto aluminum

@@ -1,7 +1,7 @@
 /**
- * SLIP-0039: shares as words, in groups. A checksum (RS1024) finds altered words, a digest of four bytes tells shares that do
- * not belong together; both say nothing of the passphrase, and every passphrase gives a secret of the right form. So the
- * secret has to be compared with its commitment.
+ * Reads SLIP-0039 mnemonic shares, which are organised in groups. An RS1024 checksum detects altered words, and a
+ * 4-byte digest detects shares from different sets. Neither covers the passphrase, and any passphrase yields a
+ * well-formed secret, so the secret must be checked against its commitment.
  * https://github.com/satoshilabs/slips/blob/master/slip-0039.md
  */
 import { createHmac, pbkdf2Sync, timingSafeEqual } from 'node:crypto';
@@ -23,7 +23,7 @@ import { SLIP39_WORDS } from './slip39-words.ts';
 import { shareCandidates, readTypedText } from './typed-text.ts';
 
 const MAX_BYTES = 4096;
-const HEAD_WORDS = 4; // id, flag, exponent, groups, member
+const HEAD_WORDS = 4; // These encode the ID, flag, exponent, group and member fields.
 const CHECKSUM_WORDS = 3;
 const FEWEST_WORDS = 20;
 const WORD_BITS = 10;
@@ -36,7 +36,7 @@ const WORD_VALUE = new Map(SLIP39_WORDS.map((word, value) => [word, value]));
 
 export interface Slip39Share extends Share {
   id: number;
-  /** 1: the passphrase's salt does not depend on the id. */
+  /** If 1, the passphrase salt does not depend on the ID. */
   extendable: number;
   exponent: number;
   group: number;
@@ -47,7 +47,7 @@ export interface Slip39Share extends Share {
   value: Buffer;
 }
 
-/** The checksum tells a title from the first words, and a table that is read down its columns from one that is read across. */
+/** Uses the checksum to tell a title from the first words, and to decide whether a table reads by column or by row. */
 function parse(bytes: Buffer): readonly Slip39Share[] | ShareFault {
   const text = readTypedText(bytes, MAX_BYTES);
   if (typeof text !== 'string') return text;
@@ -63,20 +63,20 @@ function parse(bytes: Buffer): readonly Slip39Share[] | ShareFault {
   );
 }
 
-/** Without what may be a name or a place, above or below the words. */
+/** Returns variants without the first or last line, which may be a name or location. */
 function withoutOneLine(text: string): string[] {
   const lines = text.split('\n');
   return lines.length < 2 ? [] : [lines.slice(1).join('\n'), lines.slice(0, -1).join('\n')];
 }
 
-/** The words as they stand, and by their numbers where these are all there in another order. */
+/** Returns the words in input order, and also in numeric order if they are all numbered but out of sequence. */
 function typedWords(text: string): [string[], string[] | null] {
   const words: { word: string; number: number }[] = [];
   let number = 0;
   for (const token of text.toLowerCase().split(/[^\p{L}\p{N}]+/u)) {
     if (/^\d{1,2}$/u.test(token)) number = Number(token);
     else if (token !== '') {
-      // In "0cean" the digit is a letter, in "3ocean" the number of the word.
+      // The digit in "0cean" is a mistyped letter, whereas in "3ocean" it is the word's number.
       const split = /^(\d{1,2})(\D.*)$/u.exec(token);
       const isGlued =
         split !== null &&
@@ -92,7 +92,7 @@ function typedWords(text: string): [string[], string[] | null] {
   return [words.map(({ word }) => word), isNumbered ? byNumber.map(({ word }) => word) : null];
 }
 
-/** The first four letters tell every word; digits in it can only be the letters that look like them. */
+/** The first four letters identify a word. Any digit in it must be a look-alike for a letter. */
 function valueOf(typed: string): number {
   for (const word of [
     typed,
@@ -152,7 +152,7 @@ function shareOf(
   ];
 }
 
-/** RS1024, a Reed–Solomon code over GF(1024): finds any three wrong words. */
+/** RS1024 is a Reed–Solomon code over GF(1024) that detects up to three wrong words. */
 function polymod(values: readonly number[]): number {
   const generator = [
     0xe0e040, 0x1c1c080, 0x3838100, 0x7070200, 0xe0e0009, 0x1c0c2412, 0x38086c24, 0x3090fc48, 0x21b1f890, 0x3f3f120,
@@ -168,7 +168,7 @@ function polymod(values: readonly number[]): number {
   return check;
 }
 
-/** Null unless the first `padding` bits are zero. */
+/** Returns null unless the first `padding` bits are zero. */
 function bytesOf(words: readonly number[], padding: number): Buffer | null {
   const value = Buffer.alloc((WORD_BITS * words.length - padding) / 8);
   let [bits, held, at] = [0, -padding, 0];
@@ -193,10 +193,10 @@ interface Point {
 const columnsOf = (points: readonly Point[]): number[][] =>
   Array.from(points[0]?.value ?? [], (_, at) => points.map((point) => point.value[at] ?? 0));
 
-/** Secret of one layer from exactly as many points as it needs; null when its digest does not hold. */
+/** Recovers one layer's secret from exactly the threshold number of points. Returns null on a digest mismatch. */
 function recover(points: readonly Point[]): Buffer | null {
   const [first] = points;
-  if (points.length < 2) return first?.value ?? null; // a layer of one has no digest
+  if (points.length < 2) return first?.value ?? null; // A layer with a threshold of 1 has no digest.
   const columns = columnsOf(points);
   const at = (target: number): Buffer => {
     const factors = lagrangeWeights(
@@ -214,13 +214,13 @@ function recover(points: readonly Point[]): Buffer | null {
   return timingSafeEqual(expected, digest.subarray(0, DIGEST_BYTES)) ? secret : null;
 }
 
-/** Points of one layer, and which of the given shares each stands for. */
+/** The points of one layer, each with the indexes of the input shares that it came from. */
 interface Layer {
   points: (Point & { places: number[] })[];
   threshold: number;
 }
 
-/** More points than needed are compared, exactly enough are judged by their digest. */
+/** Cross-checks the points if there are more than the threshold, and checks the digest if there are exactly enough. */
 function fitOfLayer(layer: Layer): ShareComparison {
   const { points, threshold } = layer;
   if (points.length < threshold) return inconclusiveComparison('there are fewer than needed');
@@ -248,7 +248,7 @@ const layersOf = (shares: readonly Slip39Share[]): Map<number, Layer> => {
   return layers;
 };
 
-/** Members within their groups, then the groups among each other. */
+/** Checks the members within each group, then the groups against each other. */
 function fit(shares: readonly Slip39Share[]): ShareComparison {
   const fits: ShareComparison[] = [];
   const upper: Layer = { points: [], threshold: shares[0]?.groupThreshold ?? 1 };
@@ -293,7 +293,7 @@ function together(fits: readonly ShareComparison[]): ShareComparison {
     : inconclusiveComparison('there are too few shares to check them against each other');
 }
 
-/** Members of the first complete groups, or null. */
+/** Returns the members of the first complete groups, or null if too few groups are complete. */
 function quorum(shares: readonly Slip39Share[]): number[] | null {
   const complete = [...layersOf(shares).values()].filter((layer) => layer.points.length >= layer.threshold);
   const needed = shares[0]?.groupThreshold ?? 1;
@@ -304,7 +304,7 @@ function quorum(shares: readonly Slip39Share[]): number[] | null {
     .sort((a, b) => a - b);
 }
 
-/** Four Feistel rounds with PBKDF2, backwards. */
+/** Runs the four PBKDF2-based Feistel rounds in reverse. */
 function decrypt(sealed: Buffer, passphrase: Buffer, share: Slip39Share): Buffer {
   const half = sealed.length / 2;
   const id = Buffer.from([share.id >> 8, share.id & 0xff]);

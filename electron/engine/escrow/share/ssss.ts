@@ -1,7 +1,8 @@
 /**
- * Shares of Debian's `ssss-split`: `[token-]index-hex`. The secret is an element of GF(2^(4·digits)); the polynomial is monic of
- * degree t, so exactly t shares make it; from 64 bits up a diffusion layer lies over it unless it was split with -D. Nothing in
- * the format says whether a share or the key that it makes is right.
+ * Reads shares from Debian's `ssss-split`, in the form `[token-]index-hex`. The secret is an element of
+ * GF(2^(4·digits)). The polynomial is monic of degree t, so reconstruction needs exactly t shares. Secrets of 64 bits
+ * or more pass through a diffusion layer unless they were split with -D. The format has no integrity check for the
+ * shares or the key.
  */
 import type { ShareFault } from '../../../contract/escrow.ts';
 import { compareShares } from './agreement.ts';
@@ -20,15 +21,15 @@ import {
 import { fromHex } from './share-text.ts';
 import { correctHexDigits, shareCandidates, readTypedText, removeGrouping, removeNumbering } from './typed-text.ts';
 
-/** A token of 128 characters, an index and 256 digits, with room for white space. */
+/** Fits a 128-character token, an index and 256 digits, plus whitespace. */
 const MAX_BYTES = 4096;
 const LARGEST_DEGREE = 1024;
 const DIFFUSED_FROM = 64;
-/** A share that needs no other line; shorter ones may be a half. */
+/** Matches a complete share on one line. A shorter line may be part of a wrapped share. */
 const WHOLE_LINE = /^(?:.*-)?\s*(\d{1,5}\s*-\s*[0-9a-f]{8,})$/iu;
 
 export interface SsssShare extends Share {
-  /** The name that -w gave the set; not part of the mathematics. */
+  /** The set name from -w. It does not affect reconstruction. */
   token: string | null;
 }
 
@@ -45,17 +46,17 @@ function parse(bytes: Buffer): readonly SsssShare[] | ShareFault {
     : (found.find(isShareFault) ?? shareFault('empty', 'there is a title, but no share under it'));
 }
 
-/** The last hyphen stands before the digits. */
+/** The hex digits follow the last hyphen. */
 function readShare(text: string): SsssShare | ShareFault {
   const [, before = '', digits = ''] = /^([^]*)-([^-]*)$/u.exec(text) ?? [];
   const [, token, index = ''] = /^(?:([^]*)-)?([^-]*)$/u.exec(before) ?? [];
-  const number = correctHexDigits(index.split('\n').at(-1)?.trim() ?? ''); // a title may stand above it
+  const number = correctHexDigits(index.split('\n').at(-1)?.trim() ?? ''); // Use only the last line, because a title may precede the index.
   if (!/^\d{1,5}$/u.test(number))
     return shareFault('structure', 'it does not have the form INDEX-HEX or TOKEN-INDEX-HEX');
   return readDigits(token, number, digits);
 }
 
-/** The digits themselves are in groups with hyphens between them. Null where they are not. */
+/** Parses a share whose digits are grouped with hyphens. Returns null for any other form. */
 function readGroups(text: string): SsssShare | ShareFault | null {
   const [, token, index, digits] =
     /^(?:([^]*?)-)?\s*([\doli]{1,5})\s*-((?:[\s\da-foil]+-)+[\s\da-foil]+)$/iu.exec(text) ?? [];
@@ -93,7 +94,7 @@ function power(field: FiniteField<bigint>, x: bigint, exponent: number): bigint 
   return Array.from({ length: exponent }).reduce<bigint>((value) => field.mul(value, x), field.one);
 }
 
-/** Without the highest term xᵗ the values lie on a polynomial of degree t − 1. */
+/** Subtracts the leading term xᵗ, which leaves points on a polynomial of degree t − 1. */
 function reduced(
   field: FiniteField<bigint>,
   shares: readonly Share[],
@@ -127,8 +128,9 @@ function secretOf(shares: readonly Share[], diffusion: boolean): Buffer {
 }
 
 /**
- * A text shorter than the field (-s) was padded with zeros in front, as a number is. They are dropped before printable ASCII
- * only, and only from 64 bits up: a random key looks like that once in 200,000 or, with 128 bits, in a billion.
+ * ssss left-pads text that is shorter than the field (-s) with zeros. The zeros are stripped only if the rest is
+ * printable ASCII and the field has at least 64 bits. A random key matches this pattern 1 in 200,000 times at 64 bits,
+ * and 1 in a billion at 128 bits.
  */
 function withoutPadding(secret: Buffer): Buffer {
   const start = secret.findIndex((byte) => byte !== 0);
@@ -136,11 +138,14 @@ function withoutPadding(secret: Buffer): Buffer {
   return secret.subarray(start).every((byte) => byte >= 0x20 && byte < 0x7f) ? secret.subarray(start) : secret;
 }
 
-/** Below that a random secret reads as text too often by chance. */
+/** Shorter random secrets look like text too often by chance. */
 const TELLING_BYTES = 16;
 const isText = (bytes: Buffer): boolean => bytes.every((byte) => byte >= 0x20 && byte < 0x7f);
 
-/** Of the two readings, with and without the layer, one can be a text; by chance that is 1 in 7 million. */
+/**
+ * Detects a wrong diffusion setting by checking whether only the other setting yields text. The false positive rate is
+ * 1 in 7 million.
+ */
 function doubtOf(shares: readonly Share[], diffusion: boolean): string | null {
   if ((shares[0]?.canonical.length ?? 0) < TELLING_BYTES) return null;
   const [taken, other] = [secretOf(shares, diffusion), secretOf(shares, !diffusion)];
@@ -153,7 +158,7 @@ function doubtOf(shares: readonly Share[], diffusion: boolean): string | null {
     : 'they make a readable text with the diffusion layer: they were split without -D';
 }
 
-/** @param diffusion false for shares made with -D */
+/** @param diffusion false for shares created with -D */
 export function ssss(diffusion: boolean): ShareSchemeReader<SsssShare> {
   return {
     maxBytes: MAX_BYTES,

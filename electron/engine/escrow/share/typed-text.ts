@@ -1,7 +1,7 @@
 /**
- * A share or a key as a person typed it, copied it out of a document or scanned it: in groups, over several lines, numbered, under a
- * title. What no scheme uses is taken away; every character that a scheme does use stays, so that a changed share stays a changed one.
- * Its complaints hold nothing of the text. Runs only in the escrow child, whose end frees what is left of the strings.
+ * Normalises a share or key that was typed, pasted or scanned, and may be grouped, wrapped, numbered or titled. Only
+ * characters that no scheme uses are removed, so an altered share is still detected. Error messages never include the
+ * input. Runs only in the escrow child, because strings cannot be zeroed and are only freed when it exits.
  */
 import type { ShareFault } from '../../../contract/escrow.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
@@ -11,23 +11,32 @@ import { BINARY_DATA, isBinary } from './binary-share.ts';
 import { encryptedFileFault } from './sealed-share.ts';
 import { shareFault } from './share.ts';
 
-/** What word processors make of a hyphen and of two. */
+/** Characters that word processors substitute for "-" and "--". */
 const DASHES = /[\u2010-\u2015\u2043\u2212\ufe58\ufe63\uff0d]/gu;
-/** Letters in another shape: "fi" as one character out of a PDF, full width from an East Asian keyboard. */
+/** Ligatures such as "fi" copied from a PDF, and full-width forms from East Asian keyboards. */
 const SHAPED = /[\ufb00-\ufb06\uff01-\uff5e]/gu;
-/** Quotes, the brackets of JSON, and the dots of lists. */
+/** Quotes, JSON brackets and list bullets. */
 const MARKS = /["'`[\]{}\u00ab\u00bb\u2018-\u201f\u2022\u00b7]/gu;
-/** "Unseal Key 1:", "Share 2 of 5:", "VAULT_KEY=", "Share 1 -"; groups such as 1e:62:ea have none. */
+/**
+ * Matches labels such as "Unseal Key 1:", "Share 2 of 5:", "VAULT_KEY=" and "Share 1 -", but not hex groups such as
+ * 1e:62:ea.
+ */
 const LABEL =
   /^(?:(?!\d+ ?- ?\d+:)[^:\n]*[^0-9a-f:\s][^:\n]*:|[a-z][\w .-]*=(?=\s*[^\s=])|(?:[a-z]+ )*(?:share|key|part|shard) ?#?\d* - )/iu;
-/** "1." "1)" "(1)" "#1", as lists are numbered. A bare number only before what is longer than a group. */
+/**
+ * Matches list numbering such as "1.", "1)", "(1)" and "#1". A bare number only counts if it precedes something longer
+ * than a group.
+ */
 const NUMBERING = /(^|\s)(?:\(?\d{1,3}\s?[.)]|#\d{1,3}[.):]?)(?=\s*\S)/gu;
 const BARE_NUMBER = /^\d{1,3}[ \t]+(?=\S{12})/gmu;
 const TITLE =
   /(?:^|[^a-z])(?:shares?|keys?|parts?|pieces?|shards?|custodians?|vault|openbao|unseal|recovery|of|for|from)(?:[^a-z]|$)/iu;
 const DATE = /^\d{1,4}([-./])\d{1,2}\1\d{1,4}$/u;
 
-/** With plain spaces and hyphens. What no share has may still stand in it, in a title perhaps. */
+/**
+ * Returns the text with normalised spaces and hyphens. It may still contain characters that are invalid in a share, for
+ * example in a title.
+ */
 export function readTypedText(bytes: Buffer, maxBytes: number): string | ShareFault {
   const sealed = encryptedFileFault(bytes);
   const locked = sealed === null ? describeLockedFile(bytes) : null;
@@ -54,14 +63,17 @@ export function readTypedText(bytes: Buffer, maxBytes: number): string | ShareFa
   return /[^\P{Cc}\t\n]/u.test(text) ? shareFault('encoding', 'it contains control characters') : text;
 }
 
-/** Without the signs of a heading, a quotation or a list in front of a line. A key file's comments begin with them too, and stay there. */
+/**
+ * Strips Markdown heading, quote and list markers. This is a separate step because comments in key files start with the
+ * same characters and must keep them.
+ */
 export function withoutLineMarks(text: string): string {
   return text.replace(/^\s*[#>*]+\s/gmu, '').trim();
 }
 
 /**
- * What can each be one share: the text behind each label, without titles first, then with them. A person who opens the file sees at
- * once which it is; the scheme, the other shares and the commitments tell it here.
+ * Returns the candidate texts for a share: the text after each label, first without titles and then with them. The
+ * scheme, the other shares and the commitments determine which candidate is correct.
  */
 export function shareCandidates(text: string): string[] {
   const sections: string[][] = [];
@@ -81,13 +93,16 @@ export function shareCandidates(text: string): string[] {
 
 const isTitle = (line: string): boolean => DATE.test(line) || (/\s/u.test(line) && TITLE.test(line));
 
-/** Of two lines the one without blanks, when the other has some: that is a name or a place. */
+/** If only one of two lines contains spaces, it is a name or location, and the other line is the share. */
 function besideName(lines: readonly string[]): readonly string[] {
   const solid = lines.filter((line) => !/\s/u.test(line) && !DATE.test(line));
   return lines.length === 2 && solid.length === 1 ? solid : [];
 }
 
-/** The one long cell of a table, beside a number or a name: `| 3 | AdIL… |`, `3,AdIL…`, `AdIL… (Ann)`. */
+/**
+ * Extracts the single long cell from a table row that also has a number or name: `| 3 | AdIL… |`, `3,AdIL…`, `AdIL…
+ * (Ann)`.
+ */
 function cellOfTable(lines: readonly string[]): readonly string[] {
   if (!lines.some((line) => /[|\t,;<>()]/u.test(line))) return [];
   const long = lines
@@ -105,12 +120,12 @@ export function removeNumbering(text: string): string {
   return text.replace(NUMBERING, '$1').replace(BARE_NUMBER, '').trim();
 }
 
-/** Without what groups a share: blanks, line ends, commas, hyphens, colons, a full stop at its end. */
+/** Strips group separators (whitespace, commas, hyphens and colons) and a trailing full stop. */
 export function removeGrouping(text: string): string {
   return text.replace(/[\s,;:|-]/gu, '').replace(/\.$/u, '');
 }
 
-/** Among hex digits the letters O, l and I can only be 0 and 1. */
+/** In hex, the letters O, l and I can only be mistyped 0 and 1. */
 export function correctHexDigits(text: string): string {
   return text.replace(/o/giu, '0').replace(/[li]/giu, '1');
 }

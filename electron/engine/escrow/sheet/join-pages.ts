@@ -1,4 +1,4 @@
-/** The wrapped key of a sheet may be on a second picture. It then belongs to the file before it. */
+/** A sheet's wrapped key may be in a second image, which is then joined to the preceding file. */
 import type { ShareInput } from '../quorum/quorum.ts';
 import { CODE_LABELS } from './read-sheet.ts';
 

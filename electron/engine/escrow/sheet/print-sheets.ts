@@ -1,4 +1,7 @@
-/** Sheets leave the memory: to a printer through standard input, or into a folder that a person named. No temporary file is made. */
+/**
+ * Sends share sheets to a printer over stdin, or writes them to a folder chosen by the user. No temporary files are
+ * created.
+ */
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { createPrivateFolder, withDiskErrors, writeSecretDurably } from '../../base/files/durable-file.ts';
@@ -12,7 +15,7 @@ import { sheetAsPdf } from './sheet-pdf.ts';
 type Environment = Readonly<Record<string, string>>;
 const TIMEOUT_MS = 30_000;
 
-/** The names that `lp` takes; none on a laptop without it. */
+/** Returns the printer names that `lp` accepts, or an empty list if CUPS is not installed. */
 export function listPrinters(env: Environment): string[] {
   const program = findProgramPath('lpstat', env);
   if (program === null) return [];
@@ -20,7 +23,10 @@ export function listPrinters(env: Environment): string[] {
   return stdout.split('\n').filter((name) => name !== '');
 }
 
-/** Each sheet is a job of its own, so that no two share a piece of paper. @param printer null for the default one */
+/**
+ * Prints each sheet as a separate job, so two shares never end up on the same piece of paper.
+ * @param printer null for the default printer
+ */
 export function sendToPrinter(sheets: readonly SheetContent[], printer: string | null, env: Environment): void {
   const program = findProgramPath('lp', env);
   if (program === null)
@@ -58,7 +64,10 @@ function notPrinted(printed: number, printer: string | null, env: Environment): 
   );
 }
 
-/** Sheets of two escrows in one folder would be mixed up. @throws EngineError `refused` */
+/**
+ * Prevents the sheets of two keys from being mixed up in one folder.
+ * @throws EngineError `refused`
+ */
 export function requireFolderForSheets(folder: string): void {
   if (isFile(folder) || namesInFolder(folder).some((name) => /^sheet-\d+\.html$/u.test(name)))
     throw new EngineError('refused', `${folder} ${isFile(folder) ? 'is a file' : 'holds sheets already'}.`, {
@@ -66,7 +75,7 @@ export function requireFolderForSheets(folder: string): void {
     });
 }
 
-/** @returns the files, one a person */
+/** Writes one file per custodian and returns the paths. */
 export function writeToFolder(sheets: readonly SheetContent[], folder: string): string[] {
   return withDiskErrors(`writing the sheets into ${folder}`, () => {
     createPrivateFolder(folder);

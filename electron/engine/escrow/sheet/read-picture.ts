@@ -1,4 +1,4 @@
-/** The QR codes in a photo or a scan of a sheet, read by `zbarimg`. */
+/** Decodes the QR codes in a photo or scan of a share sheet with `zbarimg`. */
 import { openSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -11,7 +11,7 @@ import { runBlocking } from '../../base/tool/run-blocking.ts';
 const TIMEOUT_MS = 60_000;
 const NO_CODE_FOUND = 4;
 
-/** By their first bytes, read as latin1. */
+/** Image signatures, matched against the first bytes decoded as latin1. */
 const PICTURE =
   /^(?:\x89PNG\r\n|\xff\xd8\xff[\xdb\xe0-\xef\xfe]|II\*\0|MM\0\*|RIFF.{4}WEBP|.{4}ftyp(?:hei[cx]|mif1))/su;
 const NOT_READ: readonly (readonly [start: RegExp, what: string, hint: string])[] = [
@@ -30,8 +30,8 @@ function startOf(path: string): string {
 export const isPictureFile = (path: string): boolean => PICTURE.test(startOf(path));
 
 /**
- * @returns the text of each code on a line of its own; null for a file that is no picture
- * @throws EngineError `not-found` without the program, `refused` when no code can be read, and for a PDF or a web page
+ * @returns the decoded text with one line per QR code, or null if the file is not an image
+ * @throws EngineError `not-found` if zbarimg is missing, or `refused` if no code is readable or the file is PDF or HTML
  */
 export function readPicture(path: string): Buffer | null {
   const [start, name] = [startOf(path), basename(path)];
@@ -39,7 +39,7 @@ export function readPicture(path: string): Buffer | null {
   if (hint !== undefined)
     throw new EngineError('refused', `${name} is ${what ?? ''}, not a picture of a sheet.`, { hint });
   if (!PICTURE.test(start)) return null;
-  // ImageMagick, which loads the picture, must not put its pixels into a temporary file.
+  // zbarimg loads the image with ImageMagick, which must not cache the pixels in a temporary file.
   const env = { PATH: withHomebrew(process.env['PATH'] ?? ''), MAGICK_DISK_LIMIT: '0' };
   const program = findProgramPath('zbarimg', env);
   if (program === null)
@@ -50,7 +50,7 @@ export function readPicture(path: string): Buffer | null {
         hint: 'Install the package zbar-tools (with Homebrew: zbar), or type the lines of the sheet.',
       },
     );
-  // Where zbarimg has D-Bus, it would send what it reads to the system bus.
+  // If zbarimg was built with D-Bus, it broadcasts decoded data on the system bus by default.
   const hasBus = runBlocking([program, '--help'], { env, timeoutMs: TIMEOUT_MS, keepsOutput: true }).stdout.includes(
     '--nodbus',
   );

@@ -1,4 +1,4 @@
-/** What stands on a sheet, from its typed lines or from the text of its QR codes. Its complaints hold nothing of the digits. */
+/** Parses a share sheet from its typed lines or decoded QR codes. Error messages never include the digits. */
 import type { ShareFault } from '../../../contract/escrow.ts';
 import {
   CHECK_DIGITS,
@@ -10,14 +10,14 @@ import {
 import { isShareFault, shareFault } from '../share/share.ts';
 import { readTypedText } from '../share/typed-text.ts';
 
-/** The typed lines of the longest key fit. */
+/** Large enough for the typed lines of the longest key. */
 export const MOST_SHEET_BYTES = 64 * 1024;
 export const CODE_LABELS = { W: 'WRAPPED-FROM-W', K: 'KEY-FROM-K' } as const;
 
 const KEY_CODE = /^(?:QR-Code:)?(?:WRAPPED-FROM-(W)|KEY-FROM-(K))(\d{1,3}):([0-9a-f]+)$/iu;
 const SHARE_CODE = /^(?:QR-Code:)?(\d{1,3}-[0-9a-f]{16,})$/iu;
 const NUMBER = /(?:^|\s)(?:share|sheet)\s*(?:number|no\.?|#)?:?\s*(\d{1,3})(?!\w)|^(\d{1,3})\s*-$/iu;
-/** A group has four digits, so a shorter number before it is the number of the line. */
+/** Groups have four digits, so a shorter number at the start is the line number. */
 const ROW = /^\|?\s*(?:(?:line\s*)?([wk]?)(\d{1,3})(?:[.):|]\s*|\s+))?(.{6,})$/iu;
 
 interface Row {
@@ -28,15 +28,15 @@ interface Row {
 }
 
 export interface ReadSheet {
-  /** As `ssss-combine` takes it. */
+  /** The share in `ssss-combine` format. */
   share: string | null;
-  /** The age file beside the share, as far as its lines were given. */
+  /** The age-wrapped key, which is incomplete if some lines were not provided. */
   wrapped: Buffer | null;
-  /** Of a sealed copy. */
+  /** The key, if the sheet is a sealed copy. */
   key: Buffer | null;
 }
 
-/** @returns null for what is no sheet, and also for a share that stands alone in the form of ssss */
+/** Returns null if the input is not a sheet. This includes a plain ssss share. */
 export function readSheet(bytes: Uint8Array): ReadSheet | ShareFault | null {
   const text = readTypedText(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), MOST_SHEET_BYTES);
   if (typeof text !== 'string') return null;
@@ -61,13 +61,16 @@ export function readSheet(bytes: Uint8Array): ReadSheet | ShareFault | null {
   return { share: digits === '' ? code : `${number ?? 0}-${digits}`, wrapped: toBytes(wrapped), key: toBytes(key) };
 }
 
-/** The sheet, if it can be read. */
+/** Like `readSheet`, but returns null instead of an error. */
 export function trySheet(bytes: Uint8Array): ReadSheet | null {
   const sheet = readSheet(bytes);
   return sheet === null || isShareFault(sheet) ? null : sheet;
 }
 
-/** One check group in 65,536 fits by chance, so one alone does not make a sheet of other numbered lines. */
+/**
+ * A checksum matches by chance 1 in 65,536 times, so a single match is not enough to treat arbitrary numbered lines as
+ * a sheet.
+ */
 function isSheet(rows: readonly Row[], isNumbered: boolean): boolean {
   const right = rows.filter(({ isRight }) => isRight);
   return right.length > 1 || right.some(({ prefix }) => isNumbered || prefix !== '');
@@ -92,14 +95,17 @@ function rowsOfCode([, wrapped, , first = '', digits = '']: RegExpExecArray): Ro
   }));
 }
 
-/** A line without a number follows the one before. Sentences are no rows: most of their letters are not hex digits. */
+/**
+ * A line without a number continues from the previous one. Prose is skipped because most of its letters are not hex
+ * digits.
+ */
 function typedRow(line: string, before: Row | undefined): Row[] {
   const [, letter, number, rest = ''] = ROW.exec(line) ?? [];
   const digits = typedDigits(rest);
   const others = digits.replace(/[0-9a-f]/gu, '').length;
   if (digits.length <= CHECK_DIGITS || others > digits.length / 5) return [];
   const isRight = fitsCheckGroup(digits);
-  if (number === undefined && !isRight && digits.length < 4 * CHECK_DIGITS) return []; // a date, or a short name
+  if (number === undefined && !isRight && digits.length < 4 * CHECK_DIGITS) return []; // This is a date or a short name.
   const named = letter?.toUpperCase();
   return [
     {
@@ -111,7 +117,7 @@ function typedRow(line: string, before: Row | undefined): Row[] {
   ];
 }
 
-/** The same line may be there twice, as on two photos of one page. */
+/** Identical duplicate lines are allowed, for example from two photos of the same page. */
 function joinRows(all: readonly Row[], prefix: LinePrefix): string | ShareFault {
   const byNumber = new Map<number, string>();
   for (const { number, digits } of all.filter((row) => row.prefix === prefix)) {

@@ -1,19 +1,22 @@
-/** What a sheet says, for the page that a browser prints and for the one that goes straight to a printer. Pure. */
+/**
+ * Builds the content of a share sheet for both the HTML and the PDF renderer. `readSheet` parses the "Sheet N" and
+ * "Share number N" labels, so keep them stable.
+ */
 import { checkGroupOf, KEY_LINE_DIGITS, type LinePrefix, SHARE_LINE_DIGITS } from '../../../contract/sheet-lines.ts';
 import { CODE_LABELS, inPieces } from './read-sheet.ts';
 
 export const KEY_FILE = 'key.txt';
-/** More would make squares too small for a photo of the whole page. */
+/** With more lines per QR code, the modules would be too small to scan from a full-page photo. */
 const LINES_A_CODE = 12;
 const COMMAND_COLUMNS = 88;
 
-/** How stock programs restore the backups, with the key in `KEY_FILE`. */
+/** Instructions for restoring the backups with standard tools and the key in `KEY_FILE`. */
 export interface StockRestore {
-  /** Null where nobody has named the place. */
+  /** The backup location, or null if unknown. */
   place: string | null;
-  /** Of Debian. */
+  /** Debian package names. */
   packages: string[];
-  /** What to know before the commands. */
+  /** Introductory text printed before the commands. */
   advice: string;
   commands: string[];
 }
@@ -25,12 +28,12 @@ export interface SheetFacts {
   printedAt: number;
   threshold: number;
   people: readonly string[];
-  /** These sheets replace earlier ones. */
+  /** True if these sheets replace earlier ones. */
   isReplacement: boolean;
   restore: StockRestore;
 }
 
-/** `text` is the key itself, where it can be printed as it is. */
+/** `text` is the key itself, or null if it is not printable as plain text. */
 export type SheetSecret = { share: string; wrapped: Buffer | null } | { key: Buffer; text: string | null };
 
 export type Run = string | { strong: string } | { code: string };
@@ -38,7 +41,7 @@ export type Run = string | { strong: string } | { code: string };
 export interface Paragraph {
   step?: number;
   runs: Run[];
-  /** Lines for a shell. */
+  /** Shell commands, one per line. */
   commands?: string[];
 }
 
@@ -120,7 +123,7 @@ function shareTables(number: number, { share, wrapped }: { share: string; wrappe
   ];
 }
 
-/** Capital letters take less room in a QR code. */
+/** Uses upper case, which QR codes encode more compactly. */
 function keyTables(prefix: 'W' | 'K', bytes: Buffer): LineTable[] {
   return inPieces(bytes.toString('hex'), LINES_A_CODE * KEY_LINE_DIGITS).map((digits, at) => {
     const first = at * LINES_A_CODE + 1;
@@ -219,7 +222,9 @@ function restoreSteps({ restore: { place, advice, commands } }: SheetFacts): Par
   ];
 }
 
-/** A long command goes on after a backslash, so that it is clear where it ends. Words in quotes stay whole. */
+/**
+ * Wraps long commands with backslash continuations, so it is clear where each ends. Quoted arguments are never split.
+ */
 function continueLines(command: string): string[] {
   if (command.startsWith('#')) return [command];
   const lines: string[] = [];

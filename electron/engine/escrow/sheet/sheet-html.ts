@@ -1,4 +1,7 @@
-/** Sheets as a page that any browser prints, on A4 or Letter. Built as a tree, so that no name can become markup. */
+/**
+ * Renders share sheets as printable HTML for A4 or Letter. The HTML is built as a tree to prevent markup injection
+ * through names.
+ */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { htmlPage } from '../../base/document/html-page.ts';
@@ -25,7 +28,7 @@ footer { display: flex; gap: 8mm; margin-top: auto; padding-top: 8mm } footer sp
 `;
 const MOST_LARGE_ROWS = 6;
 
-/** Each sheet begins a page. */
+/** Each sheet starts on a new page. */
 export function sheetsAsHtml(sheets: readonly SheetContent[]): string {
   const [only] = sheets;
   return htmlPage({ title: sheets.length === 1 ? (only?.number ?? '') : 'Sheets', css: STYLE }, sheets.map(sheet));

@@ -1,4 +1,4 @@
-/** A sheet for `lp`, which takes no web page. */
+/** Renders a share sheet as PDF, because `lp` does not accept HTML. */
 import encodeQR from 'qr';
 import { PDF_PAGE, type PdfText, SimplePdf } from '../../base/document/simple-pdf.ts';
 import { inPieces } from './read-sheet.ts';
@@ -16,7 +16,7 @@ const plain = (text: string, size = SIZE): PdfText => ({ font: 'plain', size, te
 const bold = (text: string, size = SIZE): PdfText => ({ font: 'bold', size, text });
 const mono = (text: string, size = MONO): PdfText => ({ font: 'mono', size, text });
 
-/** Exact for Courier. For Helvetica it is a little too much, which only ends a line earlier. */
+/** The width is exact for Courier. For Helvetica it is a slight overestimate, which only makes lines wrap earlier. */
 function widthOf({ font, size, text }: PdfText): number {
   if (font === 'mono') return 0.6 * size * text.length;
   const share = (letter: string): number =>
@@ -34,7 +34,7 @@ class SheetLayouter {
   readonly pdf = new SimplePdf();
   #y = MARGIN;
 
-  /** @returns where a block of this height begins, on this page or the next */
+  /** Reserves a block of the given height, starting a new page if necessary, and returns its y position. */
   take(height: number): number {
     if (this.#y + height > BOTTOM) {
       this.pdf.newPage();

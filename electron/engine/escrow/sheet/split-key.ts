@@ -1,4 +1,7 @@
-/** A key becomes what its sheets hold. `ssss-split` splits it; age wraps it first where `ssss-combine` would not give it back as it is. */
+/**
+ * Splits a key into shares with `ssss-split`. If `ssss-combine` would not reproduce the key exactly, the key is wrapped
+ * with age first.
+ */
 import { randomBytes } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
 import type { NewKeyKind } from '../../../contract/escrow-sheets.ts';
@@ -8,10 +11,10 @@ import { attempt } from '../../base/platform/attempt.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 import { runBlocking } from '../../base/tool/run-blocking.ts';
 
-/** An OpenPGP key of RSA 4096 fits. More could not be typed back. */
+/** Fits an RSA 4096 OpenPGP key. Anything larger would be impractical to type back in. */
 const MOST_KEY_BYTES = 8 * 1024;
 const MOST_SSSS_BYTES = 128;
-/** Shorter keys are filled up to four lines, so that a sheet does not tell their length. */
+/** Shorter keys are padded to four lines so the sheet does not leak their length. */
 const LEAST_SSSS_BYTES = 40;
 const LINE_BYTES = SHARE_LINE_DIGITS / 2;
 const AGE_IDENTITY = /^AGE-SECRET-KEY-1[0-9A-Z]{58}$/u;
@@ -19,19 +22,25 @@ const AGE_IDENTITY = /^AGE-SECRET-KEY-1[0-9A-Z]{58}$/u;
 type Environment = Readonly<Record<string, string>>;
 
 export interface SplitKey {
-  /** The hex digits of share 1, 2, … */
+  /** The hex digits of each share, in share order. */
   shares: string[];
   wrapped: Buffer | null;
 }
 
-/** `ssss-combine` shows every other byte as a dot, and nobody sees a blank at an end or beside another one. */
+/**
+ * `ssss-combine` prints non-printable bytes as dots, and leading, trailing or repeated spaces would be invisible on
+ * paper.
+ */
 export function isPlainKey(key: Buffer): boolean {
   return key.length <= MOST_SSSS_BYTES && /^[!-~]+(?: [!-~]+)*$/u.test(key.toString('latin1'));
 }
 
 export const isAgeIdentity = (key: Buffer): boolean => AGE_IDENTITY.test(key.toString('latin1'));
 
-/** The key in a file: one line of text without its line end, an age identity without its comments, else every byte. */
+/**
+ * Extracts the key from a file: a single line of text without its line ending, an age identity without comments, or
+ * otherwise the raw bytes.
+ */
 export function keyOfFile(bytes: Uint8Array): Buffer {
   const text = attempt(() => new TextDecoder('utf-8', { fatal: true }).decode(normalizeSecret(bytes)));
   if (text === null) return Buffer.from(bytes);
@@ -40,7 +49,7 @@ export function keyOfFile(bytes: Uint8Array): Buffer {
   return more.length === 0 && AGE_IDENTITY.test(only) ? Buffer.from(only) : Buffer.from(bytes);
 }
 
-/** A passphrase has 160 random bits, in hex digits, which no keyboard or shell changes. */
+/** A generated passphrase is 160 random bits in hex, which is safe with any keyboard layout or shell. */
 export async function generateKey(kind: NewKeyKind): Promise<{ key: string; recipient: string | null }> {
   if (kind === 'passphrase') return { key: randomBytes(20).toString('hex'), recipient: null };
   const { generateX25519Identity, identityToRecipient } = await import('age-encryption');

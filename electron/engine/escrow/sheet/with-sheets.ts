@@ -1,11 +1,14 @@
-/** Shares of ssss as they stand on Blackstart's sheets. Runs only in the escrow child. */
+/** Extends the ssss reader to accept Blackstart share sheets. Runs only in the escrow child. */
 import { isShareFault, shareFault, type ShareSchemeReader } from '../share/share.ts';
 import type { SsssShare } from '../share/ssss.ts';
 import { readSheet, trySheet } from './read-sheet.ts';
 
 export interface GivenSheets {
   shares?: readonly Buffer[];
-  /** The register says that the shares make an age identity, which opens the wrapped key on the sheets. */
+  /**
+   * True if, according to the register, the shares reconstruct an age identity that decrypts the wrapped key on the
+   * sheets.
+   */
   isWrapped?: boolean | undefined;
 }
 
@@ -31,12 +34,12 @@ export function withSheets(plain: ShareSchemeReader<SsssShare>, given: GivenShee
   };
 }
 
-/** Every sheet has the same wrapped key, so the first that opens is enough. */
+/** Every sheet has the same wrapped key, so the first one that decrypts is enough. */
 async function unwrap(secret: Buffer, { shares = [], isWrapped = false }: GivenSheets): Promise<Buffer | string> {
   if (secret.toString('latin1', 0, 16) !== 'AGE-SECRET-KEY-1') return secret;
   const files = shares.flatMap((bytes) => trySheet(bytes)?.wrapped ?? []);
   if (files.length === 0 && !isWrapped) return secret;
-  const { Decrypter } = await import('age-encryption'); // a large library, for few keys
+  const { Decrypter } = await import('age-encryption'); // Load lazily, because few keys need this large library.
   const decrypter = new Decrypter();
   decrypter.addIdentity(secret.toString('latin1'));
   secret.fill(0);

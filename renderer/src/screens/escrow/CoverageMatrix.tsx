@@ -1,4 +1,4 @@
-/** Key version against backup set: the answer to whether what the custodians hold opens what is kept. */
+/** The matrix of key versions and backup sets, which shows whether the escrowed keys decrypt the retained backups. */
 import {
   type BackupSetView,
   type EscrowAlarm,
@@ -39,7 +39,7 @@ function VersionHead({ version, chosen, onChoose }: { version: KeyVersionView; c
   );
 }
 
-/** A backup that no escrowed key opens: of no version, so it stands above them all. */
+/** A backup that no escrowed key decrypts belongs to no version, so its row is shown above the versions. */
 function Rotation({
   alarm,
   columns,
@@ -79,7 +79,7 @@ interface MatrixProps {
 
 export type BackupSetAction = 'define' | 'remove';
 
-/** Sets that were only seen have no definition that could be changed; they can be given one. */
+/** Sets that only appear in past results have no definition to edit, but one can be added. */
 function backupSetActions(sets: readonly BackupSetView[], act: MatrixProps['onSet']) {
   const own = sets.filter(({ definition }) => definition !== null);
   return [

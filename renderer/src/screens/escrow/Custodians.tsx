@@ -1,4 +1,6 @@
-/** Who holds which share, where, and when it was last seen to be right; and whether the available ones are enough. */
+/**
+ * Lists each share's custodian, location and last verification, and shows whether the available shares form a quorum.
+ */
 import type { KeyVersionView, QuorumView, ShareRow } from '../../../../electron/contract/escrow-register.ts';
 import { MoreMenu, type MoreItem } from '../../components/MoreMenu.tsx';
 import { StatusWord, textOr } from '../../components/StatusLabels.tsx';
@@ -9,7 +11,7 @@ import { CUSTODIANS, describeQuorum, formatEscrowDueDate, isOverdue, shareStatus
 
 export type ShareAction = 'custody' | 'away' | 'back' | 'card' | 'left';
 
-/** A bar a share: solid can be had, open cannot; a line after as many as make the key. */
+/** Draws one bar per share (filled if available, outlined if not), with a divider at the threshold. */
 function Bars({ quorum, shares }: { quorum: QuorumView; shares: readonly ShareRow[] }) {
   const reachable = shares.filter(({ x }) => quorum.reachable.includes(x)).length;
   return (
@@ -24,7 +26,10 @@ function Bars({ quorum, shares }: { quorum: QuorumView; shares: readonly ShareRo
   );
 }
 
-/** The bag that it lies in now, and its seal when it was last looked at; a bag that is newer than the look was sealed then. */
+/**
+ * Shows the current bag and the seal state from the last inspection. A different bag number means that the share was
+ * resealed at that inspection.
+ */
 function Bag({ share }: { share: ShareRow }) {
   const bag = share.custody?.bag ?? share.seen?.bag ?? null;
   if (bag === null && share.seen === null) return <span className="t3">{CUSTODIANS.notRecorded}</span>;

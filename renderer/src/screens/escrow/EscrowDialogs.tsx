@@ -1,4 +1,4 @@
-/** The dialogs of the escrow register, by what they ask. */
+/** Renders the open escrow register dialog according to its kind. */
 import type {
   BackupSetView,
   EscrowKeyView,

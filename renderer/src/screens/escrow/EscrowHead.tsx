@@ -1,4 +1,4 @@
-/** What can be done with the register as a whole: to export, to change and to verify. */
+/** The header of the Keys screen, with the export, change and verify actions. */
 import type { EscrowDialog } from './EscrowDialogs.tsx';
 import { useState } from 'react';
 import type {
@@ -21,12 +21,12 @@ import { isEscrowFinished } from '../../../../electron/contract/escrow-sheets.ts
 import { useNavigation } from '../../app/navigation.ts';
 import type { Navigation } from '../../app/route.ts';
 
-/** What a ceremony has to reach for this to be off the list. */
+/** Returns the level that a ceremony must reach to clear this due item. */
 export function ceremonyGoalFor(due: DueVerification | undefined): CeremonyGoal {
   return due?.level === 'L4' || due?.level === 'L3' ? due.level : 'L1';
 }
 
-/** Nothing is compared with a key that a key service keeps, and nobody needs a retired one. */
+/** KMS-wrapped keys cannot be verified offline, and retired keys no longer need to be. */
 const isVerifiable = ({ kms, state }: KeyVersionView): boolean => kms === null && state !== 'retired';
 
 interface HeadProps {

@@ -1,4 +1,4 @@
-/** Escrow: whether the keys that the custodians hold open the backups that are kept. */
+/** The Keys screen, which shows whether the escrowed keys decrypt the retained backups. */
 import { LoadingPage, Page } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import { listShortcuts, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
@@ -122,7 +122,7 @@ function Empty() {
   );
 }
 
-/** What the head, the matrix and the list of what is due do not say themselves. */
+/** Shows only the alarms that are not already visible in the header, the matrix or the due list. */
 function Alarms({ view }: { view: EscrowKeyView }) {
   const said = view.alarms.filter(
     ({ kind, words }) => kind !== 'silent-rotation' && kind !== 'overdue' && words !== view.why,

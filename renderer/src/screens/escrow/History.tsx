@@ -1,4 +1,4 @@
-/** What has to be looked at next, and what was looked at before. */
+/** Lists upcoming and past verifications. */
 import type { DueVerification, EscrowKeyView, VerificationRow } from '../../../../electron/contract/escrow-register.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';
@@ -41,7 +41,7 @@ export function DueList({ due }: { due: readonly DueVerification[] }) {
   );
 }
 
-/** Signed by everybody whose name stands under it, and by nobody else. */
+/** Lists only the people who actually signed. */
 function Signed({ row }: { row: VerificationRow }) {
   if (row.signatures.length === 0) return <span className="t3">{HISTORY.notSigned}</span>;
   return row.signatures.map(({ person, name, role, holds }) => (

@@ -1,4 +1,4 @@
-/** A key that a key service wrapped: what is known of it, and that nothing of it can be proven here. */
+/** Shows the metadata of a KMS-wrapped key and explains that it cannot be verified offline. */
 import type { KeyVersionView } from '../../../../electron/contract/escrow-register.ts';
 import { formatBytes, capitalize } from '../../../../electron/contract/wording.ts';
 import { Card } from '../../components/Card.tsx';

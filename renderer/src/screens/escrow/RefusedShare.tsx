@@ -2,7 +2,10 @@ import { PrimaryButton } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
 import { REFUSED_SHARE } from './texts.ts';
 
-/** What came into a wrong field is neither shown nor kept; it may still lie in the clipboard. */
+/**
+ * Warns that a secret was entered in the wrong field. The input is not shown or kept, but it may still be on the
+ * clipboard.
+ */
 export function RefusedShare({ looksLike, onClose }: { looksLike: string; onClose(): void }) {
   return (
     <DialogBox

@@ -1,23 +1,26 @@
-/** While escrow is on screen: what looks like a share does not get into any field but the share's own. */
+/** On the escrow screens, blocks share-like input in every field except the share field. */
 import { useEffect, useEffectEvent, useState } from 'react';
 import { describeShareLikeIn } from './share-like.ts';
 
 type TextHolder = HTMLInputElement | HTMLTextAreaElement;
 
-/** Passphrases may look like anything; they are never shown and go to the engine alone. */
+/**
+ * Password fields are exempt, because a passphrase can look like anything, is never displayed and is only sent to the
+ * engine.
+ */
 function guarded(target: EventTarget | null): TextHolder | null {
   if (target instanceof HTMLTextAreaElement) return target.readOnly ? null : target;
   return target instanceof HTMLInputElement && (target.type === 'text' || target.type === 'search') ? target : null;
 }
 
-/** What the field would hold after the insertion. */
+/** Returns the value that the field would have after the insertion. */
 function textAfter(field: TextHolder, inserted: string): string {
   const from = field.selectionStart ?? field.value.length;
   const to = field.selectionEnd ?? from;
   return field.value.slice(0, from) + inserted + field.value.slice(to);
 }
 
-/** Said by an element around it: what would look like a share elsewhere is at home there. */
+/** Reads `data-holds` from an ancestor. It marks fields whose legitimate content can resemble a share. */
 function heldBy(field: TextHolder): 'answer' | 'path' | null {
   const holds = field.closest('[data-holds]')?.getAttribute('data-holds');
   return holds === 'answer' || holds === 'path' ? holds : null;
@@ -27,7 +30,7 @@ function insertedBy(event: InputEvent): string {
   return event.data ?? event.dataTransfer?.getData('text/plain') ?? '';
 }
 
-/** React keeps its own note of a field's value: it has to see the change as one that a person made. */
+/** React tracks input values itself, so the change has to be dispatched like user input. */
 function empty(field: TextHolder): void {
   field.select();
   field.setRangeText('');
@@ -35,9 +38,9 @@ function empty(field: TextHolder): void {
 }
 
 /**
- * Before anything is inserted, by hand, paste or drop: the field that would look like a share is emptied instead, so that
- * what was typed of it does not stay either.
- * @returns what it looked like, until `clear`
+ * Intercepts typing, paste and drop before the text is inserted. If the result would look like a share, the field is
+ * cleared, including the part already typed.
+ * @returns a description of the rejected input, until `clear` is called
  */
 export function useShareGuard(): { refused: string | null; clear(): void } {
   const [refused, setRefused] = useState<string | null>(null);

@@ -1,11 +1,14 @@
-/** Whether a text looks like a share or a key: such text has one field of its own, and is refused in every other. Pure. */
+/** Pure heuristics that detect text resembling a share or key, so it can be rejected outside the share field. */
 import { REFUSED_SHARE } from './texts.ts';
 
-/** Of a share in one piece; bag numbers and seals are shorter. */
+/** Minimum length of an ungrouped share. Bag and seal numbers are shorter. */
 const PIECE = 32;
-/** Groups of four, as cards print them. */
+/** Minimum number of four-character groups, as printed on custodian cards. */
 const GROUPS = 8;
-/** Words of four to eight letters in a row; prose has shorter ones in between. SLIP-39 shares have 20 or more, seeds 12 or more. */
+/**
+ * Minimum run of consecutive words with four to eight letters, which prose breaks up with shorter words. SLIP-39 shares
+ * have at least 20 words, and seed phrases at least 12.
+ */
 const WORDS = 10;
 
 const SSSS = /(?:^|[\s:=])(?:[A-Za-z0-9]{1,128}-)?\d{1,3}-[0-9a-f]{16,}/iu;
@@ -17,7 +20,7 @@ const GROUPED = new RegExp(
   'u',
 );
 
-/** What it looks like, in words that hold nothing of it; null for text that people write. */
+/** Describes what the text resembles without quoting it, or returns null for ordinary text. */
 export function describeShareLike(text: string): string | null {
   if (HORCRUX.test(text)) return REFUSED_SHARE.horcruxShare;
   if (WHOLE_KEY.test(text)) return REFUSED_SHARE.privateKey;
@@ -29,11 +32,14 @@ export function describeShareLike(text: string): string | null {
   return isHex(grouped) || isMixed(grouped) ? REFUSED_SHARE.shareInGroups : null;
 }
 
-/** Of a known answer what is public, however much it looks like a share: digests, salts, public keys. */
+/** Canary fields that are public even though they resemble shares: digests, salts and public keys. */
 const PUBLIC_VALUE = /["']?\b(?:plain_sha256|salt|aad|info|public|magic)\b["']?\s*:\s*(?:"[^"]*"?|'[^']*'?|[^\s,}]*)/gu;
 const PUBLIC_PEM = /-----BEGIN (?:PUBLIC KEY|CERTIFICATE)-----[^]*?(?:-----END (?:PUBLIC KEY|CERTIFICATE)-----|$)/gu;
 
-/** The same for the text of a known answer, and for a path, whose folders stand one by one. */
+/**
+ * Like `describeShareLike`, but ignores public values in a canary definition and checks each segment of a path
+ * separately.
+ */
 export function describeShareLikeIn(holds: 'answer' | 'path' | null, text: string): string | null {
   switch (holds) {
     case 'answer':
@@ -53,7 +59,10 @@ function isHex(text: string): boolean {
   return text.length >= PIECE && /^[0-9a-f]+$/iu.test(text);
 }
 
-/** Capitals among small letters without a break, with digits where it is short: nobody's prose, which begins words with them. */
+/**
+ * Detects a long mixed-case token, which must also contain digits if it is short. Prose only has capitals at the start
+ * of words.
+ */
 function isMixed(text: string): boolean {
   return text.length >= PIECE && /[a-z].*(?<![-_+/])[A-Z]/u.test(text) && (/\d/u.test(text) || text.length > PIECE + 8);
 }

@@ -1,4 +1,4 @@
-/** The texts of the entry Keys. */
+/** UI strings for the Keys screen. */
 import type {
   CoverageCell,
   EscrowKeyView,
@@ -14,7 +14,7 @@ import { DAY_MS, pluralize, toSentence } from '../../../../electron/contract/wor
 import type { StatusLabel } from '../../components/texts.ts';
 import { formatShortDay } from '../../wording.ts';
 
-/** The head of the screen and its menus. */
+/** Strings for the screen header and its menus. */
 export const ESCROW_HEAD = {
   noKey: 'Share a key among people on printed sheets, or enrol what your custodians hold already.',
   status: (key: string, why: string) => `About the selected key, ${key}: ${toSentence(why)}`,
@@ -40,14 +40,13 @@ export const ESCROW_HEAD = {
   saveTitle: (isCalendar: boolean) => (isCalendar ? 'Save the due dates as a calendar' : 'Save the public hashes'),
 };
 
-/** Names the keys that the headline counts, because the line below it can be about another key. */
+/** Appends the names of the affected keys, because the line below the headline may refer to a different key. */
 export function escrowHeadline({ headline, state, keys }: EscrowView): string {
   if (state !== 'bad' && state !== 'warning') return headline;
   const titles = keys.filter((key) => key.state === state).map(({ title }) => title);
   return `${headline}: ${titles.slice(0, 2).join(', ')}${titles.length > 2 ? ` and ${titles.length - 2} more` : ''}`;
 }
 
-/** The screen. */
 export const ESCROW = {
   title: 'Keys',
   loading: 'Loading the escrow register.',
@@ -63,7 +62,7 @@ export const ESCROW = {
   keys: 'Keys',
 };
 
-/** Which key opens which backup. */
+/** Strings for the matrix of key versions and backup sets. */
 export const COVERAGE = {
   title: 'Which key opens which backup',
   period: (until: string | null, since: string, now: number) =>
@@ -87,11 +86,10 @@ export const COVERAGE = {
   notTested: 'Not tested',
 };
 
-/** A pattern finds both. */
+/** The two values are equal if the set is defined by a single pattern. */
 export const spanOf = (oldest: string, newest: string): string =>
   oldest === newest ? oldest : `${oldest} to ${newest}`;
 
-/** Who holds which share. */
 export const CUSTODIANS = {
   title: (version: number) => `Custodians of v${version}`,
   explanation: 'A custodian is a person who keeps a key, or one part of it: a share.',
@@ -131,7 +129,7 @@ export const SEAL_WORD = {
   'not-looked': 'not checked',
 } as const;
 
-/** A key that a key service keeps. */
+/** Strings for KMS-wrapped keys. */
 export const KEY_SERVICE = {
   title: (version: number) => `v${version} is kept by a key service`,
   label: (version: number) => `Version ${version}, kept by a key service`,
@@ -146,7 +144,7 @@ export const KEY_SERVICE = {
     at === null ? 'no date recorded' : `${formatShortDay(at, now)}, online`,
 };
 
-/** What is due, and earlier verifications. */
+/** Strings for upcoming and past verifications. */
 export const HISTORY = {
   whatIsDue: 'What is due',
   overdue: (count: number) => `${count} overdue`,
@@ -163,7 +161,7 @@ export const HISTORY = {
   open: 'Open',
 };
 
-/** A share was typed into an ordinary field. */
+/** Strings for the warning shown when a share is entered in an ordinary field. */
 export const REFUSED_SHARE = {
   title: 'Do not enter a share or a key here',
   backToField: 'Back to the field',
@@ -187,7 +185,7 @@ export const PURPOSE_LABELS: Readonly<Record<VerificationPurpose, string>> = {
   transfer: 'Transfer of custody',
 };
 
-/** What makes a proof weak. */
+/** The caveat to show for each strength of result. */
 export const WEAKNESS: Readonly<Record<ProofStrength, string | null>> = {
   authenticated: null,
   structural: 'only its structure was checked',
@@ -209,7 +207,7 @@ const REACHED: Readonly<Record<EscrowLevel, string>> = {
   L5: 'Used in a recovery',
 };
 
-/** The word says what was proven, so that nobody reads a tick as more than it is. */
+/** The label states exactly what was verified, so a check mark does not imply more than that. */
 export function coverageLabel({
   level,
   state,
@@ -233,7 +231,7 @@ export function coverageLabel({
   }
 }
 
-/** `opens oldest and newest, 14 Aug`, and what makes the proof weak. */
+/** Returns text such as `decrypts oldest and latest, 14 Aug`, plus a caveat if the result is weak. */
 export function describeCoverage(
   { words, at, strength }: Pick<CoverageCell, 'words' | 'at' | 'strength'>,
   now: number,
@@ -268,7 +266,7 @@ export function shareStatusLabel(
   }
 }
 
-/** How many shares are available now, in words for somebody tired. */
+/** Summarises the currently available shares in a line that can be read at a glance. */
 export function describeQuorum({ threshold, total, verified, reachable, unchecked }: QuorumView): string {
   if (unchecked !== undefined) return `No share is verified yet: exactly ${threshold} were enrolled`;
   if (total === 1)
@@ -282,7 +280,7 @@ export function describeQuorum({ threshold, total, verified, reachable, unchecke
   return `${have}: ${pluralize(spare, 'share', 'shares')} in reserve`;
 }
 
-/** `9 days late`, `due now`, `24 Dec`. */
+/** Returns text such as `9 days overdue`, `due now` or `24 Dec`. */
 export function formatEscrowDueDate(at: string, now: number): string {
   const days = Math.floor((now - Date.parse(at)) / DAY_MS);
   if (!isOverdue(at, now)) return formatShortDay(at, now);

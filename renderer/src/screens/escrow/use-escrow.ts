@@ -1,4 +1,4 @@
-/** The register as the page sees it: asked once, then kept up to date by the engine's events and by the answers of a ceremony. */
+/** Fetches the escrow register once, then keeps it up to date from engine events and ceremony responses. */
 import { useState } from 'react';
 import type { ErrorEnvelope } from '../../../../electron/contract/errors.ts';
 import type { CeremonyView, EscrowView } from '../../../../electron/contract/escrow-register.ts';
@@ -11,7 +11,7 @@ export interface EscrowQuery {
   showCeremony(ceremony: CeremonyView): void;
 }
 
-/** @param wanted false: nothing is asked yet */
+/** @param wanted pass false to defer the query */
 export function useEscrow(wanted = true): EscrowQuery {
   const asked = useQuery('escrow.view', wanted ? {} : null);
   const [newest, setNewest] = useState<EscrowView | null>(null);

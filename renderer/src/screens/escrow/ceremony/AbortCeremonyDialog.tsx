@@ -7,7 +7,7 @@ import { useCall } from '../../../engine-context.ts';
 import { sharesToSeal } from './stages.ts';
 import { CANCEL } from './texts.ts';
 
-/** Ends a ceremony without a record of it; that it was begun and given up stays in the journal. */
+/** Cancels a ceremony without writing a verification record. The start and the cancellation remain in the journal. */
 export function AbortCeremonyDialog({
   ceremony,
   onEnded,

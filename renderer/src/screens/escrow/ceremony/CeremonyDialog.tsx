@@ -1,4 +1,7 @@
-/** The ceremony at a run's step that waits for a key: the same panel, over the run; the key goes to the run and never to the page. */
+/**
+ * Shows the ceremony panel as a dialog over a run step that is waiting for a key. The key goes directly to the run and
+ * never reaches the renderer.
+ */
 import { useState } from 'react';
 import { Heading } from 'react-aria-components';
 import type { CeremonyView, EscrowView } from '../../../../../electron/contract/escrow-register.ts';
@@ -24,7 +27,7 @@ interface CeremonyDialogProps {
   onClose(): void;
 }
 
-/** One that can give this key, also when it was begun elsewhere. */
+/** Returns the current ceremony if it can provide this key, even if it was started from another screen. */
 function fitting(view: EscrowView, keyId: string): CeremonyView | null {
   const { ceremony } = view;
   return ceremony !== null && ceremony.key === keyId && ceremony.goal !== 'L1' && ceremony.state !== 'aborted'
@@ -40,7 +43,7 @@ export function CeremonyDialog({ keyId, run, step, mode, onClose }: CeremonyDial
   const ceremony = fitting(view, keyId);
   if (ceremony !== null)
     return <Running escrow={escrow} view={view} ceremony={ceremony} run={run} step={step} onClose={onClose} />;
-  // Another ceremony has shares out of their bags, so it comes first.
+  // Another ceremony has unsealed shares and must finish first.
   const other = openCeremony(view);
   if (other !== null)
     return <Message title={IN_RUN.otherCeremony} text={IN_RUN.finishOther(other.title)} onClose={onClose} />;

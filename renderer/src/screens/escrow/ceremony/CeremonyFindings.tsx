@@ -1,4 +1,4 @@
-/** What a ceremony found: of each share, of the key, and in one sentence. */
+/** Shows a ceremony's results for each share and for the key, with a one-sentence summary. */
 import type { CeremonyView } from '../../../../../electron/contract/escrow-register.ts';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
 import { StatusWord } from '../../../components/StatusLabels.tsx';

@@ -1,4 +1,4 @@
-/** The middle of a ceremony and the bar under it: what to do now, and the one action that does it. */
+/** Layout of a ceremony step: the instructions in the centre, and an action bar with one primary action below. */
 import { type ReactNode, useEffect, useLayoutEffect, useRef } from 'react';
 import type { ErrorEnvelope } from '../../../../../electron/contract/errors.ts';
 import { Button } from '../../../components/Buttons.tsx';
@@ -17,15 +17,15 @@ interface FrameProps {
   title: ReactNode;
   lead?: ReactNode;
   error: ErrorEnvelope | null;
-  /** Buttons, the primary last. */
+  /** Buttons, with the primary one last. */
   actions: ReactNode;
-  /** To give the ceremony up; null where it is over. */
+  /** Cancels the ceremony. Null once the ceremony has ended. */
   onEnd: (() => void) | null;
-  /** Something inside takes the focus itself. */
+  /** True if a child element manages the focus itself. */
   focused?: boolean;
-  /** A dialog lies over it. */
+  /** True while a dialog is open on top. */
   covered?: boolean;
-  /** What Esc does here. */
+  /** Label for the Esc key hint. */
   escape?: string;
   children?: ReactNode;
 }
@@ -67,14 +67,18 @@ export function CeremonyFrame({
   );
 }
 
-/** Not to the button that opened a dialog: Enter is the primary action again, as on arrival. */
+/**
+ * Focuses the heading on mount and after a dialog closes. The focus must not return to the button that opened the
+ * dialog, so that Enter triggers the primary action again.
+ */
 function Arrival({ covered, children }: { covered: boolean; children: ReactNode }) {
   const place = useRef<HTMLHeadingElement>(null);
-  // Before the paint: a dialog that finds the focus lost gives it to its first button, and Enter would press that.
+  // Focus before paint. Otherwise an enclosing dialog moves the lost focus to its first button, which Enter would then
+  // press.
   useLayoutEffect(() => {
     place.current?.focus({ preventScroll: true });
   }, []);
-  // After the paint: until then, a dialog that is closing keeps the focus.
+  // Focus after paint, because a closing dialog holds the focus until then.
   useEffect(() => {
     if (!covered) place.current?.focus({ preventScroll: true });
   }, [covered]);
@@ -85,7 +89,7 @@ function Arrival({ covered, children }: { covered: boolean; children: ReactNode 
   );
 }
 
-/** What matters about this step, side by side. */
+/** Shows the key details of the current step side by side. */
 export function Facts({ facts }: { facts: Readonly<Record<string, string>> }) {
   return (
     <div className="facts2">
@@ -99,7 +103,7 @@ export function Facts({ facts }: { facts: Readonly<Record<string, string>> }) {
   );
 }
 
-/** The answer that everybody in the room waits for. */
+/** Shows the result in large type so everyone in the room can read it. */
 export function BigVerdict({ state, children }: { state: StatusLabel; children: ReactNode }) {
   return (
     <span className={`big-verdict tx c-${state.tone}`}>
@@ -113,13 +117,13 @@ export interface CeremonyPanelProps {
   ceremony: CeremonyView;
   history: readonly VerificationRow[];
   onView(ceremony: CeremonyView): void;
-  /** To be given up. */
+  /** Called when the user asks to cancel the ceremony. */
   onEnd(): void;
-  /** It is recorded and signed, and its shares are wiped. */
+  /** Called once the ceremony is recorded and signed and its shares are wiped. */
   onDone(view: EscrowView): void;
-  /** In place of "Done" where a run waits for the key. */
+  /** Replaces the "Done" action when a run is waiting for the key. */
   deliver?: { label: string; run(): Promise<void> } | undefined;
 }
 
-/** What every stage of one share is given. */
+/** Props common to every stage of a share. */
 export type StageProps = Pick<CeremonyPanelProps, 'ceremony' | 'onView' | 'onEnd'> & { share: CeremonyShare };

@@ -1,4 +1,7 @@
-/** Track, work, record and bar of a ceremony: the same in the window and in the dialog at a run's step. */
+/**
+ * The ceremony UI (progress list, current step, side panel and action bar), used by both the full screen and the run
+ * step dialog.
+ */
 import { useEffect, useState } from 'react';
 import { EndPanel } from './EndPanel.tsx';
 import { ShareDonePanel } from './ShareDonePanel.tsx';
@@ -23,15 +26,15 @@ export function CeremonyPanel(props: CeremonyPanelProps) {
   const { ceremony, onView, onEnd } = props;
   const [place, setPlace] = useState<CeremonyPosition>(() => initialPosition(ceremony));
   const [wish, setWish] = useState<Wish | null>(null);
-  /** How much of a share is entered; null: it came out of a file. */
+  /** Length of the input typed so far, or null if the share was loaded from a file. */
   const [typed, setTyped] = useState<number | null>(0);
   const over = ceremony.state === 'signing' || ceremony.state === 'finished';
   const share = place.kind === 'share' && !over ? (ceremony.shares.find(({ x }) => x === place.x) ?? null) : null;
-  // A wish belongs to the verdict that it followed.
+  // The user's choice only applies to the attempt that it was made after.
   const current =
     share !== null && wish !== null && wish.x === share.x && wish.tries === share.tries ? wish.wish : null;
   const stage = share === null ? null : stageOf(share, current);
-  // What did not match stays for its custodian to correct, until it matches or the ceremony goes on.
+  // Input that did not match is kept for correction until it matches or the ceremony moves on.
   const [buffer] = useState(() => new ShareBuffer(inputFormOf(ceremony.scheme)));
   const typedFor = stage === 'share' || (stage === 'verdict' && share?.result !== 'match') ? share?.x : null;
   useEffect(() => () => buffer.wipe(), [buffer, typedFor]);
@@ -71,7 +74,7 @@ export function CeremonyPanel(props: CeremonyPanelProps) {
   );
 }
 
-/** The share goes back into a bag that has a number of its own. */
+/** Reseals the share in a bag with a new number. */
 function NewBagPanel({ ceremony, share, onView, onEnd }: StageProps) {
   const [bag, setBag] = useState('');
   const [seal, setSeal] = useState('');

@@ -1,4 +1,4 @@
-/** Where the ceremony stands, custodian by custodian. */
+/** Shows the progress of the ceremony for each custodian. */
 import type { CeremonyShare, CeremonyView } from '../../../../../electron/contract/escrow-register.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { StatusIcon } from '../../../components/StatusLabels.tsx';

@@ -1,4 +1,4 @@
-/** The verification ceremony, full window: nothing else is on screen while shares are out of their bags. */
+/** The key ceremony screen. It fills the window so that nothing else is visible while shares are unsealed. */
 import { useEffect, useState } from 'react';
 import type { CeremonyView, EscrowView } from '../../../../../electron/contract/escrow-register.ts';
 import { LoadingPage } from '../../../app/Page.tsx';
@@ -28,7 +28,7 @@ export function CeremonyScreen() {
   return <Ceremony escrow={escrow} view={escrow.view} ceremony={ceremony} />;
 }
 
-/** What was found when it began; the engine looks again at its end. */
+/** Shows the network status from the start of the ceremony. The engine checks again at the end. */
 export function NetworkWord({ ceremony }: { ceremony: CeremonyView }) {
   const { off, words } = ceremony.network;
   return (

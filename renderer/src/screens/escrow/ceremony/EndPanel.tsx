@@ -1,4 +1,4 @@
-/** The end of a ceremony: the quorum's verdict, the record, the signatures. */
+/** The final steps of a ceremony: the quorum result, the verification record and the signatures. */
 import { useState } from 'react';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
 import { Button, PrimaryButton } from '../../../components/Buttons.tsx';
@@ -32,7 +32,7 @@ export function EndPanel(props: EndProps) {
   }
 }
 
-/** A whole key has one item, and nothing is proven before it was entered. */
+/** Shown for an unsplit key that has not been entered yet, so nothing is verified. */
 function NotEntered({ ceremony, onEnd, onGo }: EndProps) {
   const [only] = ceremony.shares;
   const enter = (): void => {
@@ -79,7 +79,7 @@ function Prove({ ceremony, onView, onEnd, onGo }: EndProps) {
   );
 }
 
-/** No share is skipped silently: each one that was not checked needs a reason before the record is written. */
+/** Every unchecked share requires a reason before the verification record is written, so none is skipped silently. */
 function WriteRecord({ ceremony, onView, onEnd, onGo }: EndProps) {
   const { client } = useEngine();
   const [reason, setReason] = useState('');

@@ -1,4 +1,4 @@
-/** The copies that a key was tried on, and what could not be tried. */
+/** Lists the backups that the key was tested against, and those that could not be tested. */
 import type { CeremonyView } from '../../../../../electron/contract/escrow-register.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { StatusWord } from '../../../components/StatusLabels.tsx';

@@ -1,4 +1,4 @@
-/** What goes on record as the ceremony goes on: who is here, the bag, the share, what was out of order. */
+/** The side panel with the details recorded so far: participants, bag, share and deviations. */
 import { SideSection, Pairs, SideList } from '../../../components/SideSection.tsx';
 import type { CeremonyShare, CeremonyView } from '../../../../../electron/contract/escrow-register.ts';
 import { ESCROW_FORMAT_LABELS, isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';

@@ -1,4 +1,4 @@
-/** The bag as it was brought: its number, its seal, a photo; then it is opened. */
+/** Records the bag number, the seal state and a photo before the bag is opened. */
 import { useState } from 'react';
 import type { SealState } from '../../../../../electron/contract/escrow-register.ts';
 import { PrimaryButton } from '../../../components/Buttons.tsx';

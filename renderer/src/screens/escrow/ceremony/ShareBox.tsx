@@ -1,4 +1,4 @@
-/** A share as it is typed: dots, but for the one group, word or line that a person asks to see. */
+/** A masked share input that can reveal one group, word or line at a time. */
 import { Eye, EyeOff, RotateCcw } from 'lucide-react';
 import {
   type ClipboardEvent,
@@ -15,17 +15,17 @@ import { GROUP_LENGTH, type ShareBuffer } from './share-buffer.ts';
 import { ENTRY } from './entry-texts.ts';
 
 const ICON = { size: 16, strokeWidth: 1.75, 'aria-hidden': true } as const;
-/** More groups than that are drawn smaller, and more than the most as one plate. */
+/** Above `MANY` groups the cells are drawn smaller, and above `MOST` they collapse into one. */
 const MANY = 18;
 const MOST = 200;
 
 interface Plate {
   name: string;
-  /** Dots, or the characters of the one that is shown. */
+  /** Mask dots, or the actual characters if this cell is revealed. */
   characters: string[];
-  /** How many characters stand before the cursor; null where it is not. */
+  /** Caret offset within this cell, or null if the caret is elsewhere. */
   caret: number | null;
-  /** Of a plate that is still empty. */
+  /** Number of characters expected in an empty cell. */
   awaited: number;
 }
 
@@ -82,7 +82,7 @@ function PlateView({ plate: { name, characters, caret, awaited }, onChoose }: { 
   );
 }
 
-/** @returns whether the key was one for the entry */
+/** Returns true if the keystroke was handled. */
 function applyKey(buffer: ShareBuffer, key: string): boolean {
   const { part } = buffer.position;
   if (key === 'Backspace') buffer.deleteLast();
@@ -100,13 +100,13 @@ interface BoxProps {
   what: string;
   buffer: ShareBuffer;
   total: number | null;
-  /** After each change of the buffer. */
+  /** Called after each change to the buffer. */
   onChange(): void;
-  /** Further buttons. */
+  /** Additional buttons. */
   children?: ReactNode;
 }
 
-/** It takes keys itself: a field of the page would keep the share as a text that nobody can overwrite. */
+/** Handles keystrokes directly, because a DOM input would store the share in a string that cannot be zeroed. */
 export function ShareBox({ what, buffer, total, onChange, children }: BoxProps) {
   const place = useRef<HTMLDivElement>(null);
   const [isShown, setShown] = useState(false);

@@ -7,7 +7,7 @@ import { CeremonyFrame, type StageProps } from './CeremonyFrame.tsx';
 import { canProve, nextShare, type CeremonyPosition } from './stages.ts';
 import { NEW_BAG, describeShareResult } from './texts.ts';
 
-/** Between two custodians: what is done, and who is next. */
+/** Shown between custodians to summarise the finished share and announce the next one. */
 export function ShareDonePanel({
   ceremony,
   share,

@@ -1,4 +1,7 @@
-/** A share, or a key that is held whole: typed behind dots, or out of a file or a QR code. It goes to the engine as bytes and is overwritten here. */
+/**
+ * Accepts a share or unsplit key from masked input, a file or a QR code. The bytes are sent to the engine and then
+ * zeroed.
+ */
 import { ScanLine } from 'lucide-react';
 import { useRef } from 'react';
 import { formatBytes, capitalize } from '../../../../../electron/contract/wording.ts';

@@ -1,4 +1,4 @@
-/** A sheet that Blackstart printed, in a ceremony: typed line by line with its check groups, or out of its pictures. */
+/** Accepts a Blackstart share sheet during a ceremony, either typed line by line with checksums or read from images. */
 import type { SheetLayout } from '../../../../../electron/contract/escrow-sheets.ts';
 import { PrimaryButton } from '../../../components/Buttons.tsx';
 import { FileButton } from '../../../components/FileButton.tsx';

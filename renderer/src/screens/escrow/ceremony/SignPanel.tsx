@@ -30,7 +30,7 @@ function useSigners(ceremony: CeremonyView, history: readonly VerificationRow[])
   return [{ id: operator, name, role: 'operator', signed: signed(operator) }, ...witnesses];
 }
 
-/** One person at a time, each with their own passphrase, over exactly this record. */
+/** Participants sign the verification record one at a time, each with their own passphrase. */
 export function SignPanel({ ceremony, history, onView }: Pick<CeremonyPanelProps, 'ceremony' | 'history' | 'onView'>) {
   const { client } = useEngine();
   const signers = useSigners(ceremony, history);

@@ -8,7 +8,7 @@ import { useCall } from '../../../engine-context.ts';
 import type { StageProps } from './CeremonyFrame.tsx';
 import { SKIP_SHARE } from './texts.ts';
 
-/** A custodian is passed over only so: on purpose, with a reason, on record. */
+/** This is the only way to skip a custodian. It requires a reason, which is recorded. */
 export function SkipShare({ ceremony, share, onView }: Omit<StageProps, 'onEnd'>) {
   const [asking, setAsking] = useState(false);
   const [reason, setReason] = useState('');

@@ -10,7 +10,7 @@ import { withoutRepeats } from '../../../../../electron/contract/tried-copies.ts
 
 const good = ({ result }: CeremonyShare): boolean => result === 'match';
 
-/** One custodian's verdict, in words that can be read across the room. */
+/** Shows the result for one custodian, large enough to read from across the room. */
 export function VerdictPanel({
   ceremony,
   share,

@@ -1,4 +1,4 @@
-/** What is said while a share or a key is entered. */
+/** UI strings for share and key entry. */
 import { type EscrowFormat, FORMATS_IN_LINES, isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import type { ShareInputForm } from './share-buffer.ts';
 

@@ -1,11 +1,14 @@
-/** A share or a key out of a file: its bytes as they are, or the QR codes in a picture of it. Nothing of it is shown. */
+/**
+ * Reads a share or key from a file, either as raw bytes or from the QR codes in an image. The content is never
+ * displayed.
+ */
 import { readQrCodes } from '../../../read-qr.ts';
 import { EngineError } from '../../../../../electron/contract/errors.ts';
 import type { EscrowFormat } from '../../../../../electron/contract/escrow.ts';
 import { ENTRY } from './entry-texts.ts';
 import { gfsplitNumberOf, withGfsplitNumber } from '../../../../../electron/contract/gfsplit-name.ts';
 
-/** A picture of a card; a share is far smaller, and the engine judges its size by its scheme. */
+/** Allows for a photo of a card. Shares are much smaller, and the engine enforces the limit for each scheme. */
 const MOST_BYTES = 20 * 1024 * 1024;
 
 const PICTURES: readonly (readonly number[])[] = [
@@ -16,15 +19,15 @@ const PICTURES: readonly (readonly number[])[] = [
   [0x42, 0x4d],
 ];
 
-/** By its first bytes: names lie. */
+/** Checks the magic bytes, because file names are unreliable. */
 export function isPicture(bytes: Uint8Array): boolean {
   return PICTURES.some((magic) => magic.every((byte, at) => bytes[at] === byte));
 }
 
-/** Bytes that are a key themselves may begin like a picture. */
+/** Keys in these binary formats may happen to start with an image signature. */
 const BINARY: ReadonlySet<EscrowFormat> = new Set(['raw', 'pkcs12']);
 
-/** @throws EngineError `refused` for a file that is too large, `bad` for a picture without a code that can be read */
+/** @throws EngineError `refused` if the file is too large, or `bad` if an image has no readable QR code */
 export async function readChosenShareFile(file: File, format: EscrowFormat): Promise<Uint8Array<ArrayBuffer>> {
   if (file.size > MOST_BYTES) throw new EngineError('refused', ENTRY.fileTooLarge, ENTRY.fileAdvice);
   const bytes = new Uint8Array(await file.arrayBuffer());

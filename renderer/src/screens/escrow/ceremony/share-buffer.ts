@@ -1,12 +1,15 @@
-/** A share while it is being typed: bytes that can be overwritten. Only the one part that a person asks to see becomes a string. */
+/**
+ * Holds a share as bytes while it is typed, so it can be zeroed. Only the part that the user reveals is converted to a
+ * string.
+ */
 import { type EscrowFormat, FORMATS_IN_LINES, isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 
-/** More than any typed share has, and than any text of a key; files replace the buffer. */
+/** Larger than any typed share or key. Files bypass this buffer. */
 const CAPACITY = { characters: 4_096, words: 4_096, text: 262_144, lines: 262_144 } as const;
 export const GROUP_LENGTH = 4;
 const NEWLINE = 0x0a;
 
-/** `text` and `lines`: every character counts, also blanks and line ends. */
+/** In `text` and `lines`, every character is significant, including whitespace. */
 export type ShareInputForm = keyof typeof CAPACITY;
 
 export function inputFormOf(scheme: EscrowFormat): ShareInputForm {
@@ -14,7 +17,7 @@ export function inputFormOf(scheme: EscrowFormat): ShareInputForm {
   return FORMATS_IN_LINES.has(scheme) ? 'lines' : isWholeKeyFormat(scheme) ? 'text' : 'characters';
 }
 
-/** A group, a word or a line, in bytes. */
+/** The byte range of a group, word or line. */
 export interface SharePart {
   start: number;
   end: number;
@@ -22,11 +25,11 @@ export interface SharePart {
 }
 
 export class ShareBuffer {
-  /** In groups of four characters, where blanks do not count; in words; or as it is. */
+  /** How the input is segmented: into groups of four characters ignoring whitespace, into words, or not at all. */
   readonly form: ShareInputForm;
   readonly #bytes: Uint8Array<ArrayBuffer>;
   #length = 0;
-  /** Where the next key goes. */
+  /** The insertion point as a byte offset. */
   #cursor = 0;
 
   constructor(form: ShareInputForm) {
@@ -34,7 +37,7 @@ export class ShareBuffer {
     this.#bytes = new Uint8Array(CAPACITY[form]);
   }
 
-  /** Characters without blanks, or words with the one that is begun. */
+  /** Number of non-whitespace characters, or number of words including a partial one. */
   get length(): number {
     const parts = this.parts();
     return this.form === 'words' ? parts.length : parts.reduce((sum, { characters }) => sum + characters, 0);
@@ -48,7 +51,7 @@ export class ShareBuffer {
     return this.#cursor === this.#length;
   }
 
-  /** Enter begins the next line; after an empty line, or while an earlier one is corrected, it ends the entry. */
+  /** True if Enter starts a new line. After an empty line, or while editing an earlier line, Enter submits instead. */
   get takesEnter(): boolean {
     return this.form === 'lines' && this.isAtEnd && !this.isEmpty && this.#bytes[this.#length - 1] !== NEWLINE;
   }
@@ -77,7 +80,7 @@ export class ShareBuffer {
     return this.form === 'lines' ? byte === NEWLINE || byte === 0x0d : this.form !== 'text' && isBlank(byte);
   }
 
-  /** The part that has the character before the cursor, and how many of its characters stand before it. */
+  /** The part that contains the character before the cursor, and the cursor's offset within that part. */
   get position(): { part: number; offset: number } {
     const parts = this.parts();
     const part = Math.max(
@@ -89,7 +92,7 @@ export class ShareBuffer {
     return { part, offset: before.reduce((count, byte) => (isContinuation(byte) ? count : count + 1), 0) };
   }
 
-  /** For a person who asks to see it. */
+  /** Returns one part as a string. Call this only when the user asks to reveal it. */
   show({ start, end }: SharePart): string {
     const text = new TextDecoder().decode(this.#bytes.subarray(start, end));
     return this.form === 'characters'
@@ -97,7 +100,7 @@ export class ShareBuffer {
       : text.replace(/\s/gu, this.form === 'text' ? '␣' : ' ');
   }
 
-  /** The number that is printed before a line, which is no secret. */
+  /** Returns the printed line number, which is not secret. */
   printedNumber({ start, end }: SharePart): string | null {
     const head = this.#bytes.subarray(start, Math.min(end, start + 6));
     const colon = head.indexOf(0x3a);
@@ -105,7 +108,7 @@ export class ShareBuffer {
     return /^(?:\d+|id)$/u.test(number) ? number : null;
   }
 
-  /** To the end of a part; behind the last one is the end of all. */
+  /** Moves the cursor to the end of a part, or to the end of the input if `index` is past the last part. */
   moveToPart(index: number): void {
     this.#cursor = index < 0 ? 0 : (this.parts()[index]?.end ?? this.#length);
   }
@@ -115,7 +118,10 @@ export class ShareBuffer {
     while (this.#cursor > 0 && !this.isAtEnd && isContinuation(this.#bytes[this.#cursor]));
   }
 
-  /** One key, or a text that was pasted: its lines tell the engine a title from the share. What does not fit is left out: it could not be a share. */
+  /**
+   * Inserts a keystroke or pasted text. Pasted line breaks are kept so the engine can separate a title from the share.
+   * Input beyond the capacity is dropped, because no share is that long.
+   */
   type(text: string): void {
     const typed = new TextEncoder().encode(text);
     const isKey = typed.length === 1;
@@ -129,7 +135,7 @@ export class ShareBuffer {
     typed.fill(0);
   }
 
-  /** The character before the cursor, also one of several bytes. */
+  /** Deletes the character before the cursor, which may span several bytes. */
   deleteLast(): void {
     let start = this.#cursor;
     if (this.form === 'characters') while (start > 0 && isBlank(this.#bytes[start - 1])) start -= 1;
@@ -138,7 +144,7 @@ export class ShareBuffer {
     this.#remove(Math.max(0, start), this.#cursor);
   }
 
-  /** The group, word or line of the cursor, or what is there of it. */
+  /** Clears the group, word or line at the cursor, even if it is incomplete. */
   clearGroup(): void {
     const part = this.parts()[this.position.part];
     if (part !== undefined) this.#remove(part.start, Math.max(part.end, this.#cursor));
@@ -155,12 +161,12 @@ export class ShareBuffer {
     return this.#length === other.#length && this.#bytes.every((byte, at) => byte === other.#bytes[at]);
   }
 
-  /** The bytes, which are the caller's to overwrite. They also stay here, to be corrected. */
+  /** Returns a copy that the caller must zero. The buffer keeps its content for corrections. */
   copy(): Uint8Array<ArrayBuffer> {
     return this.#bytes.slice(0, this.#length);
   }
 
-  /** The bytes, which are the caller's to overwrite; nothing stays here. */
+  /** Returns a copy that the caller must zero, and wipes the buffer. */
   take(): Uint8Array<ArrayBuffer> {
     const taken = this.copy();
     this.wipe();

@@ -1,12 +1,15 @@
-/** Where a ceremony stands and what comes next. Pure. Nothing here ever passes over a custodian: that takes a person's reason. */
+/**
+ * Pure functions that compute the current and next step of a ceremony. They never skip a custodian, because that
+ * requires a reason from the user.
+ */
 import type { CeremonyShare, CeremonyView } from '../../../../../electron/contract/escrow-register.ts';
 import { STAGES } from './texts.ts';
 
-/** What is on screen: one custodian's share, or the end. */
+/** The current view: one custodian's share, or the final steps. */
 export type CeremonyPosition = { kind: 'share'; x: number } | { kind: 'end' };
 export type ShareStage = 'seal' | 'share' | 'verdict' | 'new-bag' | 'over';
 
-/** @param whole a key that is held in one piece */
+/** @param whole true if the key is not split */
 export const stagesOf = (whole: boolean): readonly { stage: ShareStage; word: string }[] => [
   STAGES.seal,
   { stage: 'share', word: STAGES.enter(whole) },
@@ -14,7 +17,7 @@ export const stagesOf = (whole: boolean): readonly { stage: ShareStage; word: st
   STAGES.newBag,
 ];
 
-/** @param wish what a person chose since the verdict: to enter it again, or to seal it */
+/** @param wish the user's choice after the result: enter the share again, or reseal it */
 export function stageOf({ state }: CeremonyShare, wish: 'again' | 'seal' | null): ShareStage {
   switch (state) {
     case 'waiting':
@@ -30,7 +33,7 @@ export function stageOf({ state }: CeremonyShare, wish: 'again' | 'seal' | null)
   }
 }
 
-/** The expected number on an intact seal. */
+/** Returns true if the bag has the expected number and an intact seal. */
 export function isBagInOrder({
   custody,
   bag_found,
@@ -42,7 +45,7 @@ export function isBagInOrder({
 
 export const isShareDone = ({ state }: CeremonyShare): boolean => state === 'sealed' || state === 'left-out';
 
-/** One that somebody has begun with, else the next in line; the end when there is none. */
+/** Returns the share in progress, otherwise the next waiting share, otherwise the end. */
 export function initialPosition({ shares, state }: Pick<CeremonyView, 'shares' | 'state'>): CeremonyPosition {
   if (state === 'signing' || state === 'finished' || state === 'aborted') return { kind: 'end' };
   const begun = shares.find((share) => share.state === 'bag' || share.state === 'share' || share.state === 'verdict');
@@ -50,28 +53,28 @@ export function initialPosition({ shares, state }: Pick<CeremonyView, 'shares' |
   return next === undefined ? { kind: 'end' } : { kind: 'share', x: next.x };
 }
 
-/** The next custodian in line after this one, from the beginning again. */
+/** Returns the next waiting share after `x`, wrapping around. */
 export function nextShare(shares: readonly CeremonyShare[], x: number): CeremonyShare | null {
   const at = shares.findIndex((share) => share.x === x);
   return [...shares.slice(at + 1), ...shares.slice(0, at)].find(({ state }) => state === 'waiting') ?? null;
 }
 
-/** Enough shares matched for the key to be rebuilt. */
+/** Returns true if enough shares have matched to reconstruct the key. */
 export function canProve({ goal, entered, threshold, state }: CeremonyView): boolean {
   return goal !== 'L1' && state === 'open' && entered >= threshold;
 }
 
-/** Whom nobody has come to yet: the record wants a reason for each. */
+/** Returns the shares that have not been started. The verification record requires a reason for each. */
 export function unvisitedShares({ shares }: Pick<CeremonyView, 'shares'>): CeremonyShare[] {
   return shares.filter(({ state }) => state === 'waiting');
 }
 
-/** Whose bag is open. */
+/** Returns the shares whose bags are open. */
 export function sharesToSeal({ shares }: Pick<CeremonyView, 'shares'>): CeremonyShare[] {
   return shares.filter(({ state }) => state === 'bag' || state === 'share' || state === 'verdict');
 }
 
-/** Shares that were entered and are not the enrolled ones. */
+/** Returns the shares that were entered but did not match. */
 export function failedShares({ shares }: CeremonyView): CeremonyShare[] {
   return shares.filter(({ result }) => result !== null && result !== 'match' && result !== 'not-entered');
 }

@@ -1,4 +1,4 @@
-/** The texts of a ceremony. */
+/** UI strings for key ceremonies. */
 import type {
   CeremonyShare,
   CeremonyView,
@@ -11,7 +11,7 @@ import { pluralize, capitalize } from '../../../../../electron/contract/wording.
 import type { StatusLabel } from '../../../components/texts.ts';
 import { withoutRepeats } from '../../../../../electron/contract/tried-copies.ts';
 
-/** The frame of the ceremony, and the list of its steps. */
+/** Strings for the ceremony layout and its step list. */
 export const CEREMONY = {
   title: 'Ceremony',
   loading: 'Loading the ceremony.',
@@ -35,7 +35,7 @@ export const CEREMONY = {
   sign: 'Sign',
 };
 
-/** A ceremony that a step of a run needs. */
+/** Strings for a ceremony that is started from a run step. */
 export const IN_RUN = {
   title: (title: string, version: number, step: string) => `${title} v${version}, for the step “${step}”`,
   loading: 'Loading the escrow register.',
@@ -48,7 +48,7 @@ export const IN_RUN = {
   deliver: 'Give the key to the run',
 };
 
-/** The four stages of each share. */
+/** The four stages that each share goes through. */
 export const STAGES = {
   seal: { stage: 'seal', word: 'Check the seal' },
   enter: (isWholeKey: boolean) => `Enter the ${isWholeKey ? 'key' : 'share'}`,
@@ -59,11 +59,11 @@ export const STAGES = {
 interface ShareVerdictText {
   state: StatusLabel;
   title: string;
-  /** Null where the engine's own sentence says it all. */
+  /** Null if the engine's message is sufficient. */
   detail: string | null;
 }
 
-/** Big plain words; the engine's own detail stands below. */
+/** Returns the headline for a result. The engine's detailed message is shown below it. */
 export function describeShareResult(result: ShareResult, name: string, whole = false): ShareVerdictText {
   switch (result) {
     case 'match':
@@ -128,7 +128,7 @@ export function ceremonyShareLabel({ state, result }: CeremonyShare): StatusLabe
   }
 }
 
-/** Stage 1: check the seal. */
+/** Strings for stage 1, the seal check. */
 export const SEAL = {
   title: (who: string) => `${who}: check the seal`,
   lead: 'Do this before you open the bag. Read the number from the bag itself, not from a list.',
@@ -154,7 +154,6 @@ export const SEALS: readonly { value: SealState; label: string; detail: string }
   { value: 'not-looked', label: 'Not checked', detail: 'Nobody could look at it' },
 ];
 
-/** Skip a share. */
 export const SKIP_SHARE = {
   title: (slot: string) => `Skip ${slot}`,
   skipShare: 'Skip share…',
@@ -167,7 +166,7 @@ export function proofOf({ scheme, goal }: CeremonyView): string {
   return goal === 'L4' ? 'This is the enrolled key, and it opens the backups' : VERDICT.enrolledKey;
 }
 
-/** Stage 3: the result. */
+/** Strings for stage 3, the result. */
 export const VERDICT = {
   result: 'Result',
   attempts: 'Attempts',
@@ -181,7 +180,7 @@ export const VERDICT = {
   enterItAgain: 'Enter it again',
 };
 
-/** Stage 4: seal a new bag, and continue. */
+/** Strings for stage 4, resealing the share. */
 export const NEW_BAG = {
   title: (slot: string) => `Seal ${slot} in a new bag`,
   lead: (who: string) => `${who} puts it into a new bag while everybody watches. The number of the bag is recorded.`,
@@ -199,7 +198,7 @@ export const NEW_BAG = {
   oldNumber: 'This is the number of the old bag. Use a new one.',
 };
 
-/** Rebuild the key and write the record. */
+/** Strings for reconstructing the key and recording the result. */
 export const END = {
   notEntered: {
     title: 'The key was not entered yet',
@@ -229,7 +228,7 @@ export const END = {
   needReason: (count: number) => `Enter why ${pluralize(count, 'share was', 'shares were')} not checked.`,
 } as const;
 
-/** What the ceremony found. */
+/** Strings for the ceremony results. */
 export const FINDINGS = {
   agree: { word: 'The shares agree', shape: 'sensed', tone: 'green' },
   disagree: { word: 'The shares disagree', shape: 'failed', tone: 'red' },
@@ -270,7 +269,7 @@ const WHOLE_KEY_VERDICTS: typeof QUORUM_VERDICTS = {
   none: { ...QUORUM_VERDICTS.none, word: 'Not readable', title: 'The key could not be read' },
 };
 
-/** Null when the key has opened every backup. */
+/** Returns null if the key decrypted every backup. */
 export function verdictOfUnopened(all: readonly SampleProof[]): { title: string; state: StatusLabel } | null {
   const proofs = withoutRepeats(all);
   const count = (wanted: SampleProof['verdict']): number => proofs.filter(({ verdict }) => verdict === wanted).length;
@@ -288,7 +287,7 @@ export function verdictOfUnopened(all: readonly SampleProof[]): { title: string;
   };
 }
 
-/** A key that is right and does not open every backup is not good news. */
+/** A key that matches but does not decrypt every backup must not be shown as a success. */
 export function ceremonyVerdict({ quorum, shares, scheme, proofs, goal }: CeremonyView): {
   title: string;
   state: StatusLabel;
@@ -321,7 +320,6 @@ export const PROOF_LABELS: Readonly<Record<SampleProof['verdict'], StatusLabel>>
   'cannot-tell': { word: 'Could not be tried', shape: 'unknown', tone: 'amber' },
 };
 
-/** Sign the record. */
 export const SIGN = {
   head: {
     title: 'The record is written. Sign it now',
@@ -335,7 +333,6 @@ export const SIGN = {
   passphraseIsMissing: 'Enter the passphrase.',
 } as const;
 
-/** The panel at the side. */
 export const RECORD_SIDE = {
   present: 'People present',
   custodian: 'custodian',
@@ -380,7 +377,6 @@ export const RECORD_SIDE = {
     `Read the card carefully and enter the share again. The mismatch is recorded. The key can still be rebuilt if ${threshold} other shares match.`,
 };
 
-/** Cancel the ceremony. */
 export const CANCEL = {
   dialog: { title: 'Cancel the ceremony', escape: 'continue the ceremony', label: 'Cancel the ceremony' },
   consequence:
@@ -389,7 +385,7 @@ export const CANCEL = {
   reason: 'Reason',
 };
 
-/** The custodian, or the share where it has none. */
+/** Returns the custodian's name, or the share's name if it has no custodian. */
 export function holderName({ custody, slot }: CeremonyShare): string {
   return custody === null ? capitalize(slot) : custody.custodian;
 }

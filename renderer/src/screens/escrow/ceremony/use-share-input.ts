@@ -1,4 +1,4 @@
-/** A share on its way to the engine: typed into bytes, or out of a file, which is wiped however this ends. */
+/** Manages share input from the keyboard or a file. The bytes are always wiped afterwards, whatever the outcome. */
 import { useEffect, useState } from 'react';
 import type { EscrowFormat } from '../../../../../electron/contract/escrow.ts';
 import { useAction, type Action } from '../../../engine-context.ts';
@@ -13,15 +13,15 @@ export interface LoadedShare {
 export interface ShareInput {
   length: number;
   loaded: LoadedShare | null;
-  /** After each change of the buffer. */
+  /** Call this after each change to the buffer. */
   changed(): void;
   read: Action<[file: File]>;
   unload(): void;
-  /** The bytes, which are the caller's to overwrite. What was typed stays in the buffer, to be corrected. */
+  /** Returns bytes that the caller must zero. Typed input stays in the buffer for corrections. */
   take(): Uint8Array<ArrayBuffer>;
 }
 
-/** @param onTyped hears how much is entered; null: it came out of a file */
+/** @param onTyped receives the length of the input, or null if it was loaded from a file */
 export function useShareInput(
   scheme: EscrowFormat,
   buffer: ShareBuffer,

@@ -1,4 +1,4 @@
-/** A set of backups that a key has to open: a place, or the backup of a system. The engine has the last word. */
+/** Edits a backup set, which is either a location or a system's backup. The engine does the final validation. */
 import { useState } from 'react';
 import type { BackupSetDefinition, BackupSetView } from '../../../../../electron/contract/escrow-register.ts';
 import { describeBackupInSet } from '../../../../../electron/contract/tried-copies.ts';
@@ -87,7 +87,7 @@ function SystemChoice({ chosen, onChoose }: { chosen: string; onChoose(backup: B
   );
 }
 
-/** The place is looked at when a field is left, not at every letter. A place that is edited is no longer the system's. */
+/** Scans the location on blur rather than on every keystroke. Editing the location unlinks it from the system. */
 function usePlace(first: PlaceForm) {
   const { form, put } = useForm(first);
   const [looked, setLooked] = useState(first);

@@ -1,4 +1,4 @@
-/** A key comes into escrow from what its custodians hold already: only public commitments stay here. */
+/** Enrolls a key from shares that the custodians already hold. Only public hashes are stored. */
 import { useRef, useState } from 'react';
 import type { EscrowKeyView, EscrowView } from '../../../../../electron/contract/escrow-register.ts';
 import {
@@ -26,7 +26,7 @@ const SCHEMES: readonly EscrowFormat[] = [
   ...KeyFormat.options.filter((format) => format !== 'kms-wrapped'),
 ];
 
-/** The form is longer than the window. */
+/** The form is taller than the window. */
 const bringIntoView = (element: HTMLElement | null): void => element?.scrollIntoView({ block: 'nearest' });
 
 export function EnrolKeyDialog({

@@ -1,4 +1,4 @@
-/** The shares, or the one key, of an enrolment: typed from paper or chosen as files, each with its custodian. */
+/** Collects the shares or the unsplit key for an enrollment, typed or from files, each with its custodian. */
 import { useEffect, useState } from 'react';
 import { FILE_ONLY_FORMATS, isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { Button } from '../../../components/Buttons.tsx';
@@ -15,7 +15,7 @@ interface EntriesProps {
   put(change: Partial<Enrolment>): void;
 }
 
-/** What was typed is wiped when this leaves the screen. */
+/** Wipes typed input on unmount. */
 export function EnrolmentEntries({ form: { scheme, entries, custodians }, put }: EntriesProps) {
   const [buffers] = useState(() => new Set<ShareBuffer>());
   const [open, setOpen] = useState<{ label: string; source: ShareBuffer } | null>(null);

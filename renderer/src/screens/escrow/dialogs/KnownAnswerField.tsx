@@ -1,4 +1,4 @@
-/** The YAML that describes an encryption which Blackstart does not recognise by itself. */
+/** A YAML field for describing encryption that Blackstart does not detect automatically. */
 import { EngineError } from '../../../../../electron/contract/errors.ts';
 import { ErrorMessage } from '../../../components/ErrorMessage.tsx';
 import { TextArea } from '../../../components/Fields.tsx';
@@ -7,10 +7,10 @@ import { useAction } from '../../../engine-context.ts';
 import { describeShareLikeIn } from '../share-like.ts';
 import { BACKUP_SET } from './texts.ts';
 
-/** As the parser has it: no known answer is larger. */
+/** Matches the parser's size limit for a canary definition. */
 const LARGEST = 64 * 1024;
 
-/** @throws EngineError `refused` for a file that cannot be a known answer */
+/** @throws EngineError `refused` if the file cannot be a canary definition */
 async function readAnswer(file: File): Promise<string> {
   const refuse = (why: string): never => {
     throw new EngineError('refused', why, BACKUP_SET.fileAdvice);
@@ -23,7 +23,7 @@ async function readAnswer(file: File): Promise<string> {
 
 export interface KnownAnswer {
   text: string;
-  /** Where it was read from. */
+  /** Name of the file that the text was loaded from, if any. */
   file: string | null;
 }
 

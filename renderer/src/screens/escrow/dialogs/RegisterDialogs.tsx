@@ -1,4 +1,4 @@
-/** What people say about custodians and versions: who holds what, who is away, who left, what is destroyed, what is retired. */
+/** Dialogs for recording custody, absences, revocations, destroyed shares and retired versions. */
 import { type ReactNode, useState } from 'react';
 import type {
   Custody,
@@ -29,7 +29,7 @@ type Verb = Extract<
   | 'escrow.set-remove'
 >;
 
-/** What every dialog of the register is given. */
+/** Props common to all register dialogs. */
 export interface RegisterDialogProps {
   onDone(view: EscrowView): void;
   onClose(): void;
@@ -49,7 +49,7 @@ interface VerbDialogProps<M extends Verb> extends RegisterDialogProps {
   children: ReactNode;
 }
 
-/** One statement for the record, and the button that makes it. */
+/** A form dialog that submits a single change to the register. */
 export function RegisterActionDialog<M extends Verb>({ method, params, danger, onDone, ...form }: VerbDialogProps<M>) {
   const send = useCall<Verb>(method, params, (view) => {
     onDone(view);

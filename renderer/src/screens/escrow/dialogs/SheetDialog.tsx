@@ -1,4 +1,7 @@
-/** A paper on screen, exactly as it is printed: a verification's report, or the cards of custodians. Nothing in it runs. */
+/**
+ * Previews a verification report or custodian cards exactly as they will be printed. Scripts are disabled in the
+ * preview.
+ */
 import { useState } from 'react';
 import type { ErrorEnvelope } from '../../../../../electron/contract/errors.ts';
 import { Button } from '../../../components/Buttons.tsx';
@@ -20,7 +23,7 @@ interface SheetProps {
   onClose(): void;
 }
 
-/** Also when the focus is nowhere, as after a click into the paper. */
+/** Handles Escape even when nothing has the focus, for example after a click on the preview. */
 function EscapeCloses({ onClose }: { onClose(): void }) {
   useShortcuts([{ key: 'Escape', label: SHEET.close, run: onClose }]);
   return null;
@@ -61,7 +64,7 @@ export function Sheet({ title, html, error, name, data, onClose }: SheetProps) {
   );
 }
 
-/** The file's ending says the format; anything else is JSON, of which the others are made. */
+/** The file extension selects the format. Any other extension saves the underlying JSON. */
 const FORMATS = ['html', 'md', 'csv'] as const;
 
 export function VerificationReportDialog({ id, onClose }: { id: string; onClose(): void }) {
@@ -94,7 +97,7 @@ export function VerificationReportDialog({ id, onClose }: { id: string; onClose(
   );
 }
 
-/** @param x of one share; null for the cards of all custodians */
+/** @param x the share number, or null for all custodians */
 export function CustodianCardDialog({ keyId, x, onClose, ...of }: VersionDialogProps & { x: number | null }) {
   const { version } = of.version;
   const card = useQuery('escrow.card', { key: keyId, version, ...(x === null ? {} : { x }) });

@@ -1,4 +1,6 @@
-/** How a ceremony begins: what it proves, who is here, and whether the network is off. */
+/**
+ * Starts a ceremony after collecting its verification level and participants and checking that the laptop is offline.
+ */
 import type {
   CeremonyView,
   EscrowKeyView,
@@ -25,7 +27,7 @@ interface Form {
   why: string;
 }
 
-/** Dual control: none of them runs the ceremony or holds a share. */
+/** Dual control excludes the operator and anyone who holds a share. */
 export function eligibleWitnesses(
   people: readonly Person[],
   { versions }: Pick<EscrowKeyView, 'versions'>,
@@ -107,7 +109,7 @@ interface StartProps {
   version: number;
   goal: CeremonyGoal;
   purpose?: VerificationPurpose;
-  /** A run needs the key itself. */
+  /** True if a run needs the key itself, which requires a quorum. */
   quorum?: boolean;
   onStarted(ceremony: CeremonyView): void;
   onClose(): void;

@@ -1,4 +1,4 @@
-/** One share, or a whole key, typed from paper for its enrolment. The buffer is the caller's to wipe. */
+/** Accepts one typed share or unsplit key for enrollment. The caller must wipe the buffer. */
 import { useEffect, useReducer, useState } from 'react';
 import { type EscrowFormat, FORMATS_TYPED_TWICE, isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { capitalize } from '../../../../../electron/contract/wording.ts';
@@ -12,7 +12,7 @@ interface TypeEntryProps {
   scheme: EscrowFormat;
   label: string;
   buffer: ShareBuffer;
-  /** It was typed before, and is only looked at or corrected: Esc keeps it. */
+  /** True when reviewing or correcting an existing entry. Esc then keeps the entry instead of discarding it. */
   isKept: boolean;
   onKeep(): void;
   onDiscard(): void;

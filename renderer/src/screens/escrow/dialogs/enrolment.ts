@@ -1,4 +1,4 @@
-/** What enrolling a key takes: the form, what it still needs, and the call. The shares are read once and overwritten. */
+/** Form state, validation and submission for key enrollment. The shares are read once and then zeroed. */
 import { EscrowKeyId, type EscrowKeyView } from '../../../../../electron/contract/escrow-register.ts';
 import { cannotCheckEachOther, type EscrowFormat, isWholeKeyFormat } from '../../../../../electron/contract/escrow.ts';
 import { FORM } from '../../../components/texts.ts';
@@ -11,7 +11,7 @@ import type { ShareBuffer } from '../ceremony/share-buffer.ts';
 export type EnrolmentKind = 'new' | 'rotate' | 'reshare' | 'correct';
 
 export interface EnrolmentEntry {
-  /** The name of the file, or of what was typed. */
+  /** The file name, or a label for typed input. */
   label: string;
   source: File | ShareBuffer;
 }
@@ -27,15 +27,15 @@ export interface Enrolment {
   generated: boolean;
   diffusion: boolean;
   entries: readonly EnrolmentEntry[];
-  /** Of a paperkey printout. */
+  /** The public key for a paperkey printout. */
   publicKey: File | null;
   backups: string;
-  /** By the label of the entry. */
+  /** Keyed by entry label. */
   custodians: ReadonlyMap<string, string>;
   by: string;
 }
 
-/** @param of the key that gets another version; null for one that is new */
+/** @param of the existing key to update, or null for a new key */
 export function firstEnrolment(of: EscrowKeyView | null): Enrolment {
   const before = of?.versions.find(({ state }) => state === 'current');
   return {
@@ -46,7 +46,7 @@ export function firstEnrolment(of: EscrowKeyView | null): Enrolment {
     threshold: String(before?.threshold ?? 3),
     total: String(before?.total ?? 5),
     witnesses: String(of?.witnesses ?? 1),
-    generated: false, // a fast hash of a made-up password could be guessed
+    generated: false, // A fast hash of a user-chosen password could be brute-forced.
     diffusion: true,
     entries: [],
     publicKey: null,

@@ -1,10 +1,9 @@
-/** The texts of the dialogs of the Escrow screen. */
+/** UI strings for the dialogs on the Keys screen. */
 import { type CeremonyView, ONLINE_BECAUSE } from '../../../../../electron/contract/escrow-register.ts';
 import { pluralize } from '../../../../../electron/contract/wording.ts';
 
 export const DATE_PLACEHOLDER = 'YYYY-MM-DD';
 
-/** Enrol a key. */
 export const ENROL_KEY = {
   introduction: (hasShares: boolean) =>
     `${hasShares ? 'Blackstart reads the shares once, compares them, and clears them from memory.' : 'Blackstart reads the key once, in a separate process, and clears it from memory.'} It stores only public hashes that recognise the same shares and key later.`,
@@ -52,7 +51,7 @@ export const ENROL_TITLES = {
   correct: 'Correct the enrolment: enrol the same again',
 };
 
-/** Type one share, or the key, to enrol it. */
+/** Strings for typing a share or key during enrollment. */
 export const TYPE_ENTRY = {
   title: (entry: string | null, isAgain: boolean) =>
     isAgain ? 'Type the key once more' : entry === null ? 'Type the key' : `Type a share: ${entry}`,
@@ -65,7 +64,6 @@ export const TYPE_ENTRY = {
   backToFirst: 'back to the first entry',
 };
 
-/** The custodian and the place of a share. */
 export const CUSTODY = {
   title: (slot: string) => `${slot}: custodian and place`,
   custodian: 'Custodian (the person who keeps it)',
@@ -83,7 +81,6 @@ export const CUSTODY = {
   saveCustodian: 'Save custodian',
 };
 
-/** A custodian is away, or back. */
 export const AWAY = {
   title: (away: boolean, name: string) => (away ? `${name} is away` : `${name} is back`),
   whileAway: 'These shares stay valid. They do not count as available until the custodian is back.',
@@ -94,7 +91,6 @@ export const AWAY = {
   submit: (away: boolean) => (away ? 'Mark as away' : 'Mark as back'),
 };
 
-/** Revoke a custodian. */
 export const REVOKE = {
   title: (name: string) => `Revoke ${name}`,
   consequence: (name: string) =>
@@ -102,7 +98,6 @@ export const REVOKE = {
   reason: 'Reason',
 };
 
-/** Add or change a backup set. */
 export const BACKUP_SET = {
   addTitle: 'Add a backup set',
   changeTitle: (title: string) => `Change ${title}`,
@@ -128,7 +123,6 @@ export const BACKUP_SET = {
   saveBackupSet: 'Save backup set',
 };
 
-/** Remove a backup set. */
 export const REMOVE_SET = {
   title: (title: string) => `Remove ${title}`,
   consequence:
@@ -137,7 +131,6 @@ export const REMOVE_SET = {
   removeBackupSet: 'Remove backup set',
 };
 
-/** Start a ceremony. */
 export const START_CEREMONY = {
   title: (title: string, version: number) => `Verify ${title}, v${version}`,
   checkingNetwork: 'Checking whether this laptop is offline. Nothing is sent.',
@@ -192,7 +185,6 @@ export const WHOLE_GOALS: typeof GOALS = [
   ...GOALS.filter(({ value }) => value === 'L4'),
 ];
 
-/** Retire a version of a key. */
 export const RETIRE = {
   title: (version: number) => `Retire version ${version}`,
   consequence:
@@ -202,7 +194,6 @@ export const RETIRE = {
   needVersion: (version: number) => `Type “v${version}” to confirm.`,
 };
 
-/** Record destroyed shares. */
 export const DESTROYED = {
   title: (version: number) => `Which shares of version ${version} were destroyed?`,
   introduction: 'Old shares can still rebuild the key. Tick the shares that somebody saw being destroyed.',
@@ -214,7 +205,7 @@ export const DESTROYED = {
   submit: (count: number) => `Record ${pluralize(count, 'destroyed share', 'destroyed shares')}`,
 };
 
-/** Papers to print. */
+/** Strings for the print preview. */
 export const SHEET = {
   close: 'Close',
   saveVerificationRecord: 'Save the verification record',

@@ -1,4 +1,4 @@
-/** Which key is shared, and which backups it opens. The key goes to the engine as bytes and is overwritten here. */
+/** Selects the key to split and the backups that it decrypts. The key bytes are sent to the engine and then zeroed. */
 import { useState } from 'react';
 import { EngineError } from '../../../../../electron/contract/errors.ts';
 import type { EscrowKeyView } from '../../../../../electron/contract/escrow-register.ts';

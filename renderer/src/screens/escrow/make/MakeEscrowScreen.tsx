@@ -1,4 +1,7 @@
-/** Making an escrow: key, how many of how many, people, print, read back, prove. The last two can be finished on another day. */
+/**
+ * The escrow setup wizard: key, threshold, custodians, printing, read-back and backup test. The last two steps can be
+ * completed later.
+ */
 import { useEffect, useState } from 'react';
 import type { EscrowKeyView } from '../../../../../electron/contract/escrow-register.ts';
 import type { MakingView, NewKey } from '../../../../../electron/contract/sheet-methods.ts';
@@ -27,7 +30,7 @@ export function MakeEscrowScreen({ route }: ScreenProps<'make-escrow'>) {
   const { view, error } = useEscrow();
   const { client } = useEngine();
   const guard = useShareGuard();
-  // Whoever leaves the page leaves no key and no share in memory.
+  // Wipe the key and shares from memory when the user leaves the page.
   useEffect(() => () => void client.call('sheets.forget', {}).catch(() => undefined), [client]);
   if (view === null) return <LoadingPage texts={MAKE} error={error} />;
   return (
@@ -38,7 +41,7 @@ export function MakeEscrowScreen({ route }: ScreenProps<'make-escrow'>) {
   );
 }
 
-/** Those who held a share before and have not left. */
+/** Prefills the plan with the current custodians, except those who were revoked. */
 function firstPlan(before: EscrowKeyView | null): Plan {
   const version = before?.versions.find(({ state }) => state === 'current');
   if (version === undefined || version.total === 1) return { threshold: 3, total: 5, people: [] };

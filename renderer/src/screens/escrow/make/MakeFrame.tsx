@@ -1,4 +1,4 @@
-/** What every step of making an escrow stands in: its question and its action above, the whole way at the left. */
+/** Layout shared by all wizard steps, with the title and actions at the top and the step list on the left. */
 import { ChevronRight } from 'lucide-react';
 import { type ReactNode, useState } from 'react';
 import type { ErrorEnvelope } from '../../../../../electron/contract/errors.ts';
@@ -12,7 +12,7 @@ import { MAKE, PRINT, WAY } from './texts.ts';
 
 export type MakeStep = 'key' | 'count' | 'people' | 'print' | 'read' | 'prove';
 
-/** What is decided so far. */
+/** The choices made so far. */
 export interface Way {
   title: string | null;
   threshold: number;
@@ -21,7 +21,7 @@ export interface Way {
   printedAt: string | null;
   unread: number | null;
   done: readonly MakeStep[];
-  /** Null when there is nothing left to give up. */
+  /** Null if there is nothing left to cancel. */
   leaveLabel: string | null;
   leave(): void;
 }
@@ -32,7 +32,7 @@ interface FrameProps {
   title: string;
   lead: string;
   error?: ErrorEnvelope | null;
-  /** Buttons, the primary last. */
+  /** Buttons, with the primary one last. */
   actions: ReactNode;
   children: ReactNode;
 }

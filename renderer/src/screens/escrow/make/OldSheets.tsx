@@ -1,4 +1,4 @@
-/** A quorum of the shares in use, from which the key is split again. */
+/** Collects a quorum of the current shares in order to re-split the key. */
 import { useEffect, useState } from 'react';
 import type { KeyVersionView } from '../../../../../electron/contract/escrow-register.ts';
 import type { SheetLayout } from '../../../../../electron/contract/escrow-sheets.ts';
@@ -17,7 +17,7 @@ type Bytes = Uint8Array<ArrayBuffer>;
 interface HeldShares {
   labels: string[];
   add(label: string, bytes: Bytes): void;
-  /** The bytes are the caller's to overwrite. */
+  /** The caller must zero the returned bytes. */
   take(): { label: string; bytes: Bytes }[];
 }
 
@@ -107,7 +107,7 @@ function TypeSheetDialog({ version, layout, old, onClose }: DialogProps & { layo
   );
 }
 
-/** Of shares that were made elsewhere. */
+/** Accepts a share that was not created by Blackstart. */
 function TypeShareDialog({ old, onClose }: DialogProps) {
   const typed = usePassphrase();
   const run = (): void => {

@@ -1,4 +1,4 @@
-/** How many sheets of how many rebuild the key, and who gets them. */
+/** The wizard steps for choosing the threshold, the number of shares and the custodians. */
 import { useState } from 'react';
 import { MOST_SHEETS } from '../../../../../electron/contract/escrow-sheets.ts';
 import type { MakingView } from '../../../../../electron/contract/sheet-methods.ts';

@@ -1,4 +1,4 @@
-/** The sheets go to a printer or into a PDF, and a key that was made here is shown once. */
+/** Prints the share sheets or saves them as PDF, and shows a newly generated key once. */
 import { useState } from 'react';
 import { NEW_KEY_ADVICE, WHAT_KEEPS_SHEETS } from '../../../../../electron/contract/escrow-sheets.ts';
 import type { MethodResult } from '../../../../../electron/contract/methods.ts';
@@ -10,7 +10,7 @@ import { type Action, useAction, useCall, useEngine, useQuery } from '../../../e
 import { MakeFrame, type Way } from './MakeFrame.tsx';
 import { MAKE, NEW_KEY, PRINT } from './texts.ts';
 
-/** No printer has a slash in its name. */
+/** Printer names cannot contain a slash, so this value never collides with one. */
 const PDF = '/pdf';
 
 export interface Printing {
@@ -19,11 +19,11 @@ export interface Printing {
   isPdf: boolean;
   choose(target: string): void;
   print: Action<[]>;
-  /** `path` is null for a printer. */
+  /** `path` is null if the sheets were sent to a printer. */
   done: { path: string | null } | null;
 }
 
-/** @param only the number of one sheet */
+/** @param only prints only the sheet with this number */
 export function usePrinting(key: string, only?: number): Printing {
   const { client, dialogs } = useEngine();
   const printers = useQuery('sheets.programs', {}).result?.printers ?? [];
@@ -118,7 +118,7 @@ export function PrintStep({ way, making, onBack, onDone }: PrintProps) {
   );
 }
 
-/** The key cannot be selected, so that it does not reach the clipboard. */
+/** The key text is not selectable, to keep it off the clipboard. */
 export function NewKeyStep({
   way,
   newKey: { kind, text, recipient },

@@ -1,4 +1,4 @@
-/** The last step: the key from the sheets alone opens a backup. */
+/** The final wizard step, which decrypts a backup using only the share sheets. */
 import { type ReactNode, useState } from 'react';
 import type {
   EscrowKeyView,

@@ -1,4 +1,4 @@
-/** Each sheet is read back from paper. Then the key is made from them, and has to open a backup. */
+/** Reads back each printed sheet. The key is then reconstructed from the sheets and tested against a backup. */
 import { type ReactNode, useRef, useState } from 'react';
 import { EngineError } from '../../../../../electron/contract/errors.ts';
 import type {

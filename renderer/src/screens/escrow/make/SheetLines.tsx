@@ -1,4 +1,7 @@
-/** A sheet is typed line by line, behind dots. Each line is held against its check group here, and never becomes state. */
+/**
+ * Masked line-by-line input for a share sheet. Each line is validated against its checksum here and is never stored in
+ * React state.
+ */
 import { Fragment, useState } from 'react';
 import type { SheetLayout } from '../../../../../electron/contract/escrow-sheets.ts';
 import { fitsCheckGroup, lineLabels, typedSheetText } from '../../../../../electron/contract/sheet-lines.ts';
@@ -11,18 +14,21 @@ type LineState = 'empty' | 'right' | 'typo';
 export interface TypedSheet {
   labels: string[];
   states: Readonly<Record<string, LineState>>;
-  /** The first line that is not right, and whether it has a typo. */
+  /** Labels of the first line that is not yet valid (`open`) and of the line with a typo (`typo`). */
   open: string | null;
   typo: string | null;
   register(name: string): (field: HTMLInputElement | null) => void;
   judge(label: string): void;
-  /** @returns the whole sheet, and empties the fields; null while a line is open, which then gets the keyboard */
+  /** Returns the complete sheet and clears the fields. If a line is not yet valid, focuses it and returns null. */
   take(): Uint8Array<ArrayBuffer> | null;
 }
 
 const checkField = (label: string): string => `${label} check`;
 
-/** @param number null for a sealed copy @param mayOmitWrapped another sheet can bring the wrapped key */
+/**
+ * @param number the sheet number, or null for a sealed copy
+ * @param mayOmitWrapped true if another sheet can supply the wrapped key
+ */
 export function useTypedSheet(layout: SheetLayout, number: number | null, mayOmitWrapped = false): TypedSheet {
   const [fields] = useState(() => new Map<string, HTMLInputElement>());
   const [states, setStates] = useState<Readonly<Record<string, LineState>>>({});
@@ -48,7 +54,7 @@ export function useTypedSheet(layout: SheetLayout, number: number | null, mayOmi
       setStates({});
       return new TextEncoder().encode(text);
     }
-    // A line that was emptied for its typo keeps that state until it is right.
+    // A line that was cleared because of a typo keeps the `typo` state until it is valid.
     const now = labels.map(
       (label) => [label, stateOf(label) === 'empty' && states[label] === 'typo' ? 'typo' : stateOf(label)] as const,
     );

@@ -1,4 +1,4 @@
-/** One sheet out of the pictures of its pages, or out of a file with its typed lines. */
+/** Reads one sheet from images of its pages or from a text file with its lines. */
 import { readChosenShareFile } from '../ceremony/read-file.ts';
 
 export async function readSheetFiles(files: readonly File[]): Promise<Uint8Array<ArrayBuffer>> {

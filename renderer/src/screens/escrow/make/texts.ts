@@ -1,4 +1,4 @@
-/** The words of making an escrow. */
+/** UI strings for the escrow setup wizard. */
 import type { NewKeyKind } from '../../../../../electron/contract/escrow-sheets.ts';
 import { joinWithAnd, pluralize } from '../../../../../electron/contract/wording.ts';
 
