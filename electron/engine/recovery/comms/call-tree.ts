@@ -1,4 +1,7 @@
-/** The call tree on paper: for the day on which no window starts. Built as a tree, so that no name becomes markup. */
+/**
+ * Renders the printable call tree, for use when the app cannot start. It is built as an element tree to prevent HTML
+ * injection through names.
+ */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { ContactBook, ContactCard } from '../../../contract/comms.ts';

@@ -1,4 +1,4 @@
-/** Cards of the people behind an audience, with how old their verification is. */
+/** Builds the contact cards for an audience, including the age of each contact's last verification. */
 import { isAbsolute, join } from 'node:path';
 import { type AudienceContacts, type ContactBook, ContactCard } from '../../../contract/comms.ts';
 import type { Audience, Contacts, Runbook } from '../../../contract/runbook.ts';
@@ -14,13 +14,13 @@ import {
 } from '../../record/people/read-contacts.ts';
 import { DAY_MS, DAY_S } from '../../../contract/wording.ts';
 
-/** `contacts.yaml#executives` in the folder of its runbook. */
+/** Resolves a reference such as `contacts.yaml#executives` relative to the runbook folder. */
 function placeOf(people: string, folder: string): { path: string; group: string | null } {
   const [file = '', group] = people.split('#');
   return { path: isAbsolute(file) ? file : join(folder, file), group: group ?? null };
 }
 
-/** Days that a verification holds: what the runbook's own check of its contacts allows. */
+/** Returns the number of days for which a contact verification is valid, taken from the runbook's `contacts` check. */
 export function maxVerificationDays({ checks }: Pick<Runbook, 'checks'>): number {
   const ages = checks.flatMap(({ block }) =>
     block.kind === 'contacts' && block.max_age !== undefined ? [durationSeconds(block.max_age) / DAY_S] : [],
@@ -28,7 +28,10 @@ export function maxVerificationDays({ checks }: Pick<Runbook, 'checks'>): number
   return ages.length === 0 ? DEFAULT_VERIFICATION_DAYS : Math.floor(Math.min(...ages));
 }
 
-/** @param folder of the runbook @param now milliseconds since 1970 */
+/**
+ * @param folder The runbook folder.
+ * @param now Milliseconds since the epoch.
+ */
 export function readAudienceContacts(
   runbook: Pick<Runbook, 'checks'>,
   folder: string,
@@ -72,7 +75,7 @@ function way(text: string | undefined): string | null {
   return text === undefined || text.trim() === '' ? null : text.trim();
 }
 
-/** The same people without a way to reach them: nobody dials a real number because an exercise showed it. */
+/** Masks the contact details, so that participants in an exercise cannot dial a real number by mistake. */
 export function redactContacts(contacts: AudienceContacts): AudienceContacts {
   const blot = (text: string | null): string | null => (text === null ? null : MASKED_CONTACT);
   return {
@@ -87,13 +90,13 @@ export function redactContacts(contacts: AudienceContacts): AudienceContacts {
   };
 }
 
-/** A runbook with the folder that its file lies in. */
+/** A runbook and the folder that contains its file. */
 export interface LocatedRunbook {
   runbook: Runbook;
   folder: string;
 }
 
-/** Every contacts file of the runbooks once, in order of system and path. */
+/** Returns one contact book per contacts file that the runbooks reference, sorted by system and path. */
 export function createContactBooks(runbooks: readonly LocatedRunbook[], now: number): ContactBook[] {
   const users = new Map<string, LocatedRunbook[]>();
   for (const one of runbooks) {

@@ -1,24 +1,27 @@
-/** A message as a file that mail programs open: RFC 5322 in UTF-8, unsent. Names and subjects are one line each, whatever they hold. */
+/**
+ * Composes an unsent RFC 5322 message in UTF-8 for a mail client to open. Names and subjects are always reduced to a
+ * single line.
+ */
 import { z } from 'zod';
 import type { ContactCard } from '../../../contract/comms.ts';
 
 export interface Mail {
   run: string;
-  /** The person who leads the run; a mail program puts its own sender in their place. */
+  /** The operator of the run. Mail clients replace this with their own sender. */
   from: { name: string; id: string } | null;
   to: readonly Pick<ContactCard, 'name' | 'email'>[];
   subject: string;
   text: string;
-  /** A drill: said in a header as well, and nobody is addressed. */
+  /** If true, the message gets an exercise header and no recipients. */
   exercise: boolean;
   at: Date;
 }
 
 const Address = z.email().max(254);
-/** The address of nobody (RFC 2606): the console knows no mailbox of its own. */
+/** A reserved domain (RFC 2606), because Blackstart has no mailbox of its own. */
 const NOWHERE = 'blackstart.invalid';
 
-/** One line without anything invisible: what stands in a header cannot begin another one. */
+/** Strips line breaks and invisible characters to prevent header injection. */
 export function toSingleLine(text: string): string {
   return text
     .replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]+/gu, ' ')
@@ -26,7 +29,7 @@ export function toSingleLine(text: string): string {
     .trim();
 }
 
-/** Those whose address is one; the others are for the person to see. */
+/** Separates the recipients with a valid email address from the rest, which are shown to the user. */
 export function splitRecipients(people: Mail['to']): { mailed: { name: string; address: string }[]; left: string[] } {
   const mailed: { name: string; address: string }[] = [];
   const left: string[] = [];
@@ -38,7 +41,7 @@ export function splitRecipients(people: Mail['to']): { mailed: { name: string; a
   return { mailed, left };
 }
 
-/** The bytes of the file; lines end as RFC 5322 asks. */
+/** Returns the file contents, with CRLF line endings as RFC 5322 requires. */
 export async function composeMail({ run, from, to, subject, text, exercise, at }: Mail): Promise<Buffer> {
   const { default: MailComposer } = await import('nodemailer/lib/mail-composer');
   const composer = new MailComposer({
@@ -53,14 +56,14 @@ export async function composeMail({ run, from, to, subject, text, exercise, at }
       'X-Blackstart-Run': toSingleLine(run),
       ...(exercise ? { 'X-Blackstart-Exercise': 'yes' } : {}),
     },
-    // nothing in a message is ever fetched or read from this disk
+    // Never let a message fetch a URL or read a local file.
     disableFileAccess: true,
     disableUrlAccess: true,
   });
   return composer.compile().build();
 }
 
-/** The same to be read or read out: who, about what, then the words. */
+/** Formats the message as plain text for reading aloud: recipients, subject, then body. */
 export function composePlainText(
   { to, subject, text, exercise }: Pick<Mail, 'to' | 'subject' | 'text' | 'exercise'>,
   audience: string,

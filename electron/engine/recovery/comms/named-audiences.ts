@@ -1,4 +1,7 @@
-/** Which audiences an operator means with words such as "Aylin, by phone". In doubt none: a notification that is due stays due. */
+/**
+ * Matches free text such as "Aylin, by phone" to audiences. Ambiguous text matches nothing, so a due notification stays
+ * due.
+ */
 
 export interface NamedAudience {
   id: string;
@@ -10,8 +13,8 @@ const plain = (text: string): string => text.normalize('NFC').toLowerCase().trim
 const firstName = (name: string): string => name.split(' ')[0] ?? '';
 
 /**
- * A part of the list must be a whole name: of a person, or of an audience. A first name counts if only one person has it.
- * How they were reached may follow, as in "Aylin by phone".
+ * Each list item must be the full name of a person or an audience. A first name matches only if it is unique. The
+ * channel may follow the name, as in "Aylin by phone".
  */
 export function findNamedAudiences(whom: string, audiences: readonly NamedAudience[]): string[] {
   const parts = plain(whom).split(/[,;]| and /u);

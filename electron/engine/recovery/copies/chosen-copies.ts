@@ -1,4 +1,4 @@
-/** What follows from the copies that a run takes: its readiness, and what the record says of them. Pure. */
+/** Pure functions that derive a run's readiness and audit log data from its selected restore points. */
 import { WORST_FIRST } from '../../../contract/proof-tree.ts';
 import type { ChosenCopy, CopySlot } from '../../../contract/copies.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
@@ -20,7 +20,7 @@ export function asChosen({ name: slot, title, copies, chosen }: CopySlot): Chose
   return { ...copy, slot, title, newer: newer.length, newer_failed: failed.length, newer_proven: proven.length };
 }
 
-/** So that a copy that arrives meanwhile is not the one that is restored. */
+/** Pins the selected restore points, so that a backup that arrives later is not restored instead. */
 export function pinnedValues(offers: readonly CopyOffer[]): Record<string, string> {
   return Object.fromEntries(
     offers.flatMap(({ name, chosen, mayPin }) => (chosen === null || !mayPin ? [] : [[name, chosen.value]])),
@@ -34,8 +34,9 @@ const rankOf = ({ outcome, expired }: CheckResult): number =>
   );
 
 /**
- * A check that has looked at another copy says nothing about this one.
- * @param idOf the check of the report that stands for a check of a called runbook
+ * Adjusts the readiness report to the selected restore points. A check result for a different restore point does not
+ * apply.
+ * @param idOf Maps a check of a called runbook to the corresponding check in the report.
  */
 export function judgeByCopies(
   report: ReadinessReport,

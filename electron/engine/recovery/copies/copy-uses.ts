@@ -1,4 +1,4 @@
-/** Every place in a live run that restores a copy, also in the runbooks that it calls. Pure. */
+/** Pure functions that list every restore in a live run, including those in called runbooks. */
 import { nullIfRefused } from '../../../contract/errors.ts';
 import { pathInScope } from '../../../contract/run/plan.ts';
 import type { RunbookSnapshot, RunSnapshot } from '../../../contract/run/snapshot.ts';
@@ -10,23 +10,23 @@ import { type CopyValue, findCopyValues, soleValueIn } from './copy-values.ts';
 
 type Values = Readonly<Record<string, string>>;
 
-/** The runbooks of a run, and what is known beyond their frozen values. */
+/** The runbooks of a run, plus any values known in addition to the frozen parameters. */
 export interface RunToRestore extends Pick<RunSnapshot, 'root' | 'calls'> {
   valuesIn?(scope: string): Values;
 }
 
-/** The value of the run that chooses a copy. */
+/** The run parameter that selects a restore point. */
 interface Chooser {
   path: string;
-  /** Null where only a step of the run finds it out. */
+  /** Null if the value is only determined by a step during the run. */
   value: string | null;
-  /** The call writes it, so nobody can choose. */
+  /** True if the call sets the value, so the user cannot choose it. */
   isFixed: boolean;
 }
 
 export interface CopyUse extends CopyValue {
   runbook: Runbook;
-  /** The path of its call; empty at the top. */
+  /** Path of the call, or empty for the root runbook. */
   scope: string;
   values: Values;
   chooser: Chooser;
@@ -36,7 +36,7 @@ interface Scope {
   path: string;
   frozen: RunbookSnapshot;
   values: Values;
-  /** As templates in the names of the caller. */
+  /** Templates that refer to the caller's variables. */
   passed: Values;
   caller: Scope | null;
 }
@@ -44,7 +44,7 @@ interface Scope {
 export function listCopyUses(run: RunToRestore, builtInsOf: (runbook: Runbook) => Values): CopyUse[] {
   const enter = (path: string, frozen: RunbookSnapshot, passed: Values, caller: Scope | null): CopyUse[] => {
     const { runbook, params } = frozen;
-    // The default must not stand in for a value that is passed and not known yet.
+    // Do not fall back to the default for a parameter that is passed but not yet resolved.
     const own = Object.entries(params).filter(([name]) => !(name in passed));
     const filled = Object.entries(passed).flatMap(([name, text]) => {
       const value = nullIfRefused(() => fillTemplate(text, caller?.values ?? {}, { in: 'text' }));
@@ -67,7 +67,7 @@ export function listCopyUses(run: RunToRestore, builtInsOf: (runbook: Runbook) =
   return enter('', run.root, {}, null);
 }
 
-/** A condition that only the run can judge may hold. */
+/** A condition that cannot be evaluated before the run is treated as possibly true. */
 function mayHold(when: string | undefined, { frozen, values }: Scope): boolean {
   const judged = evaluateExpression(when ?? 'true', valueTypes(frozen.runbook), values);
   return judged.kind !== 'value' || judged.value;

@@ -1,4 +1,4 @@
-/** The values of a runbook that choose which copy of a backup it restores. Pure. */
+/** Pure functions that find the runbook parameters that select a restore point. */
 import type { CheckBlock } from '../../../contract/check.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { stageOrderOf } from '../../../contract/step.ts';
@@ -11,16 +11,16 @@ export interface CopyValue {
   name: string;
   title: string;
   check: BackupCheck | undefined;
-  /** With templates. Null: the copies are the files that the pattern of the value matches. */
+  /** May contain templates. If null, the restore points are the files that match the parameter's glob. */
   backup: NamedBackup | null;
-  /** Of a `restore` step, which records by itself what it has restored. */
+  /** Set for a `restore` step, which records the restored backup itself. */
   step: { before: string; when: string | undefined; needs_alive: readonly string[] } | null;
 }
 
-/** The name of the value, where the text is nothing but one. */
+/** Returns the variable name if the text consists of a single `{{name}}` placeholder. */
 export const soleValueIn = (text = ''): string | undefined => /^\{\{(\w+)\}\}$/u.exec(text)?.[1];
 
-/** A value is listed once for each step that restores with it. */
+/** A parameter is listed once for each step that restores with it. */
 export function findCopyValues(runbook: Runbook): CopyValue[] {
   const checks = runbook.checks.flatMap(({ block }) => (block.kind === 'backup' ? [block] : []));
   const ofSteps = ofRestoreSteps(runbook, checks);
@@ -40,7 +40,9 @@ function ofRestoreSteps({ steps, system }: Runbook, checks: readonly BackupCheck
   });
 }
 
-/** A runbook that spells its restore out takes a file that a pattern picks, or a snapshot of restic. */
+/**
+ * Handles runbooks with their own restore commands, which take either a file matched by a glob or a restic snapshot.
+ */
 function ofOwnCommands({ front }: Runbook, checks: readonly BackupCheck[]): CopyValue[] {
   return Object.entries(front.params ?? {}).flatMap(([name, param]): CopyValue[] => {
     const about = { name, title: name.replaceAll('_', ' '), step: null };

@@ -1,4 +1,4 @@
-/** The copies from which a run could restore, each with what its own proof found. */
+/** Lists the restore points available to a run, each with its restore test result. */
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { BackupToProve } from '../../../contract/check.ts';
@@ -22,7 +22,7 @@ import { hasWalArchive } from './recoverable-at.ts';
 
 type Found = RecognisedBackup | ProbeResult;
 
-/** What the stores have answered, for several looks at one start. */
+/** Caches storage listings across the lookups for a single run start. */
 export type CopyListings = Map<string, Promise<Found>>;
 
 export interface CopySources {
@@ -34,15 +34,19 @@ export interface CopySources {
   now: number;
 }
 
-/** With the mark of the chosen copy, by which readiness is judged. */
+/** Adds the test result of the selected restore point, which determines readiness. */
 export interface CopyOffer extends CopySlot {
-  /** Whether the run may hold on to the chosen copy by its value. A step with `before` finds out more than a name says. */
+  /**
+   * Whether the run may pin the selected restore point by name. A step with `before` can tell more than the name shows.
+   */
   mayPin: boolean;
-  /** The checks of this backup, with the paths of their calls. */
+  /** The checks for this backup, prefixed with their call paths. */
   checks: string[];
   /**
-   * Why no check can speak for the copy that is restored. `open`: a step of the run chooses it, or it is named and cannot be looked up.
-   * `none-early`: no copy is from before the time. `too-late`: the one that was named is not.
+   * Why no check result applies to the restore point:
+   * - `open`: a step selects it during the run, or it is named but cannot be looked up.
+   * - `none-early`: no restore point predates the cutoff time.
+   * - `too-late`: the named restore point does not predate the cutoff time.
    */
   obstacle: 'open' | 'none-early' | 'too-late' | null;
   isChosen(mark: ProofMark): boolean;
@@ -56,7 +60,7 @@ interface Listing {
 }
 
 const MOST_COPIES = 400;
-/** The values that mean the newest copy. */
+/** Parameter values that select the latest restore point. */
 const NEWEST = ['', 'latest'];
 const FOUND_IN_RUN = 'A step of the run finds out which copy is needed.';
 const NO_COPY = { copies: [], chosen: null, mark: null, isChosen: () => false };
@@ -70,7 +74,7 @@ export async function offerCopies(run: RunToRestore, sources: CopySources): Prom
   );
 }
 
-/** @param all the uses of its value: the copy must suit each of them */
+/** @param all All uses of the same parameter. The restore point must satisfy each of them. */
 async function offer(
   use: CopyUse,
   all: readonly CopyUse[],
@@ -96,7 +100,7 @@ async function offer(
   return { ...about, ...judge(listing, { use, value: chooser.value, before, marks, now: sources.now }) };
 }
 
-/** @returns the earliest of the times, Infinity without any, or a sentence where one is not known */
+/** Returns the earliest cutoff time, Infinity if there is none, or a message if one cannot be determined. */
 function findBefore(uses: readonly CopyUse[]): number | string {
   let earliest = Infinity;
   for (const { step, values, runbook } of uses) {
@@ -116,7 +120,7 @@ function findBefore(uses: readonly CopyUse[]): number | string {
   return earliest;
 }
 
-/** @returns a sentence where they cannot be listed */
+/** Returns a message if the restore points cannot be listed. */
 async function list({ name, backup, step, runbook, values }: CopyUse, sources: CopySources): Promise<Listing | string> {
   if (backup === null) {
     const { questions } = resolveParams(runbook, {}, 'live', { builtIns: sources.builtInsOf(runbook) });
@@ -174,7 +178,7 @@ function judge(
   const place = { at: listing.at, check: use.check?.id ?? null };
   const { type } = use.runbook.front.params?.[use.name] ?? {};
   const markOf = (copy: DatedCopy): ProofMark | null => marks.findLast((mark) => isOfCopy(mark, copy, place)) ?? null;
-  // As the step does: by its name, and by what a reading of it has shown.
+  // Like the restore step, check both the time in the name and the time found by reading the backup.
   const isEarly = (copy: DatedCopy): boolean =>
     before === Infinity || [copy.made_at, markOf(copy)?.made_at ?? copy.made_at].every((at) => Date.parse(at) < before);
   const isMeant = ({ name, at }: DatedCopy): boolean =>
@@ -216,7 +220,7 @@ function judge(
   };
 }
 
-/** @param named null where every copy is too late */
+/** @param named The requested restore point, or null if all restore points are too recent. */
 function describeLate(named: string | null, before: number): Pick<CopyOffer, 'problem' | 'obstacle'> {
   const time = formatUtcDateTime(iso(before));
   return named === null

@@ -1,4 +1,6 @@
-/** What proofs and checks have found, each of the one copy that it looked at. */
+/**
+ * Collects the results of restore tests and checks. Each result applies only to the restore point that was examined.
+ */
 import { statSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import { z } from 'zod';
@@ -25,7 +27,7 @@ const Looked = z.object({
   fault: z.string().nullish(),
   made_at: z.string().nullish(),
   age_s: z.number().nullish(),
-  /** The id of a proof; of a check, the one that counted as its result. */
+  /** The restore test ID. For a check, this is the test that supplied its result. */
   proof: z.string().nullish(),
 });
 
@@ -36,9 +38,9 @@ export interface ProofMark extends z.infer<typeof Looked> {
   evidence: Evidence;
   check: string | null;
   runbook: string | null;
-  /** Of the latest row, or with a WAL archive the latest recoverable moment. */
+  /** Time of the latest row or, with a WAL archive, the latest recoverable point in time. */
   newest_at: string | null;
-  /** It has lost so much since the copy before that a person has to accept that. */
+  /** True if so much data has disappeared since the previous backup that a user must accept the change. */
   isDoubted: boolean;
 }
 
@@ -53,10 +55,10 @@ export function toMark(evidence: Evidence, about: Pick<ProofMark, 'at' | 'outcom
   };
 }
 
-/** What the start page asks for again and again. A journal only grows. */
+/** Cached because the start page requests it repeatedly. The journal is append-only, so entries stay valid. */
 const READ = new WeakMap<object, { to: number; marks: Map<string, ProofMark> }>();
 
-/** Oldest first. What stayed unknown says nothing of a copy. */
+/** Returns the results, oldest first. Inconclusive results are omitted. */
 export function readProofMarks(journal: Pick<JournalReader, 'events' | 'blobs'>): ProofMark[] {
   const read = READ.get(journal) ?? { to: 0, marks: new Map<string, ProofMark>() };
   READ.set(journal, read);
@@ -89,7 +91,7 @@ function acceptMarks(marks: Map<string, ProofMark>, event: JournalEvent): void {
 function ofCheck({ data, wall: at }: JournalEvent): ProofMark | null {
   if (!isRecord(data['evidence']) || !('level' in data['evidence'] || 'fault' in data['evidence'])) return null;
   const { outcome, summary, evidence, check, runbook } = CheckRecorded.parse(data);
-  // The evidence has `changes` only while nobody has accepted them.
+  // The evidence includes `changes` only until a user accepts them.
   const isDoubted = factsOf(evidence).changes !== undefined;
   return outcome === 'unknown' ? null : { ...toMark(evidence, { at, outcome, summary, check }), runbook, isDoubted };
 }
@@ -113,13 +115,16 @@ function ofProof(proof: BackupProof | undefined): ProofMark | null {
   };
 }
 
-/** Being older than the system allows is no fault of the copy. */
+/** A backup that only exceeds the system's maximum age is not faulty. */
 export const isFaulty = ({ outcome, fault }: ProofMark): boolean => outcome === 'fail' && fault !== 'too-old';
 export const isProof = (mark: ProofMark): boolean => !isFaulty(mark) && isRestoredLevel(mark.level) && !mark.isDoubted;
 
 const withoutSlash = (path: string | null | undefined): string => (path ?? '').replace(/\/+$/u, '');
 
-/** A file that was written again under the same name is another copy. @param place where the backup lies, and the id of its check */
+/**
+ * A file that was overwritten under the same name counts as a different backup.
+ * @param place The backup location and the ID of its check.
+ */
 export function isOfCopy(mark: ProofMark, copy: DatedCopy, place: { at: string; check: string | null }): boolean {
   if (copy.at === undefined) {
     const name = mark.snapshot ?? mark.label ?? '';

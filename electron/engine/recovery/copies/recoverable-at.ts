@@ -1,15 +1,21 @@
-/** With a WAL archive, the time of the full backup says nothing about the data loss. Pure. */
+/**
+ * Computes the latest recoverable time. With a WAL archive, the time of the full backup does not determine the data
+ * loss.
+ */
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { Evidence } from '../../../contract/readiness.ts';
 import { iso } from '../../../contract/wording.ts';
 import { isRestoredLevel } from '../../backup/core/ladder.ts';
 
-/** A Litestream replica is not listed: it is dated by its latest segment, which is the recoverable moment. */
+/** Litestream is omitted because a replica is dated by its latest segment, which is already the recoverable time. */
 const WITH_WAL_ARCHIVE: readonly (BackupEngine | null | undefined)[] = ['pgbackrest', 'barman'];
 
 export const hasWalArchive = (engine: BackupEngine | null | undefined): boolean => WITH_WAL_ARCHIVE.includes(engine);
 
-/** @param testedAt when the evidence was recorded @returns the latest recoverable moment, or null if that is unknown or there is no WAL archive */
+/**
+ * Returns the latest recoverable time, or null if it is unknown or there is no WAL archive.
+ * @param testedAt When the evidence was recorded.
+ */
 export function findRecoverableAt(
   { newest_s: newest, age_s: age, made_at: madeAt, level }: Evidence,
   testedAt: string,

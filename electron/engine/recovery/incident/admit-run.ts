@@ -1,4 +1,4 @@
-/** Whether a run may begin as a part of an incident, and what it takes from it. */
+/** Decides whether a run may join an incident and what it inherits from the incident. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { RunState } from '../../../contract/run/state.ts';
 import type { RunIncident } from '../../../contract/run/summary.ts';
@@ -18,19 +18,19 @@ export interface AdmittedRun {
   outage_at: string;
   declared_at: string;
   incident: RunIncident;
-  /** What an earlier run of the outage says has happened. */
+  /** The incident description from an earlier run. */
   what?: string | undefined;
 }
 
-/** Whether a run brought its system back. */
+/** Returns true if the run has recovered its system. */
 export function isBack({ restoredAt, finished }: RunState): boolean {
   return restoredAt !== null || finished?.state === 'succeeded';
 }
 
 /**
- * @param runs every run of this laptop that can be read
- * @throws EngineError `refused` for another mode, a stranger or a second run, `usage` for another outage time, `waiting` while what it
- * depends on is not back and nobody accepts that by name
+ * @param runs All readable runs on this laptop.
+ * @throws EngineError `refused` for a different mode, a runbook outside the incident or a second open run; `usage` for
+ * a different incident start; `waiting` if a dependency is not recovered and no named user has accepted that.
  */
 export function admitRun(
   journal: Pick<JournalReader, 'events'>,

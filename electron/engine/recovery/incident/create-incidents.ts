@@ -1,4 +1,4 @@
-/** The incidents of a data folder: what people say of them, and what they look like with their runs. */
+/** Reads and updates the incidents in a data folder, and combines them with their runs. */
 import { hostname } from 'node:os';
 import type { IncidentReport } from '../../../contract/incident.ts';
 import type { RunView } from '../../../contract/run.ts';
@@ -22,18 +22,18 @@ import {
 } from './incidents.ts';
 
 export interface IncidentReader {
-  /** The open ones first, each group newest first. */
+  /** Returns open incidents first. Each group is sorted latest first. */
   list(): IncidentView[];
   show(name: string): IncidentView;
-  /** Oldest first. Without a name, those of all incidents. */
+  /** Returns the runs of the named incident, or of all incidents, oldest first. */
   runs(name?: string): RunView[];
   report(name: string): IncidentReport;
 }
 
 export interface Incidents extends IncidentReader {
-  /** @param runbooks ids, in the order in which they will come back */
+  /** @param runbooks Runbook IDs, in recovery order. */
   open(opening: NewIncident & { runbooks: readonly string[] }): IncidentView;
-  /** `after`: runbooks or systems that have to be back before each of them; `place` counts from 1. */
+  /** `after` lists the runbooks or systems that must be recovered first. `place` is a 1-based position. */
   add(
     name: string,
     what: { runbooks: readonly string[]; after: readonly string[]; place?: number | undefined; by: string },
@@ -48,9 +48,9 @@ export interface IncidentDeps {
   clock: Clock;
   find(runbook: string): Runbook;
   expected(runbook: string, mode: Mode): number | null;
-  /** Runs that belong to an incident. */
+  /** Returns the runs that belong to an incident. */
   runs(): RunView[];
-  /** Tells the runs of entries that were made for them. */
+  /** Notifies runs of entries that were appended on their behalf. */
   recorded(events: readonly JournalEvent[]): void;
 }
 
@@ -97,7 +97,7 @@ export function createIncidents(sources: IncidentDeps): Incidents {
   return {
     ...reading,
     open({ runbooks, ...opening }) {
-      for (const runbook of runbooks) find(runbook); // an unknown one opens nothing
+      for (const runbook of runbooks) find(runbook); // Fail before the incident is opened.
       const id = openIncident(journal, clock, opening);
       if (runbooks.length > 0) add(id, { runbooks, after: [], by: opening.by });
       return reading.show(id);

@@ -1,4 +1,7 @@
-/** When each system of an incident is back, measured or forecast, and on which of them the last one waited. Pure; wall milliseconds. */
+/**
+ * Pure functions that compute each system's measured or forecast recovery time and the incident's critical path. Times
+ * are wall-clock milliseconds.
+ */
 import { formatDuration } from '../../../contract/wording.ts';
 import type { CriticalPathPart } from '../../../contract/incident-view.ts';
 
@@ -6,11 +9,11 @@ export interface PathNode {
   runbook: string;
   system: string;
   after: readonly string[];
-  /** Null for one that has not begun. */
+  /** Null if the recovery has not started. */
   begun: number | null;
-  /** Service restored: measured, or forecast for one that goes on; null when that is not known. */
+  /** When service was restored, or the forecast for a recovery in progress. Null if unknown. */
   end: { at: number; measured: boolean } | null;
-  /** How long it will take, of one that has not begun; null when nothing says. */
+  /** Expected duration of a recovery that has not started, or null if there is no estimate. */
   expected: number | null;
 }
 
@@ -20,7 +23,10 @@ export interface NodeTimes {
   measured: boolean;
 }
 
-/** Where each stretch lies in time; what has not begun begins as soon as what it depends on is back, not before now. */
+/**
+ * Computes each node's start and end. A node that has not started is scheduled as soon as its dependencies are
+ * recovered, but not in the past.
+ */
 export function scheduleNodes(stretches: readonly PathNode[], now: number): Map<string, NodeTimes> {
   const placed = new Map<string, NodeTimes>();
   const byId = new Map(stretches.map((one) => [one.runbook, one]));
@@ -44,10 +50,13 @@ export function scheduleNodes(stretches: readonly PathNode[], now: number): Map<
   return placed;
 }
 
-/** A start within this time of what it waited for is no idleness worth a word. */
+/** Delays shorter than this are not reported as idle time. */
 const AT_ONCE_MS = 60_000;
 
-/** From the outage to the last system back: each part waited for the one before it. Empty while the end is not known. */
+/**
+ * Returns the dependency chain from the incident start to the last recovered system, or an empty list if the end time
+ * is unknown.
+ */
 export function findCriticalPath(
   stretches: readonly PathNode[],
   placed: ReadonlyMap<string, NodeTimes>,
@@ -68,7 +77,7 @@ export function findCriticalPath(
   return path;
 }
 
-/** The dependency that was back last before this one began; null when it waited for none. */
+/** Returns the last dependency to recover before this node started, or null if there is none. */
 function waitedFor(
   one: PathNode,
   stretches: readonly PathNode[],

@@ -1,4 +1,6 @@
-/** The short report of an incident: each system's target against what was measured, the total, and what decided it. */
+/**
+ * Builds the incident summary report: each system's recovery time against its RTO, the total, and the critical path.
+ */
 import type { IncidentReport } from '../../../contract/incident.ts';
 import { pluralize, formatDuration } from '../../../contract/wording.ts';
 import type { CriticalPathPart, IncidentMember, IncidentView } from '../../../contract/incident-view.ts';

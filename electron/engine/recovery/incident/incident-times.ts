@@ -1,14 +1,14 @@
-/** When an outage began and when it was declared, as a person typed it. */
+/** Parses the incident start and declaration times entered by the user. */
 import { EngineError } from '../../../contract/errors.ts';
 import { parseTypedTime, TIME_EXAMPLES } from '../../../contract/typed-time.ts';
 import { formatUtcDateTime } from '../../../contract/wording.ts';
 
-/** The clock of the person who reported the outage may be ahead of this one by so much. */
+/** Allowed clock skew between the person who reported the incident and this laptop. */
 const AHEAD_MS = 5 * 60_000;
 
 /**
- * RFC 3339 UTC of a time that a person gave; null for none.
- * @throws EngineError `usage` for a text that is no time or could be two, and for one that is still to come
+ * Parses a user-entered time and returns it as RFC 3339 UTC, or null if none was given.
+ * @throws EngineError `usage` if the time is invalid, ambiguous or in the future.
  */
 export function parseIncidentTime(name: string, text: string | undefined, now: number): string | null {
   if (text === undefined) return null;
@@ -24,7 +24,10 @@ export function parseIncidentTime(name: string, text: string | undefined, now: n
   return instant.toISOString();
 }
 
-/** The declaration counts from now where nobody says, the outage from the declaration. EngineError as `parseIncidentTime`. */
+/**
+ * The declaration time defaults to now, and the incident start to the declaration time. Throws like
+ * `parseIncidentTime`.
+ */
 export function parseIncidentTimes(
   { declared_at, outage_at }: { declared_at?: string | undefined; outage_at?: string | undefined },
   now: number,

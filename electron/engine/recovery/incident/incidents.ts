@@ -1,4 +1,4 @@
-/** Opens, changes and closes incidents. Each change is journaled before anything follows from it. */
+/** Opens, updates and closes incidents. Each change is journaled before it takes effect. */
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import type { IncidentEvent } from '../../../contract/incident.ts';
@@ -23,11 +23,14 @@ export interface NewIncident {
   outage_at?: string | undefined;
   declared_at?: string | undefined;
   by: string;
-  /** The run whose start opens it. */
+  /** The run that opens the incident when it starts. */
   run?: string | undefined;
 }
 
-/** A runbook that comes in, with what its run is expected to take. `after`: runbooks or systems of the incident. */
+/**
+ * A runbook to add, with its expected run duration. `after` lists runbooks or systems in the incident that it depends
+ * on.
+ */
 export interface NewMember {
   runbook: Runbook;
   expected_ms: number | null;
@@ -36,7 +39,9 @@ export interface NewMember {
   replaces?: string | undefined;
 }
 
-/** @throws EngineError `usage` without a name or title, for a time that is none, and for a live incident without its outage */
+/**
+ * @throws EngineError `usage` if the name or title is missing, a time is invalid, or a live incident has no start time.
+ */
 export function openIncident(
   journal: Journal,
   clock: Clock,
@@ -71,7 +76,10 @@ export function openIncident(
   return id;
 }
 
-/** @throws EngineError `usage` for a dependency on itself or in a circle, `not-found` for one on what is not in the incident, `refused` when it is closed */
+/**
+ * @throws EngineError `usage` for a self-dependency or a cycle, `not-found` for a dependency outside the incident,
+ * `refused` if the incident is closed.
+ */
 export function addToIncident(journal: Journal, id: string, joining: readonly NewMember[], by: string): void {
   const incident = requireOpenIncident(journal, id);
   const known = [
@@ -107,7 +115,7 @@ export function addToIncident(journal: Journal, id: string, joining: readonly Ne
   for (const event of events) append(journal, event);
 }
 
-/** A runbook by its id, or every runbook of a system. */
+/** Resolves a name to the runbook with that ID, or to all runbooks of the system with that name. */
 function membersCalled(name: string, self: string, known: readonly { id: string; system: string }[]): string[] {
   const found = known.some(({ id }) => id === name)
     ? [name]
@@ -141,7 +149,7 @@ function refuseCircle(after: ReadonlyMap<string, readonly string[]>): void {
   for (const id of after.keys()) walk(id, []);
 }
 
-/** @throws EngineError `not-found`, or `refused` when a run of it has begun */
+/** @throws EngineError `not-found`, or `refused` if a run of the runbook has started. */
 export function removeFromIncident(
   journal: Journal,
   id: string,
@@ -170,13 +178,16 @@ export interface ClosingRequest {
   reason?: string | undefined;
   answers?: ClosingAnswers | undefined;
   unattended?: boolean;
-  /** Recorded in the same commit, so that a power cut leaves all or nothing. They are not returned. */
+  /**
+   * Extra events to write in the same commit, so that the change is atomic across a power loss. They are not returned.
+   */
   alongside?: readonly NewEvent[];
 }
 
 /**
- * Each run of a live one gets what was said, so that its report and its bundle have it.
- * @throws EngineError `waiting` while runs go on or systems are not back, unless a reason is given or somebody says how each stands
+ * For a live incident, the closing answers are copied to each run so that its report and bundle include them.
+ * @throws EngineError `waiting` if runs are open or systems are not recovered, unless a reason or each system's status
+ * is given.
  */
 export function closeIncident(
   journal: Journal,
@@ -217,7 +228,10 @@ export function closeIncident(
   return journal.appendAll([...own, ...alongside]).slice(0, own.length);
 }
 
-/** @returns the id of the incident that left the system down @throws EngineError `not-found` if there is none */
+/**
+ * Returns the ID of the incident that left the system down.
+ * @throws EngineError `not-found` if there is no such incident.
+ */
 export function markSystemUp(journal: Journal, incidents: readonly IncidentView[], system: string, by: string): string {
   const incident = findLeftDown(incidents, system);
   if (incident === undefined)
@@ -240,7 +254,7 @@ function append(journal: Journal, { type, data }: IncidentEvent): void {
   journal.append({ type, run: null, actor: 'engine', data: z.record(z.string(), z.json()).parse(data) });
 }
 
-/** A whole id, a unique beginning of one, or `last`. EngineError `not-found` or `usage`. */
+/** Finds an incident by full ID, unique prefix or `last`. Throws EngineError `not-found` or `usage`. */
 export function findIncident(journal: Pick<JournalReader, 'events'>, name: string): IncidentRecord {
   const all = readIncidents(journal);
   const last = [...all].reverse().find(({ closed }) => closed === null) ?? all.at(-1);
@@ -266,7 +280,7 @@ export function findIncident(journal: Pick<JournalReader, 'events'>, name: strin
   return only;
 }
 
-/** @throws EngineError `not-found`, or `refused` when it is closed */
+/** @throws EngineError `not-found`, or `refused` if the incident is closed. */
 export function requireOpenIncident(journal: Pick<JournalReader, 'events'>, id: string): IncidentRecord {
   const incident = findIncident(journal, id);
   if (incident.closed !== null)
@@ -290,7 +304,7 @@ export function viewIncidentByName(
   return viewIncident(incident, runsOf(incident.id, runs), now);
 }
 
-/** The open ones first, each group newest first. */
+/** Returns open incidents first. Each group is sorted latest first. */
 export function listIncidents(
   journal: Pick<JournalReader, 'events'>,
   runs: readonly RunView[],

@@ -1,4 +1,4 @@
-/** A live run belongs to an outage: to the one that goes on, or else to one that its start opens. */
+/** Every live run belongs to an incident. It joins the open one, or opens a new one when it starts. */
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { RunState } from '../../../contract/run/state.ts';
@@ -12,7 +12,7 @@ import { type IncidentRecord, readIncidents } from './read-incidents.ts';
 
 export interface JoiningRun {
   runbook: Runbook;
-  /** RFC 3339. */
+  /** An RFC 3339 timestamp. */
   outage_at: string | undefined;
 }
 
@@ -20,8 +20,8 @@ const runsOf = ({ id }: IncidentRecord, runs: readonly RunState[]): RunState[] =
   runs.filter(({ created }) => created.incident?.id === id);
 
 /**
- * Another attempt at a system that is still down keeps the time of its outage, whatever is given. Another system joins unless it
- * went down at another time.
+ * A new attempt to recover a system that is still down keeps the original incident start, even if another time is
+ * given. A different system joins the incident unless it went down at a different time.
  */
 export function findOutageToJoin(
   journal: Pick<JournalReader, 'events'>,
@@ -42,7 +42,7 @@ export function findOutageToJoin(
   });
 }
 
-/** What the first operator of an outage said has happened. */
+/** Returns the incident description entered by the first operator. */
 export function findWhatHappened(id: string, runs: readonly RunState[]): string | undefined {
   return runs
     .filter(({ created }) => created.incident?.id === id && created.what !== undefined)
@@ -57,7 +57,7 @@ interface Joining extends JoiningRun {
   expected_ms: number | null;
 }
 
-/** @returns the id of the outage, of which the runbook is a member now */
+/** Adds the runbook to an incident and returns the incident ID. */
 export function joinOutage(
   { journal, clock }: { journal: Journal; clock: Clock },
   joining: Joining,

@@ -1,9 +1,9 @@
-/** Systems that were still down when their incident was closed. Pure. */
+/** Pure functions that find the systems that were still down when their incident was closed. */
 import type { IncidentMember, IncidentView } from '../../../contract/incident-view.ts';
 import type { RunView } from '../../../contract/run.ts';
 import type { IncidentRecord } from './read-incidents.ts';
 
-/** The operator's answer counts before the result of a run, unless the run recovered the system afterwards. */
+/** The operator's answer takes precedence over the run result, unless the run recovered the system later. */
 export function listLeftDown(
   { mode, closed, works, markedUp }: IncidentRecord,
   members: readonly IncidentMember[],
@@ -19,7 +19,7 @@ export function listLeftDown(
   return [...new Set(down.map(({ system }) => system))];
 }
 
-/** @returns the latest live incident of the system, if that left it down */
+/** Returns the system's latest live incident if it left the system down. */
 export function findLeftDown(incidents: readonly IncidentView[], system: string): IncidentView | undefined {
   const latest = incidents
     .filter(({ mode, members }) => mode === 'live' && members.some((member) => member.system === system))

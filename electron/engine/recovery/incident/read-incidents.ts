@@ -1,4 +1,4 @@
-/** Incidents as the journal tells them: what was said of each; its runs are read from the runs. */
+/** Replays incident events from the journal. The runs of an incident are read separately. */
 import { IncidentEvent } from '../../../contract/incident.ts';
 import type { IncidentMode } from '../../../contract/incident-view.ts';
 import type { JournalEvent, JournalReader } from '../../record/journal/journal.ts';
@@ -6,7 +6,7 @@ import type { OutageCorrection } from '../../../contract/outage-correction.ts';
 import type { ClosingAnswers } from '../../../contract/closing.ts';
 
 type Added = Extract<IncidentEvent, { type: 'incident.added' }>['data'];
-/** `formerly`: the runbooks that were tried before for this system. */
+/** `formerly` lists the runbooks previously tried for this system. */
 export type MemberRecord = Omit<Added, 'incident' | 'by' | 'place' | 'replaces'> & { formerly: string[] };
 
 export interface IncidentRecord {
@@ -17,18 +17,18 @@ export interface IncidentRecord {
   outage_corrections?: OutageCorrection[];
   declared_at: string;
   opened: { by: string; at: string };
-  /** The run whose start opened it. */
+  /** The run that opened the incident when it started. */
   run?: string | undefined;
   closed: { by: string; at: string; reason: string | null } | null;
   /** Earlier versions recorded these answers only in the runs. */
   works?: ClosingAnswers['works'] | undefined;
   markedUp: string[];
-  members: MemberRecord[]; // in their order
+  members: MemberRecord[]; // In recovery order.
 }
 
 const TYPES = IncidentEvent.options.map((option) => option.shape.type.value);
 
-/** Oldest first. */
+/** Returns all incidents, oldest first. */
 export function readIncidents(journal: Pick<JournalReader, 'events'>): IncidentRecord[] {
   const incidents = new Map<string, IncidentRecord>();
   for (const stored of journal.events({ types: TYPES })) if (stored.run === null) apply(incidents, stored);

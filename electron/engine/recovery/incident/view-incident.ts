@@ -1,4 +1,4 @@
-/** An incident with its runs, as the window and the command line show it. Pure. */
+/** Pure functions that build the view of an incident and its runs for the window and the command line. */
 import type { RunView } from '../../../contract/run.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 import type { IncidentMember, IncidentRun, IncidentView, MemberState } from '../../../contract/incident-view.ts';
@@ -15,7 +15,10 @@ interface MemberProgress {
   back: number | null;
 }
 
-/** When a run brought its system back: its service, or its end where no step says so. Wall milliseconds. */
+/**
+ * Returns when the run restored service, in wall-clock milliseconds. Falls back to the end of the run if no step marks
+ * that point.
+ */
 export function findRestoredAt({
   restored_at,
   state,
@@ -25,7 +28,7 @@ export function findRestoredAt({
   return at === null ? null : Date.parse(at);
 }
 
-/** @param runs those of this incident, in any order */
+/** @param runs The runs of this incident, in any order. */
 export function viewIncident(record: IncidentRecord, runs: readonly RunView[], now: number): IncidentView {
   const carried = record.members.map((member): MemberProgress =>
     findMemberProgress(
@@ -55,7 +58,7 @@ export function viewIncident(record: IncidentRecord, runs: readonly RunView[], n
   };
 }
 
-/** Of several runs of one runbook counts the one that brought the system back first, else the newest. */
+/** If a runbook has several runs, uses the first one that recovered the system, or else the latest. */
 function findMemberProgress(member: MemberRecord, runs: readonly RunView[]): MemberProgress {
   const newest = [...runs].sort((a, b) => compareCodeUnits(b.id, a.id));
   const first = newest
@@ -97,7 +100,7 @@ function viewMember(
 ): IncidentMember {
   const { member, runs, run, back } = one;
   const lacking = member.after.filter((id) => all.find((other) => other.member.runbook.id === id)?.back === null);
-  // The run's own figure is the longer one where the clock was set back meanwhile.
+  // The run's own measurement is longer if the clock was set back during the run.
   const achieved_s = back === null ? null : Math.round(Math.max((back - outage) / 1000, run?.rto.achieved_s ?? 0));
   const { target_s } = member;
   const to = back === null ? (placed?.to ?? null) : null;

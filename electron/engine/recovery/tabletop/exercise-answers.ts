@@ -1,4 +1,4 @@
-/** What an answers file says of an exercise: `exercise:` in `--answers FILE`. */
+/** The schema of the `exercise:` section in `--answers FILE`. */
 import { z } from 'zod';
 import { InjectBlock } from '../../../contract/runbook.ts';
 import { Day, Id } from '../../../contract/scalars.ts';
@@ -11,7 +11,7 @@ import {
   ExpectationVerdict,
 } from '../../../contract/tabletop/plan.ts';
 
-/** When an inject comes: at a time of the exercise clock, by hand when a step is over, or not at all. */
+/** When an inject fires: at a time on the exercise clock, manually after a step, or never. */
 const InjectTiming = z.union([
   z.strictObject({ at: ExerciseTime }),
   z.strictObject({ after: z.string() }),
@@ -20,12 +20,12 @@ const InjectTiming = z.union([
 
 export const ExerciseAnswers = z.strictObject({
   plan: ExercisePlan.optional(),
-  /** A run whose plan, people and injects are taken over. */
+  /** An earlier run whose plan, participants and injects are reused. */
   reuse: z.string().optional(),
   participants: z.array(Participant.extend({ absent: z.string().min(1).optional() })).optional(),
   stock: z.array(z.strictObject({ id: Id, at: InjectBlock.shape.at.optional() })).optional(),
   injects: z.record(Id, InjectTiming).optional(),
-  /** By inject, in the order of its expectations. */
+  /** Scores keyed by inject, in the order of its expected actions. */
   scores: z
     .record(
       Id,
@@ -46,7 +46,7 @@ export const ExerciseAnswers = z.strictObject({
       }),
     )
     .optional(),
-  /** Nothing comes after it; default: when every step is over, every timed inject has come and every answer was seen. */
+  /** The end time. By default, the exercise ends after all steps, timed injects and scored responses. */
   end: ExerciseTime.optional(),
 });
 export type ExerciseAnswers = z.infer<typeof ExerciseAnswers>;

@@ -1,4 +1,7 @@
-/** A tabletop on paper: the sheet of its facilitator, and the handout, which holds only what the projector would show. */
+/**
+ * Renders the printouts for a tabletop exercise: the facilitator's sheet and the handout. The handout contains only
+ * what the projector view shows.
+ */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { EngineError } from '../../../contract/errors.ts';
@@ -24,7 +27,7 @@ export interface PaperSource {
   story: string;
   injects: readonly ExerciseInject[];
   people: readonly { name: string; role: string }[];
-  /** Of the runbook; a scenario has none. */
+  /** The runbook's stages. Empty for a scenario. */
   stages: readonly { title: string; steps: readonly { id: string; title: string }[] }[];
 }
 
@@ -38,7 +41,7 @@ main{overflow-wrap:anywhere} ul,ol{margin:.25rem 0;padding-left:1.3rem} .said{fo
 `;
 const BOX = '☐';
 
-/** @throws EngineError `refused` when the run is no tabletop */
+/** @throws EngineError `refused` if the run is not a tabletop exercise. */
 export function paperSourceOf({ id, exercise, phases, steps }: RunView): PaperSource {
   if (exercise === undefined)
     throw new EngineError('refused', `Run ${id} is not a tabletop exercise, so it has no sheet or handout.`, {
@@ -117,7 +120,7 @@ function questionsOf(inject: ExerciseInject): Element[] {
   return list('ol', h('h3', `Questions${asked}`), questions);
 }
 
-/** The cards begin on a page of their own, so that the facilitator can keep them back. */
+/** The cards start on a new page, so that the facilitator can withhold them. */
 function handout(source: PaperSource): Element[] {
   const cards = source.injects.map((inject, index) =>
     h('section.card', [

@@ -1,6 +1,6 @@
 /**
- * What the rules make of a facilitator's act: events, or a plain reason why not. Pure, like `decideCommand`; the moment is given,
- * so that every event can say when it was on the exercise clock.
+ * Pure rules that turn a facilitator action into events or a rejection message, like `decideCommand`. The current time
+ * is passed in, so that every event can record its time on the exercise clock.
  */
 import type { RunEventBody } from '../../../contract/run/events.ts';
 import { approvalRequirement, approvers, type RunState } from '../../../contract/run/state.ts';
@@ -26,11 +26,11 @@ import { type CommandDecision, reject, accept } from '../../../contract/run/comm
 import { toSentence } from '../../../contract/wording.ts';
 import { parsePersonName, personIdAmong } from '../../record/people/person-name.ts';
 
-/** What was taken from elsewhere before the rules are asked: the stock's inject, the earlier exercise. */
+/** An action whose references to a library inject or an earlier exercise have been resolved. */
 export type ResolvedAct =
   Exclude<FacilitatorAction, { act: 'reuse' | 'stock' }> | { act: 'take-over'; from: ExerciseState; run: string };
 
-/** Who acts, as events name them. */
+/** The actor as recorded in events. */
 export interface Actor {
   name: string;
 }
@@ -42,7 +42,7 @@ interface ActContext {
   by: string;
 }
 
-/** Acts that still make sense when the exercise has not begun; the others move what has. */
+/** Actions that are allowed before the exercise starts. */
 const BEFORE_THE_START: ReadonlySet<ResolvedAct['act']> = new Set([
   'plan',
   'person',
@@ -136,7 +136,7 @@ function rule(context: ActContext, act: ResolvedAct): CommandDecision {
   }
 }
 
-/** The first thing that counts is that everybody stops playing; the record says that it was no end of its own. */
+/** Stops the exercise immediately for a real emergency. The audit log shows that it did not end normally. */
 function stop({ h_ms, by }: ActContext, given: string | undefined): CommandDecision {
   const reason = (given ?? '').trim() === '' ? 'A real emergency' : (given ?? '');
   return accept(
@@ -157,7 +157,10 @@ function plan({ h_ms, by }: ActContext, head: ExercisePlan): CommandDecision {
   return accept({ type: 'exercise.planned', data: { h_ms, by, plan: head } });
 }
 
-/** Plan, people and injects of an earlier exercise; presence begins again, since who was missing then may be here now. */
+/**
+ * Copies the plan, participants and injects of an earlier exercise. Attendance is reset, because it may differ this
+ * time.
+ */
 function takeOver(context: ActContext, from: ExerciseState, run: string): CommandDecision {
   const { exercise, h_ms, by } = context;
   if (exercise.started !== null) return reject('An earlier plan can only be used before the exercise starts.');
@@ -189,12 +192,12 @@ function takeOver(context: ActContext, from: ExerciseState, run: string): Comman
   );
 }
 
-/** Of the exercise, not of the runbook as it was then. */
+/** Returns true if the inject was added to the exercise rather than defined in the runbook. */
 function isOwn(inject: ExerciseInject): boolean {
   return inject.stock !== undefined || inject.id.startsWith(OWN_INJECT_PREFIX);
 }
 
-/** Begins the ids of injects that a facilitator wrote. */
+/** The ID prefix for injects written by a facilitator. */
 export const OWN_INJECT_PREFIX = 'own-';
 
 function person({ h_ms, by, exercise }: ActContext, act: Extract<ResolvedAct, { act: 'person' }>): CommandDecision {
@@ -235,12 +238,12 @@ function clock(
   }
 }
 
-/** Going on means at the speed from before. */
+/** Returns the speed before the pause, at which the clock resumes. */
 function lastSpeed({ changes }: ExerciseState): number {
   return changes.findLast(({ speed }) => speed > 0)?.speed ?? 1000;
 }
 
-/** On the way to `to` every timed inject comes at its time. */
+/** Advances the clock to `to` and fires each timed inject along the way at its scheduled time. */
 export function createJumpEvents(runState: RunState, exercise: ExerciseState, to: number, by: string): RunEventBody[] {
   const { speed } = exercise.clock;
   const jump = (h_ms: number): RunEventBody => ({ type: 'exercise.clock', data: { h_ms, by, speed, why: 'jump' } });
@@ -280,7 +283,9 @@ function edit({ exercise, h_ms, by, runState }: ActContext, inject: ExerciseInje
   return refuseInject(runState, inject) ?? accept({ type: 'inject.edited', data: { h_ms, by, inject } });
 }
 
-/** Null if the inject fits into the journal and names only what the runbook has. */
+/**
+ * Returns a rejection if the inject is too large for the journal or references something that is not in the runbook.
+ */
 function refuseInject(runState: RunState, inject: ExerciseInject): CommandDecision | null {
   if (Buffer.byteLength(JSON.stringify(inject)) > MAX_PLAN_BYTES)
     return reject('The inject is too long.', `Shorten it to ${MAX_PLAN_BYTES / 1024} KiB.`);
@@ -379,7 +384,7 @@ function note(
 
 const AWAY = { absent: 'is not to be reached in this exercise', gone: 'has left the table', missing: 'did not come' };
 
-/** Nothing runs, so no credential is asked; but who is not to be reached cannot approve here either. */
+/** No credential is required because nothing runs, but an unreachable participant still cannot approve. */
 function approve({ runState, exercise }: ActContext, path: string, named: string): CommandDecision {
   const step = runState.steps.get(path);
   const wanted = step === undefined ? null : approvalRequirement(step);

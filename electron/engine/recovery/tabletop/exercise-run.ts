@@ -4,15 +4,15 @@ import type { RunState } from '../../../contract/run/state.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import type { ExerciseSources } from './resolve-act.ts';
 
-/** What an exercise needs of the run in which it is held. */
+/** The parts of a run that an exercise depends on. */
 export interface ExerciseRun {
   readonly runState: RunState;
   readonly clock: Clock;
   readonly exerciseSources: ExerciseSources;
   now(): ClockReading;
   append(events: readonly RunEventBody[], actor?: string): void;
-  /** Durable when it resolves; made again at every try. */
+  /** Resolves when the events are durable. `events` is called again on each retry. */
   record(events: () => readonly RunEventBody[], signal?: AbortSignal): Promise<void>;
-  /** Resolves at the run's next event. */
+  /** Resolves on the run's next event. */
   nextChange(): Promise<void>;
 }

@@ -1,9 +1,11 @@
-/** What an inject changes: services that go down, steps that fail. */
+/** Applies the effects of an inject, such as services going down or steps failing. */
 import type { RunEventBody, RunEventOf } from '../../../contract/run/events.ts';
 import type { RunState } from '../../../contract/run/state.ts';
 import type { ExerciseState, InjectState, ParticipantState } from '../../../contract/tabletop/state.ts';
 
-/** Events of an inject that comes: what it marks as down, and whom it makes unreachable. */
+/**
+ * Returns the events for firing an inject, including the services it marks as down and the people it makes unreachable.
+ */
 export function createInjectEvents(
   runState: RunState,
   exercise: ExerciseState,
@@ -14,7 +16,7 @@ export function createInjectEvents(
   return new InjectEffects(runState, exercise).of(one, h_ms, by);
 }
 
-/** Several may come at once; each builds on what the one before it killed. */
+/** Accumulates effects, because several injects can fire at once and each builds on the previous one. */
 export class InjectEffects {
   #dead: readonly string[];
   readonly #people: readonly ParticipantState[];

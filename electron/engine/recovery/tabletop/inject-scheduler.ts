@@ -1,11 +1,14 @@
-/** Timed injects: each comes once, when the exercise clock shows its time, whatever was done to that clock meanwhile. */
+/**
+ * Fires each timed inject exactly once when the exercise clock reaches its time, regardless of pauses, jumps or speed
+ * changes.
+ */
 import { SCHEDULER_ACTOR } from '../../../contract/tabletop/reduce-exercise.ts';
 import { pendingTimedInjects, exerciseClockAt } from '../../../contract/tabletop/state.ts';
 import type { RunEventBody } from '../../../contract/run/events.ts';
 import type { ExerciseRun } from './exercise-run.ts';
 import { createInjectEvents } from './inject-effects.ts';
 
-/** Until `over` aborts. What came due while no process owned the run comes at once. */
+/** Runs until `over` aborts. Injects that became due while no process owned the run fire immediately. */
 export async function runInjectScheduler(context: ExerciseRun, over: AbortSignal): Promise<void> {
   while (!over.aborted) {
     const change = context.nextChange();
@@ -15,7 +18,10 @@ export async function runInjectScheduler(context: ExerciseRun, over: AbortSignal
   }
 }
 
-/** Fires the next that is due. @returns real milliseconds until one may be; null when nothing comes by itself as things stand */
+/**
+ * Fires the next due inject.
+ * @returns Real milliseconds until another may be due, or null if none will fire automatically in the current state.
+ */
 async function fireNext(context: ExerciseRun, over: AbortSignal): Promise<number | null> {
   const { runState } = context;
   const { exercise } = runState;
@@ -32,7 +38,7 @@ async function fireNext(context: ExerciseRun, over: AbortSignal): Promise<number
   if (next === undefined) return null;
   const left = next.due_ms - exerciseClockAt(exercise, context.now());
   if (left > 0) return exercise.clock.speed === 0 ? null : Math.ceil((left * 1000) / exercise.clock.speed);
-  // asked again at every try: a disk that refused may have let somebody withdraw it meanwhile
+  // Check again on each retry, because the inject may have been withdrawn during a disk error.
   const events = (): RunEventBody[] =>
     pendingTimedInjects(exercise).some(({ inject }) => inject.id === next.inject.id)
       ? createInjectEvents(runState, exercise, next, exerciseClockAt(exercise, context.now()), SCHEDULER_ACTOR)
@@ -41,7 +47,7 @@ async function fireNext(context: ExerciseRun, over: AbortSignal): Promise<number
   return 0;
 }
 
-/** Real time passes, or something happens. */
+/** Sleeps for `ms` of real time or until the run changes. */
 async function sleepUntilChange(
   context: ExerciseRun,
   ms: number,

@@ -1,14 +1,17 @@
-/** Before the rules are asked: what an act names is fetched, the stock's inject or the earlier exercise. */
+/** Loads the library inject or earlier exercise that a facilitator action references, before the rules evaluate it. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { Inject } from '../../../contract/runbook.ts';
 import type { FacilitatorAction, ExerciseInject } from '../../../contract/tabletop/plan.ts';
 import type { ExerciseState } from '../../../contract/tabletop/state.ts';
 import type { ResolvedAct } from './exercise-rules.ts';
 
-/** What a table can draw on. */
+/** The sources that an exercise can take injects and plans from. */
 export interface ExerciseSources {
   stock(): readonly Inject[];
-  /** By id or unique prefix. EngineError `not-found`, or `refused` when it was no exercise. */
+  /**
+   * Finds an exercise by ID or unique prefix. Throws EngineError `not-found`, or `refused` if the run is not an
+   * exercise.
+   */
   earlier(run: string): { run: string; exercise: ExerciseState };
 }
 

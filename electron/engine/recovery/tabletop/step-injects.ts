@@ -1,4 +1,4 @@
-/** Injects that a step brings, so that a quick table misses none. Pure. */
+/** Pure rules for injects triggered by steps, so that a fast-moving exercise does not miss any. */
 import type { RunEventBody } from '../../../contract/run/events.ts';
 import type { RunState, StepState } from '../../../contract/run/state.ts';
 import { SCHEDULER_ACTOR } from '../../../contract/tabletop/reduce-exercise.ts';
@@ -6,7 +6,10 @@ import { exerciseClockAt, type InjectState, isExerciseRunning } from '../../../c
 import { findStepBefore, injectTargetNames, stepsAffectedBy } from '../../../contract/tabletop/view-exercise.ts';
 import { createInjectEvents } from './inject-effects.ts';
 
-/** The events of the first inject whose `after` step is done. A step of a way that was not taken brings none. */
+/**
+ * Returns the events for the first inject whose `after` step is done. Steps on a branch that was not taken trigger
+ * nothing.
+ */
 export function injectAfterStep(runState: RunState): RunEventBody[] {
   return announceFirst(runState, (one) => {
     const state = runState.steps.get(findStepBefore(runState, one)?.path ?? '')?.state;
@@ -15,8 +18,8 @@ export function injectAfterStep(runState: RunState): RunEventBody[] {
 }
 
 /**
- * The events of the first timed inject that changes the outcome of this step, which is about to be simulated. With nobody there
- * each step takes its budget, so that the times hold; so does a time that the facilitator gave.
+ * Returns the events for the first timed inject that affects this step, which is about to be simulated. Injects are not
+ * brought forward in unattended runs, where each step consumes its budget, or if the facilitator has set their time.
  */
 export function injectBeforeStep(runState: RunState, { plan }: StepState): RunEventBody[] {
   if (runState.pace !== 'step') return [];

@@ -1,4 +1,6 @@
-/** The library of injects that fit any runbook: a file of inject blocks beside the shipped runbooks, in their format. */
+/**
+ * Loads the library of generic injects, a file of inject blocks in runbook format stored with the built-in runbooks.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -13,8 +15,8 @@ import { findInstallation } from '../../base/tool/installation.ts';
 export const STOCK_FILE = join('stock', 'injects.md');
 
 /**
- * The first folder that has a library decides; without one, that of the installation.
- * @throws EngineError `refused` with the place of the first error in it
+ * Uses the first folder that contains a library, and falls back to the built-in one.
+ * @throws EngineError `refused`, with the location of the first error.
  */
 export function readStockInjects(runbookDirs: readonly string[]): Inject[] {
   const path = [...runbookDirs, findInstallation().runbooks]

@@ -1,6 +1,6 @@
 /**
- * Leads an exercise with nobody there. Nobody waits: each step takes its budget on the exercise clock, which jumps from one
- * moment at which something happens to the next, so that every timed inject comes between the steps where it belongs.
+ * Runs an exercise unattended. No real time passes: each step consumes its budget on the exercise clock, which jumps
+ * from event to event, so that timed injects fire between the correct steps.
  */
 import { EngineError } from '../../../contract/errors.ts';
 import type { StepState } from '../../../contract/run/state.ts';
@@ -26,7 +26,7 @@ export class UnattendedExercise {
   readonly #run: ExerciseRun;
   readonly #exercise: ExerciseState;
   readonly #answers: ExerciseAnswers;
-  /** When a step was first seen to wait, by step and attempt. */
+  /** The time at which each step was first seen waiting, keyed by step and attempt. */
   readonly #since = new Map<string, number>();
 
   constructor(run: ExerciseRun, exercise: ExerciseState, answers: ExerciseAnswers) {
@@ -35,7 +35,7 @@ export class UnattendedExercise {
     this.#answers = answers;
   }
 
-  /** Everything that is planned before H+0:00, and the start; nothing for an exercise that is taken up again. */
+  /** Applies the setup before H+0:00 and starts the exercise. Does nothing for a resumed exercise. */
   begin(): void {
     if (this.#exercise.started !== null) return;
     const { plan, reuse, participants = [], stock = [], injects = {} } = this.#answers;
@@ -52,19 +52,21 @@ export class UnattendedExercise {
     this.#advanceClockTo(0);
   }
 
-  /** The steps, those first whose time is up first. */
+  /** Sorts the steps by deadline, earliest first. */
   sortByDeadline(steps: readonly StepState[]): StepState[] {
     const now = this.#now();
     const until = new Map(steps.map((step) => [step, this.#until(step, now)]));
     return [...steps].sort((a, b) => (until.get(a) ?? 0) - (until.get(b) ?? 0) || a.plan.index - b.plan.index);
   }
 
-  /** Lets the time of a step pass before it is answered; injects that come meanwhile count for it. */
+  /**
+   * Advances the clock through a step's budget before it is answered, so that injects fired in that period affect it.
+   */
   passTime(step: StepState): void {
     this.#advanceClockTo(this.#until(step, this.#now()));
   }
 
-  /** An inject that comes when a step is over. True when one came. */
+  /** Fires an inject that is scheduled after a finished step. Returns true if one fired. */
   fireInjectAfterStep(): boolean {
     for (const [inject, coming] of Object.entries(this.#answers.injects ?? {})) {
       const step = 'after' in coming ? this.#run.runState.steps.get(coming.after) : undefined;
@@ -83,7 +85,10 @@ export class UnattendedExercise {
     return false;
   }
 
-  /** When every step is over: what is still to come comes, answers are scored, and the exercise ends. True when it did. */
+  /**
+   * Once all steps have ended, fires the remaining injects, scores the responses and ends the exercise. Returns true if
+   * it ended.
+   */
   finish(): boolean {
     if (this.#exercise.ended !== null || !this.#run.runState.order.every(isStepOver)) return false;
     const { end } = this.#answers;
@@ -97,7 +102,7 @@ export class UnattendedExercise {
     return true;
   }
 
-  /** Of the injects that came. */
+  /** Returns the time of the last scored response to a fired inject. */
   #lastAnswerTime(): number {
     const scores = activeInjects(this.#exercise).flatMap(({ inject }) => this.#answers.scores?.[inject.id] ?? []);
     return Math.max(0, ...scores.map(({ at }) => parseExerciseTime(at ?? '') ?? 0));
@@ -107,7 +112,7 @@ export class UnattendedExercise {
     for (const note of this.#answers.notes ?? []) this.#act({ act: 'note', ...note });
     for (const [inject, scores] of Object.entries(this.#answers.scores ?? {})) {
       const known = findInject(this.#exercise, inject);
-      if (known?.fired == null || known.withdrawn !== null) continue; // it never came, so nothing was expected
+      if (known?.fired == null || known.withdrawn !== null) continue; // The inject never fired, so there is nothing to score.
       scores.forEach(({ verdict, at, note }, expectation) => {
         const seen_ms = at === undefined ? undefined : (parseExerciseTime(at) ?? undefined);
         this.#act({ act: 'score', inject, expectation, verdict, seen_ms, note });
@@ -121,7 +126,7 @@ export class UnattendedExercise {
     return exerciseClockAt(this.#exercise, this.#run.now());
   }
 
-  /** When the budget of a step is spent: counted from when it was first seen to wait, or from now where it is to be tried again. */
+  /** Returns when the step's budget runs out, measured from when it was first seen waiting, or from now for a retry. */
   #until({ plan, state, attempts }: StepState, now: number): number {
     const budget = plan.block.budget === undefined ? 0 : durationSeconds(plan.block.budget) * 1000;
     if (state !== 'waiting') return now + budget;
@@ -135,7 +140,7 @@ export class UnattendedExercise {
     if (h_ms > this.#now()) this.#act({ act: 'jump', to_ms: h_ms });
   }
 
-  /** @throws EngineError `refused` when the answers ask for what the rules forbid */
+  /** @throws EngineError `refused` if the rules reject the action. */
   #act(act: FacilitatorAction): void {
     const ruling = applyExerciseAct(
       this.#run.runState,

@@ -1,4 +1,7 @@
-/** The run of an evidence bundle as a journal to read: its own entries, and those outputs that are small enough to look into. */
+/**
+ * Exposes an evidence bundle as a read-only journal, with the run's entries and the outputs that are small enough to
+ * load.
+ */
 import { EngineError } from '../../../contract/errors.ts';
 import type { BundleVerification } from '../../../contract/record.ts';
 import { parseEntry } from '../../record/journal/event.ts';
@@ -7,7 +10,7 @@ import { BundleFiles, DEFAULT_LIMITS } from '../../record/verify/bundle-files.ts
 import { Problems } from '../../record/verify/problems.ts';
 import { verifyBundle } from '../../record/verify/verify-bundle.ts';
 
-/** Larger outputs stay in the bundle: a view needs the snapshot, texts and assertions, not gigabytes of log. */
+/** Larger outputs are not loaded. A view needs the snapshot, messages and assertions, not gigabytes of logs. */
 const LARGEST_OUTPUT = 4 * 1024 * 1024;
 const LARGEST_JOURNAL = 512 * 1024 * 1024;
 const LARGEST_NOTE = 256 * 1024;
@@ -16,14 +19,14 @@ export interface OpenedBundle {
   verification: BundleVerification;
   run: string;
   reader: JournalReader;
-  /** The signed checkpoint that came with it. */
+  /** The signed checkpoint included in the bundle. */
   checkpoint: string;
 }
 
 /**
- * Judged again each time: what was right when it came may have been changed since.
- * @returns the judgement alone when the bundle does not hold, or holds no run
- * @throws EngineError `not-found` when there is no such file
+ * Verifies the bundle on every open, because it may have been modified since the import.
+ * @returns Only the verification result if the bundle is invalid or contains no run.
+ * @throws EngineError `not-found` if the file does not exist.
  */
 export async function openBundle(
   file: string,

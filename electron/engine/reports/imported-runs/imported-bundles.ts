@@ -1,6 +1,6 @@
 /**
- * Runs of other laptops: evidence bundles, kept as they came under `imported/SHA256.zip`, to read and never to write. Each
- * is verified when it comes and each time it is shown.
+ * Manages runs imported from other laptops. Their evidence bundles are stored unmodified as `imported/SHA256.zip` and
+ * are read-only. Each bundle is verified on import and whenever it is displayed.
  */
 import { closeSync, copyFileSync, existsSync, fsyncSync, openSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -31,7 +31,7 @@ const Imported = z.object({
 export interface ImportContext {
   dataDir: string;
   clock: Clock;
-  /** Keys that are known here. */
+  /** Returns the keys trusted on this laptop. */
   trusted(): readonly string[];
 }
 
@@ -45,7 +45,8 @@ function folderOf(dataDir: string): string {
 }
 
 /**
- * @throws EngineError `not-found` for no such file, `refused` when the bundle does not hold or is this laptop's own
+ * @throws EngineError `not-found` if the file does not exist, `refused` if the bundle is invalid or comes from this
+ * laptop.
  */
 export async function importBundle(journal: Journal, place: ImportContext, file: string): Promise<ImportedRun> {
   if (!existsSync(file))
@@ -89,7 +90,7 @@ function refusalOf({ verification }: Pick<OpenedBundle, 'verification'>, journal
   return null;
 }
 
-/** Copied first, then judged: nobody can change it in between. */
+/** The file is copied before it is verified, so that it cannot change between verification and use. */
 async function copyIntoFolder(dataDir: string, file: string): Promise<{ path: string; sha256: string; bytes: number }> {
   const folder = folderOf(dataDir);
   const temporary = join(folder, `.${process.pid}.tmp`);
@@ -117,7 +118,10 @@ function* importsOf(
     yield { ...Imported.parse(data), at: wall };
 }
 
-/** Every run that came from elsewhere, newest import first, judged now. What does not hold any more is listed without its content. */
+/**
+ * Verifies and lists all imported runs, latest import first. Bundles that fail verification are listed without their
+ * content.
+ */
 export async function listImportedRuns(
   journal: Pick<JournalReader, 'events'>,
   place: ImportContext,
@@ -165,14 +169,17 @@ async function verifyImport(
   };
 }
 
-/** The view of an imported run that holds. EngineError `not-found` for none, `bad` when its bundle was changed. */
+/**
+ * Returns the view of a verified imported run. Throws EngineError `not-found` if there is none, or `bad` if its bundle
+ * was modified.
+ */
 export async function openImportedRun(
   journal: Pick<JournalReader, 'events'>,
   place: ImportContext,
   name: string,
 ): Promise<{ opened: OpenedBundle; view: RunView; people: Person[]; sha256: string }> {
   const matching = [...importsOf(journal)].filter(({ run }) => run === name || (name !== '' && run.startsWith(name)));
-  const one = matching.findLast(({ run }) => run === name) ?? matching.at(-1); // a run that is imported again is at its newest
+  const one = matching.findLast(({ run }) => run === name) ?? matching.at(-1); // Prefer the latest import of a run.
   if (one === undefined)
     throw new EngineError('not-found', `There is no imported run "${name}".`, {
       hint: 'To import a run of another laptop, run: blackstart record import FILE',
@@ -192,7 +199,7 @@ export async function openImportedRun(
   };
 }
 
-/** What the report of an imported run is read from: its own record. */
+/** Opens the audit log in an imported bundle, from which the run's report is built. */
 export async function openImportedRecord(
   journal: Pick<JournalReader, 'events'>,
   place: ImportContext,

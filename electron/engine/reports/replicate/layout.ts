@@ -1,18 +1,18 @@
 /**
- * How the record lies in a bucket. Every object is written once: its name holds the digest of its content, or its content
- * never changes.
+ * The layout of the audit log in a bucket. Objects are write-once: either the key contains the content digest, or the
+ * content never changes.
  *
- *     PREFIX/DEVICE-KEYID/device.vkey                     the key that signs the checkpoints
- *     PREFIX/DEVICE-KEYID/README-SHA256.txt               how to read the rest
- *     PREFIX/DEVICE-KEYID/blobs/AB/SHA256                 outputs and attachments; above 1 GiB as SHA256.part-N-of-M
- *     PREFIX/DEVICE-KEYID/journal/FROM-TO-SHA256.ndjson   entries FROM to TO, the exact bytes of each on a line
+ *     PREFIX/DEVICE-KEYID/device.vkey                     the public key for the checkpoints
+ *     PREFIX/DEVICE-KEYID/README-SHA256.txt               a description of the layout
+ *     PREFIX/DEVICE-KEYID/blobs/AB/SHA256                 outputs and attachments; SHA256.part-N-of-M above 1 GiB
+ *     PREFIX/DEVICE-KEYID/journal/FROM-TO-SHA256.ndjson   entries FROM to TO, one per line, byte for byte
  *     PREFIX/DEVICE-KEYID/checkpoints/SIZE.note           the signed roots
  *
- * They are written in this order, so that whatever cuts a replication off, an entry that is there has its outputs there.
+ * Objects are uploaded in this order, so that an interrupted replication never leaves an entry without its outputs.
  */
 import { createHash } from 'node:crypto';
 
-/** Widest number of an entry: an S3 listing then has the segments in order. */
+/** Entry numbers are zero-padded to this width, so that S3 lists the segments in order. */
 const DIGITS = 12;
 const SEGMENT = /^journal\/(\d{12})-(\d{12})-([0-9a-f]{64})\.ndjson$/u;
 
@@ -23,13 +23,13 @@ export interface JournalSegment {
   sha256: string;
 }
 
-/** `device/0badcafe+1234abcd+…` → `0badcafe-1234abcd/`; one laptop's record never meets another's. */
+/** Maps `device/0badcafe+1234abcd+…` to `0badcafe-1234abcd/`, which keeps each laptop's audit log separate. */
 export function deviceFolder(vkey: string): string {
   const [name = '', id = ''] = vkey.split('+');
   return `${name.replace(/^device\//u, '').replace(/[^A-Za-z0-9._-]/gu, '_')}-${id}/`;
 }
 
-/** The prefix as a folder: without slashes around it, one behind it; nothing for the bucket itself. */
+/** Normalises a prefix to have one trailing slash and no leading slash. Returns an empty string for the bucket root. */
 export function prefixFolder(prefix: string): string {
   const bare = prefix.replace(/^\/+|\/+$/gu, '');
   return bare === '' ? '' : `${bare}/`;
@@ -39,7 +39,7 @@ export function segmentKey({ from, to, sha256 }: JournalSegment): string {
   return `journal/${String(from).padStart(DIGITS, '0')}-${String(to).padStart(DIGITS, '0')}-${sha256}.ndjson`;
 }
 
-/** Null for a key that is no segment. */
+/** Returns null if the key is not a segment key. */
 export function parseSegmentKey(key: string): JournalSegment | null {
   const [, from, to, sha256] = SEGMENT.exec(key) ?? [];
   return from === undefined || to === undefined || sha256 === undefined
@@ -51,7 +51,7 @@ export function blobKey(sha256: string): string {
   return `blobs/${sha256.slice(0, 2)}/${sha256}`;
 }
 
-/** `number` counts from 1. */
+/** `number` is 1-based. */
 export function partKey(sha256: string, number: number, parts: number): string {
   return `${blobKey(sha256)}.part-${String(number).padStart(4, '0')}-of-${String(parts).padStart(4, '0')}`;
 }

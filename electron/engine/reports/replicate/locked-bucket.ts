@@ -1,7 +1,7 @@
 /**
- * A bucket with Object Lock, to add to and to read back: nothing here deletes, and nothing replaces. A store that heeds
- * `If-None-Match` refuses a second object of a name; one that does not keeps it as a further version, which the check
- * afterwards finds, while the first can neither be changed nor deleted.
+ * An append-only client for a bucket with Object Lock. It never deletes or overwrites objects. A store that honours
+ * `If-None-Match` rejects a second write to a key. Other stores add a new version, which verification detects, while
+ * the first version stays immutable.
  */
 import { createReadStream, openSync, readSync } from 'node:fs';
 import { Readable } from 'node:stream';
@@ -19,7 +19,7 @@ import {
 import { computeDigests, type PlannedObject } from './plan.ts';
 
 const PAGE = 1_000;
-/** What is smaller is sent from memory, so that a broken connection is tried again by the client itself. */
+/** Smaller objects are uploaded from memory, so that the S3 client can retry after a dropped connection. */
 const IN_MEMORY_BYTES = 8 * 2 ** 20;
 const SILENT = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };
 
@@ -27,25 +27,28 @@ export interface StoredObjectVersion {
   key: string;
   versionId: string;
   size: number;
-  modifiedMs: number; // milliseconds since 1970
-  marker: boolean; // hides the versions below it, and holds nothing
+  modifiedMs: number; // Milliseconds since the epoch.
+  marker: boolean; // True for a delete marker, which hides earlier versions.
 }
 
 export interface LockedBucket {
   readonly facts: S3Connection['facts'];
-  /** Null when the bucket has no Object Lock; `days` of its own default, 0 without one. */
+  /** Returns null if Object Lock is not enabled. `days` is the bucket's default retention, or 0 if it has none. */
   objectLock(): Promise<{ days: number } | null>;
-  /** Every version and delete marker below a prefix. */
+  /** Lists all versions and delete markers under a prefix. */
   versions(prefix: string): Promise<StoredObjectVersion[]>;
-  /** Under COMPLIANCE until then. `present`: an object of that name was there already, and stays as it is. */
+  /**
+   * Uploads an object with a COMPLIANCE lock until `until`. Returns `present` if the key already exists, and leaves it
+   * unchanged.
+   */
   create(key: string, object: PlannedObject, until: Date): Promise<'created' | 'present'>;
-  /** One version, with what the store knows of its digest and its lock. */
+  /** Returns the stored checksums and lock status of one version. */
   look(key: string, versionId: string): Promise<ObjectHead>;
   read(key: string, versionId: string): Promise<Readable>;
   close(): void;
 }
 
-/** @throws InconclusiveError as `connectS3`; every call as `throwS3Fault` */
+/** @throws InconclusiveError like `connectS3`. The bucket's methods throw through `throwS3Fault`. */
 export async function openLockedBucket(place: S3Location, context: S3Context): Promise<LockedBucket> {
   return new Bucket(await connectS3(place, context, { logger: SILENT }), context.signal);
 }
@@ -155,7 +158,7 @@ class Bucket implements LockedBucket {
       ),
     );
     if (head.lock !== null) return head;
-    // not every store tells the lock with the object
+    // Some stores do not return the lock status with the object metadata.
     const { Retention } = await this.#ask(`read the lock of s3://${this.facts.bucket}/${key}`, () =>
       client.send(new sdk.GetObjectRetentionCommand(at), { abortSignal: this.#signal }).catch((thrown: unknown) => {
         if (toS3Fault(thrown).status === 404) return { Retention: undefined };
@@ -211,7 +214,7 @@ function readPart(file: string, from: number, size: number): Buffer {
   });
 }
 
-/** A stored output of this laptop is no longer what its name says. */
+/** Thrown if a local blob no longer matches its digest. */
 export class LocalBlobDamaged extends Error {
   override readonly name = 'DamagedHere';
 }

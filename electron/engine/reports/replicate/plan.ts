@@ -1,4 +1,4 @@
-/** What makes up the copy of a record: every object with where its bytes are, in the order in which they are written. */
+/** Plans the replication of an audit log: lists each object and the source of its bytes, in upload order. */
 import { createHash } from 'node:crypto';
 import { createReadStream, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,32 +7,32 @@ import { blobReferencesIn } from '../../record/journal/blob-text.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { blobKey, partKey, readmeObject, parseSegmentKey, segmentKey, type JournalSegment } from './layout.ts';
 
-/** A store takes at most 5 GiB in one piece; a piece that is cut off is sent again as a whole. */
+/** S3 limits a single upload to 5 GiB, and an interrupted upload must be resent in full. */
 const PART_BYTES = 2 ** 30;
-/** Of one segment; it is held in memory while it is sent. */
+/** Maximum segment size. A segment is held in memory during its upload. */
 const SEGMENT_BYTES = 8 * 2 ** 20;
 
 export interface PlannedObject {
-  key: string; // below the laptop's folder
+  key: string; // Relative to the device folder.
   size: number;
-  sha256: string | null; // hex, where it is known before reading
+  sha256: string | null; // Hex digest, if known without reading the content.
   content: { bytes(): Buffer } | { file: string; from: number };
 }
 
 export interface CopyPlan {
-  /** Groups in order; within one the order means nothing. */
+  /** Groups are uploaded in order. Objects within a group can be uploaded in any order. */
   groups: PlannedObject[][];
-  /** What keeps this record and the copy from being one. Then nothing is written. */
+  /** Conflicts between the local audit log and the replica. If there are any, nothing is written. */
   conflicts: string[];
-  /** Outputs that entries name and that are not on this laptop. */
+  /** Outputs that are referenced by entries but missing on this laptop. */
   missing: string[];
 }
 
 type Source = Pick<Journal, 'events' | 'blobs' | 'device'>;
 
 /**
- * @param size entries that are copied
- * @param stored keys that the laptop's folder in the bucket has already
+ * @param size The number of entries to replicate.
+ * @param stored The keys that already exist in the device folder in the bucket.
  */
 export function planCopy(journal: Source, dataDir: string, size: number, stored: Iterable<string>): CopyPlan {
   const segments = [...stored]
@@ -64,7 +64,7 @@ function segmentBytes(journal: Source, { from, to }: Pick<JournalSegment, 'from'
   );
 }
 
-/** The bucket's entries against ours: they must be the same, and we must have them all. */
+/** Every entry in the bucket must exist locally and be identical. */
 function conflictOf(journal: Source, segment: JournalSegment, size: number): string | null {
   const { from, to, sha256 } = segment;
   if (to > size)
@@ -75,7 +75,7 @@ function conflictOf(journal: Source, segment: JournalSegment, size: number): str
     : `Entries ${from} to ${to} are others here than in the bucket: the record here was rewritten since they were copied.`;
 }
 
-/** Entries that no segment of the bucket covers yet, in pieces. */
+/** Splits the entries that are not yet in the bucket into segments. */
 function newSegments(journal: Source, segments: readonly JournalSegment[], size: number): JournalSegment[] {
   const made: JournalSegment[] = [];
   let next = 1;
@@ -144,7 +144,7 @@ function planCheckpoints(dataDir: string, size: number): PlannedObject[] {
   return names.sort().map((name) => ofBytes(`checkpoints/${name}`, readFileSync(join(folder, name))));
 }
 
-/** SHA-256 in hex and MD5 in base64 of an object's bytes as they are here now. */
+/** Computes the SHA-256 (hex) and MD5 (base64) of the object's current local content. */
 export async function computeDigests({ content, size }: PlannedObject): Promise<{ sha256: string; md5: string }> {
   const [sha256, md5] = [createHash('sha256'), createHash('md5')];
   for await (const chunk of 'bytes' in content

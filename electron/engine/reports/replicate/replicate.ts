@@ -1,6 +1,6 @@
 /**
- * Copies the record into a bucket with Object Lock: only what is not there yet, under COMPLIANCE, and reads all of it back.
- * Cut off anywhere, the next one goes on where this one ended. The journal says that it begins, and what came of it.
+ * Replicates the audit log to a bucket with Object Lock. Uploads only missing objects, in COMPLIANCE mode, and then
+ * verifies all objects. An interrupted replication resumes where it stopped. The start and the outcome are journaled.
  */
 import { Probe } from '../../../contract/check.ts';
 import { EngineError, describeError } from '../../../contract/errors.ts';
@@ -25,20 +25,20 @@ import { readReplications, REPLICATION_DONE, REPLICATION_FAILED, REPLICATION_STA
 import { mapInParallel, verifyCopy } from './verify-copy.ts';
 import { InconclusiveError } from '../../backup/core/outcome.ts';
 
-/** How long no version can be deleted where nobody says: a lock in COMPLIANCE cannot be taken back, so it is not long. */
+/** The default retention is kept short, because a COMPLIANCE lock cannot be removed. */
 export const DEFAULT_RETENTION = '1y';
-/** Room for problems in an event of at most 16 KiB. */
+/** Maximum number of problems to record, because events are limited to 16 KiB. */
 const PROBLEMS = 40;
 
 export interface ReplicateHost {
   journal: Journal;
   dataDir: string;
   clock: Clock;
-  /** The keyring and the credential file of this laptop. */
+  /** This laptop's keyring and credential file. */
   keychain: Keychain;
-  /** The engine's own environment, where keys of an object store may stand. */
+  /** The engine's environment, which may contain object store credentials. */
   env: Readonly<Record<string, string | undefined>>;
-  /** Absolute path of a file that the caller names as `credentials`. */
+  /** Resolves a `credentials` file to an absolute path. */
   resolve(path: string): string;
 }
 
@@ -59,9 +59,9 @@ interface Tally {
 }
 
 /**
- * @throws EngineError `usage` for an address that is none, `not-found` where store or bucket cannot be reached, `waiting`
- *   without credentials, `refused` where the store refuses or has no Object Lock, `bad` where the copy and the record differ
- *   so that nothing can be added, `disk`
+ * @throws EngineError `usage` for an invalid address, `not-found` if the store or bucket is unreachable, `waiting` if
+ * credentials are missing, `refused` if the store rejects the request or has no Object Lock, `bad` if the replica
+ * conflicts with the audit log, or `disk`.
  */
 export async function replicate(
   host: ReplicateHost,
@@ -125,7 +125,7 @@ function targetOf({ to, endpoint, credentials }: ReplicationRequest, vkey: strin
   }
 }
 
-/** Null while the device key is locked: what is not signed yet is copied all the same, and said to be so. */
+/** Returns null if the device key is locked. Unsigned entries are still replicated and reported as unsigned. */
 function signedUpTo(journal: Journal): number | null {
   try {
     return journal.checkpoint('replication').size;
@@ -139,7 +139,7 @@ function newestSigned(journal: Journal): number {
   return Math.max(0, ...[...journal.events({ types: ['record.checkpoint'] })].map(({ seq }) => seq));
 }
 
-/** Credentials are found as those of an S3 check; they live in memory until `work` ends, and mask what it says. */
+/** Resolves credentials like an S3 check. They stay in memory until `work` completes and are masked in its errors. */
 async function withBucket<T>(
   { keychain, env, resolve }: ReplicateHost,
   { bucket, endpoint, credentials, folder }: Target,
@@ -170,7 +170,7 @@ async function withBucket<T>(
   }
 }
 
-/** A store may repeat in a fault what it was sent. */
+/** An error response from the store may echo the secret key. */
 function withoutSecret(thrown: unknown, { facts: { access } }: LockedBucket): unknown {
   const secret = access.credentials?.secretAccessKey ?? '';
   if (secret === '' || !(thrown instanceof Error) || !thrown.message.includes(secret)) return thrown;
@@ -252,7 +252,7 @@ interface Sending {
   watch: ReplicateOptions;
 }
 
-/** @returns keys of objects that are damaged on this laptop */
+/** Returns the keys of objects that are corrupt locally. */
 async function send(
   { bucket, folder, until, tally, watch }: Sending,
   groups: readonly PlannedObject[][],

@@ -1,4 +1,4 @@
-/** What the journal says of replications: one event before each, one after it. */
+/** Reads the replication history from the journal. Each replication has a start event and an end event. */
 import { z } from 'zod';
 import { Replication } from '../../../contract/replication.ts';
 import type { JournalEvent, JournalReader } from '../../record/journal/journal.ts';
@@ -9,7 +9,7 @@ export const REPLICATION_FAILED = 'replication.failed';
 const TYPES = [REPLICATION_STARTED, REPLICATION_DONE, REPLICATION_FAILED];
 
 const Started = Replication.pick({ to: true, folder: true, endpoint: true, by: true, entries: true, signed: true });
-/** `id` is that of the event that announced it. `more`: problems that found no room. */
+/** `id` is the ID of the start event. `more` counts the problems that did not fit. */
 const Done = Replication.pick({
   id: true,
   objects: true,
@@ -21,7 +21,7 @@ const Done = Replication.pick({
 });
 const Failed = Replication.pick({ id: true, created: true, bytes: true }).extend({ reason: z.string() });
 
-/** Newest first. */
+/** Returns all replications, latest first. */
 export function readReplications(journal: Pick<JournalReader, 'events'>): Replication[] {
   const found = new Map<string, Replication>();
   for (const event of journal.events({ types: TYPES })) note(found, event);

@@ -1,4 +1,6 @@
-/** Reads a copy back: every object there, its first version unchanged and locked, and nothing hidden. */
+/**
+ * Verifies a replica: every object must exist, its first version must be unchanged and locked, and none may be hidden.
+ */
 import { createHash } from 'node:crypto';
 import type { ObjectHead } from '../../backup/sources/s3/s3-store.ts';
 import type { LockedBucket, StoredObjectVersion } from './locked-bucket.ts';
@@ -6,13 +8,13 @@ import { computeDigests, type PlannedObject } from './plan.ts';
 
 export interface CopyVerdict {
   problems: string[];
-  /** Milliseconds since 1970; null when nothing is there. */
+  /** The earliest lock expiry in milliseconds since the epoch, or null if no object is locked. */
   lockedUntil: number | null;
 }
 
 /**
- * @param folder key prefix of the copy
- * @param each told after every object
+ * @param folder The key prefix of the replica.
+ * @param each Called after each object.
  */
 export async function verifyCopy(
   bucket: LockedBucket,
@@ -34,10 +36,13 @@ export async function verifyCopy(
   };
 }
 
-/** How many requests are under way at once. */
+/** Maximum number of concurrent requests. */
 const SIDE_BY_SIDE = 8;
 
-/** Answers in the order of the items. After the first fault nothing more is begun, and it is thrown when all has ended. */
+/**
+ * Returns results in input order. After the first error, no new work starts, and the error is thrown once pending work
+ * has settled.
+ */
 export async function mapInParallel<T, R>(items: readonly T[], work: (item: T) => Promise<R>): Promise<R[]> {
   const answers: R[] = [];
   const rest = items.entries();
@@ -57,7 +62,7 @@ export async function mapInParallel<T, R>(items: readonly T[], work: (item: T) =
   return answers;
 }
 
-/** The first version is the one that was written for the record; what came on top of it can hide it, not change it. */
+/** The first version is the authoritative one. Later versions can hide it but cannot change it. */
 async function judge(
   bucket: LockedBucket,
   object: PlannedObject,
@@ -94,7 +99,7 @@ function lockProblems(key: string, lock: ObjectHead['lock'], now: number): strin
     : [`The lock of ${key} ended at ${new Date(lock.untilMs).toISOString()}: it can be deleted.`];
 }
 
-/** By the SHA-256 that the store keeps, else by its MD5, else by reading all of it. */
+/** Compares the stored SHA-256 if there is one, then falls back to the MD5, and finally to downloading the object. */
 async function holdsSame(
   bucket: LockedBucket,
   object: PlannedObject,

@@ -1,4 +1,4 @@
-/** Whether the signature of each approval of a run holds. */
+/** Verifies the signature of each approval in a run. */
 import type { ApprovalSignature } from '../../../contract/report.ts';
 import type { JournalEvent } from '../../record/journal/journal.ts';
 import {
@@ -37,7 +37,9 @@ export function checkApprovals({ events, before = [], enrolments, readText }: Ap
   return [...check(before, false), ...check(own, true)];
 }
 
-/** The keys of another laptop's people stay in its bundle, so only the text of their notes can be checked here. */
+/**
+ * Keys of people enrolled on another laptop stay in its bundle, so only the text of their notes can be checked here.
+ */
 function judge(approval: RecordedApproval, note: string | null, isOwn: boolean): ApprovalSignature {
   const { vkey, isSimulated } = approval;
   if (isSimulated) return { state: 'simulated' };

@@ -1,11 +1,14 @@
-/** The group “communications” of a report. */
+/** Builds the report's communications section. */
 import type { Report, ReportMessage } from '../../../contract/report.ts';
 import type { RunView } from '../../../contract/run.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { ReportHistory } from './report-history.ts';
 import type { RunFacts } from './run-facts.ts';
 
-/** What was sent with the time at which it was due by the audience's cadence, then what was due and not sent, and what was tried in vain. */
+/**
+ * Lists sent notifications with their due times from the audience's cadence, then missed notifications and failed
+ * contact attempts.
+ */
 export function communications(
   view: RunView,
   runbook: Runbook,
@@ -36,7 +39,7 @@ export function communications(
   };
 }
 
-/** As late on the real clock as it was on the clock of the run. Null where nothing was due. */
+/** Converts the delay on the run clock into a wall-clock due time. Returns null if nothing was due. */
 function dueBefore({ audiences, messages }: RunView, { audience, sent_at }: ReportMessage): string | null {
   if (sent_at === null) return null;
   const sent = audiences.find(({ id }) => id === audience)?.told.find(({ at }) => at === sent_at);

@@ -1,4 +1,4 @@
-/** Group 8: which backup came back, what was counted in it, and which keys opened it. */
+/** Builds section 8: the restored backups, their reconciliation and the keys used to decrypt them. */
 import { basename, dirname } from 'node:path';
 import { z } from 'zod';
 import type { CheckResult } from '../../../contract/readiness.ts';
@@ -12,15 +12,17 @@ type Backup = Report['data']['backups'][number];
 
 const LADDER = ProofLevel.options;
 
-/** What a `backup` check leaves in its evidence, as far as a report shows it; an engine that does not know a thing leaves null. */
+/**
+ * The fields of a `backup` check's evidence that reports use. A field is null if the backup tool does not provide it.
+ */
 const Evidence = z.looseObject({
-  path: z.string().nullish(), // a repository may have none
+  path: z.string().nullish(), // A repository may have no path.
   level: z.string().nullish(),
   sha256: z.string().nullish(),
   size: z.number().nullish(),
   age_s: z.number().nullish(),
   snapshot: z.string().nullish(),
-  label: z.string().nullish(), // the engine's own name of the backup
+  label: z.string().nullish(), // The backup tool's own name for the backup.
   rungs: z.array(z.object({ level: z.string(), ok: z.boolean().nullable(), detail: z.string() })).nullish(),
 });
 type Evidence = z.infer<typeof Evidence>;
@@ -32,7 +34,7 @@ interface Found {
   evidence: Evidence;
 }
 
-/** By readiness before the run, and by check steps in it. */
+/** Collects the backups examined by readiness checks before the run and by check steps during it. */
 export function foundBackups(
   checks: readonly CheckResult[],
   execution: readonly ReportStep[],
@@ -51,7 +53,7 @@ export function foundBackups(
   return [...before, ...during.filter(({ evidence }) => Array.isArray(evidence.rungs))];
 }
 
-/** What names neither a place nor a proof level is evidence of no backup. */
+/** Evidence with neither a path nor a verification level does not describe a backup. */
 function read(evidence: unknown, about: Omit<Found, 'evidence'>): Found[] {
   const found = Evidence.safeParse(evidence);
   return found.success && (found.data.path ?? found.data.level ?? null) !== null
@@ -59,7 +61,10 @@ function read(evidence: unknown, about: Omit<Found, 'evidence'>): Found[] {
     : [];
 }
 
-/** Where the run says which copies it has restored, another copy of the same backup that was only checked is left out. */
+/**
+ * If the run recorded which restore points it used, other restore points of the same backup that were only checked are
+ * omitted.
+ */
 export function backupRows(found: readonly Found[], { restored, copies, steps }: RunView): Backup[] {
   const checked = checkedRows(found);
   const rows = restored.map(({ step, copy, source, made_at, size, sha256 }): Backup => {
@@ -89,7 +94,9 @@ export function isAmong(one: Found, backups: readonly Backup[]): boolean {
   return backups.some(({ check }) => check.split(', ').includes(one.check));
 }
 
-/** One row a backup: of several looks at the same bytes, the highest proof level that was proven. */
+/**
+ * Returns one row per backup. If the same content was checked more than once, the highest verification level is used.
+ */
 function checkedRows(found: readonly Found[]): Backup[] {
   const rows = new Map<string, Backup>();
   for (const one of found) {
@@ -120,7 +127,7 @@ function backupRow({ check, at, evidence: { path, level, sha256, size, age_s, la
   };
 }
 
-/** What was counted in the recovered data: the queries of the proof, then what the steps' own assertions found. */
+/** Lists the checks on the recovered data: restore test queries first, then the steps' own assertions. */
 export function buildReconciliation(
   found: readonly Found[],
   execution: readonly ReportStep[],

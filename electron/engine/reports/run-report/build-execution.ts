@@ -1,4 +1,4 @@
-/** Group 7: a row a step, and what was not done and why. */
+/** Builds section 7: one row per step, plus the steps that were not executed and the reasons. */
 import type { Report, ReportLine, ReportStep } from '../../../contract/report.ts';
 import type { RunView, StepView } from '../../../contract/run.ts';
 import { isLineStep, linesOfRun, type LineStatus } from '../../../contract/run/lines.ts';
@@ -8,9 +8,9 @@ import type { CheckedApproval } from './build-approvals.ts';
 import type { RunFacts } from './run-facts.ts';
 import { actionsShown } from '../../../contract/run/step-commands.ts';
 
-/** Wall milliseconds at which a step was to begin and end, by step, as the plan stood when the run began. */
+/** Each step's planned start and end in wall-clock milliseconds, as forecast when the run started. */
 export type PlannedTimes = ReadonlyMap<string, { start: number; end: number }>;
-/** What readiness found of a program: by its SHA-256 or its name. */
+/** Tool versions found by readiness checks, keyed by SHA-256 or name. */
 export type ToolVersions = ReadonlyMap<string, string>;
 
 export function buildExecution(
@@ -79,14 +79,14 @@ function reportStep(
   };
 }
 
-/** Of a step that was done before the run was taken over: the person who did it there. */
+/** A step completed before a takeover is attributed to the person who ran it on the other laptop. */
 function executorOf(
   { id, there, state, started_at }: StepView,
   { operator, taken_over, pace, handovers }: RunView,
   facts: RunFacts,
 ): string | null {
   const isThere = there !== undefined && there.state === state;
-  // A step that its line started belongs to the operator of that time.
+  // A step started by its stage is attributed to the operator at that time.
   const earlier =
     pace === undefined || started_at === null || isThere
       ? undefined
@@ -112,7 +112,7 @@ function stepVerdict(step: StepView): ReportStep['verdict'] {
     case 'not_executed':
       return 'not executed';
     case 'overridden':
-      return step.attempts > 0 ? 'fail' : 'not executed'; // what ran and did not hold stays a failure, even if the run went on
+      return step.attempts > 0 ? 'fail' : 'not executed'; // An override does not undo a failed attempt.
     case 'pending':
     case 'waiting':
     case 'running':
@@ -120,7 +120,7 @@ function stepVerdict(step: StepView): ReportStep['verdict'] {
   }
 }
 
-/** From its start to its end. Where somebody set the clock meanwhile, by the time since boot. */
+/** Returns the step's duration. Uses the monotonic clock if the system clock changed during the step. */
 function measureSeconds({ id, started_at, finished_at }: StepView, { readings }: RunFacts): number | null {
   if (started_at === null || finished_at === null) return null;
   const [start, end] = [Date.parse(started_at), Date.parse(finished_at)];
@@ -129,7 +129,7 @@ function measureSeconds({ id, started_at, finished_at }: StepView, { readings }:
   return (end - start + (from === undefined || to === undefined ? 0 : clockSetBackMs(from, to))) / 1000;
 }
 
-/** Why it was not done as written, and that it missed the window which the runbook sets. */
+/** Describes why the step deviated from the runbook and whether it missed its deadline. */
 function deviationOf({ state, reason: why, due, unjudged }: StepView): string | null {
   const reason = state === 'overridden' && why !== undefined ? `Overridden: ${why}` : why;
   const open =
@@ -170,7 +170,7 @@ export function buildLines(view: RunView, now: Date): ReportLine[] {
     title,
     state: LINE_STATES[status],
     target_s,
-    measured_s: view.mode === 'tabletop' ? null : elapsed_s, // the minutes of a conversation are no recovery time
+    measured_s: view.mode === 'tabletop' ? null : elapsed_s, // Discussion time is not recovery time.
     steps: view.steps.filter((step) => step.phase === id && isLineStep(step)).map((step) => step.id),
   }));
 }

@@ -1,4 +1,4 @@
-/** Group 4: when the run went from one operator to the next, with which words, and whether both signatures hold. */
+/** Builds the handovers in section 4: their times, their notes and whether both signatures are valid. */
 import type { Report } from '../../../contract/report.ts';
 import type { Person } from '../../../contract/record.ts';
 import { HandoverNotes } from '../../../contract/run/events.ts';
@@ -11,7 +11,7 @@ const MISSING: HandoverNotes = {
   worries: 'no longer in the record',
 };
 
-/** @param readText the text of a blob; null when it is missing */
+/** @param readText Returns the text of a blob, or null if it is missing. */
 export function buildHandovers(
   run: string,
   { handovers }: RunFacts,
@@ -34,7 +34,7 @@ function wordsOf(text: string | null): HandoverNotes {
   return text === null ? MISSING : HandoverNotes.parse(JSON.parse(text));
 }
 
-/** The note names its own time, which nothing else holds; everything else in it must be what the event says. */
+/** The timestamp is only stored in the note. All other fields of the note must match the event. */
 function isSigned(
   run: string,
   { from, to, statement }: RunFacts['handovers'][number],

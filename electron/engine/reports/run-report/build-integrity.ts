@@ -1,4 +1,4 @@
-/** Group 14: what vouches for the record, and for its times. */
+/** Builds section 14: evidence for the integrity of the audit log and its timestamps. */
 import { z } from 'zod';
 import type { CheckResult } from '../../../contract/readiness.ts';
 import type { Report } from '../../../contract/report.ts';
@@ -11,15 +11,15 @@ import { isRecordAsWitness } from '../../proof/readiness/probes/clock.ts';
 export interface RecordFacts {
   entries: number;
   head: { size: number; hash: string };
-  /** The newest note of the record, as far as it is this device's. */
+  /** The latest checkpoint signed by this device. */
   checkpoint: Report['integrity']['checkpoint'];
   witnessed?: Report['integrity']['witnessed'];
-  /** Checkpoints between the first and the last entry of the run. */
+  /** Checkpoints between the first and last entry of the run. */
   checkpoints: readonly JournalEvent[];
   verified: boolean | null;
-  /** Verifier key of the device. */
+  /** The device's verifier key. */
   device: string;
-  /** What guards its key, in words. */
+  /** A description of how the device key is protected. */
   device_key?: string;
 }
 
@@ -57,7 +57,7 @@ export function buildIntegrity(
   };
 }
 
-/** A person's look at a watch counts before what the laptop compared by itself. */
+/** A manual time attestation takes precedence over the automatic clock check. */
 function clockSource(
   { attested }: RunFacts,
   checks: readonly CheckResult[],
@@ -71,7 +71,7 @@ function clockSource(
   return { source: null, offset_s: null };
 }
 
-/** Over the entries of the first boot: across boots the time since boot says nothing. */
+/** Uses only entries from the first boot, because uptime is not comparable across boots. */
 function clockDrift(events: readonly JournalEvent[]): { wall_ms: number | null; monotonic_ms: number | null } {
   const [first] = events;
   const last = first === undefined ? undefined : events.filter(({ boot }) => boot === first.boot).at(-1);

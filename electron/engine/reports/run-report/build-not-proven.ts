@@ -1,9 +1,11 @@
-/** What a rehearsal did not prove: each step of the recovery that did not succeed the way a live run would do it. */
+/**
+ * Lists the steps that a rehearsal did not verify because they did not succeed as they would run in a live recovery.
+ */
 import type { Report } from '../../../contract/report.ts';
 import type { RunView, StepView } from '../../../contract/run.ts';
 import type { StepBlock, StepKind } from '../../../contract/step.ts';
 
-/** The blocks of a run's steps by path, those of called runbooks too. */
+/** A run's step blocks keyed by path, including those of called runbooks. */
 export type StepBlocks = ReadonlyMap<string, StepBlock>;
 
 interface Gap {
@@ -34,7 +36,7 @@ export function buildNotProven(view: RunView, blocks: StepBlocks): Pick<Report, 
   const steps = view.steps.filter((step) => [...callersOf(step), step].every(({ id }) => runsLive(blocks.get(id))));
   const isOffPath = ({ off_path }: StepView): boolean => off_path === true;
   return {
-    // A call that was left out counts by its steps: as one step it would hide how much that is.
+    // List each step of a skipped call, because a single row would understate how much was not verified.
     not_proven: steps
       .filter((step) => !isOffPath(step) && !isUnmadeCall(step))
       .flatMap((step) => {
@@ -56,7 +58,7 @@ function nameOf({ id, number, title }: StepView) {
   return { id, number, title };
 }
 
-/** What only serves the rehearsal needs no proof. */
+/** Steps that only support the rehearsal do not need to be verified. */
 function runsLive(block: StepBlock | undefined): boolean {
   return (block?.modes?.live ?? (block?.teardown === true ? 'skip' : 'run')) === 'run';
 }

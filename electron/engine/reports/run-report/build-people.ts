@@ -1,4 +1,4 @@
-/** Group 4: who took part, as what, from when to when. */
+/** Builds section 4: the participants, their roles and when they were present. */
 import type { Person } from '../../../contract/record.ts';
 import type { ReportPerson } from '../../../contract/report.ts';
 import type { ReportRole, ReportFacts } from '../../../contract/report-facts.ts';
@@ -25,7 +25,7 @@ const ORDER: readonly ReportRole[] = [
   'compliance officer',
 ];
 
-/** From the record first; what a person said adds people, and the organisation of those who are there. */
+/** Starts from the audit log. Manually entered details can add people and fill in organisations. */
 export function buildPeople(
   view: RunView,
   facts: RunFacts,

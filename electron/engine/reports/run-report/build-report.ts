@@ -1,4 +1,7 @@
-/** From a run's view and its events to the report: a pure function, so that a report can be made again from the record. */
+/**
+ * Builds a report from a run's view and events. It is a pure function, so a report can be regenerated from the audit
+ * log.
+ */
 import { toReportActionItem, type ActionItem, type RecordedHotWash } from '../../../contract/after-action.ts';
 import { NOT_ISOLATED } from '../../../contract/isolation.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
@@ -28,29 +31,29 @@ import { movesDueDate } from '../../../contract/tabletop/result.ts';
 
 export interface ReportSources {
   view: RunView;
-  runbook: Runbook; // the frozen one
+  runbook: Runbook; // From the run's snapshot.
   signature: SignatureState;
-  /** As it stood when the run began. */
+  /** Readiness at the start of the run. */
   readiness: ReadinessReport | null;
   /** The events of this run, in order. */
   events: readonly JournalEvent[];
-  /** Those of the run that it goes on with, on another laptop. */
+  /** After a takeover, the events from the original run on the other laptop. */
   before?: readonly JournalEvent[];
   people: readonly Person[];
-  /** Every `person.enrolled` and `person.revoked` of the record. */
+  /** All `person.enrolled` and `person.revoked` events in the journal. */
   enrolments: readonly JournalEvent[];
-  /** The text of a blob, null when it is missing. */
+  /** Returns the text of a blob, or null if it is missing. */
   readText: (sha256: string) => string | null;
   record: RecordFacts;
   plan?: PlannedTimes;
-  /** Default: those of `runbook`. */
+  /** Defaults to the blocks of `runbook`. */
   blocks?: StepBlocks;
   /** Verifications and uses of escrowed keys that belong to this run. */
   escrow?: readonly EscrowedKey[];
-  /** Action items of this run, and gaps of its runbook, that live on by themselves. */
+  /** The independently tracked action items from this run, and the known gaps of its runbook. */
   live?: readonly ActionItem[];
   hotWash?: RecordedHotWash | null;
-  /** The other runs of its outage, and the systems of that for which none began. */
+  /** The other runs in the incident, and its systems for which no run was started. */
   outage?: { runs: readonly RunView[]; unstarted: readonly string[] };
   version: string;
   now: Date;
@@ -121,14 +124,14 @@ export function buildReport(sources: ReportSources): Report {
   };
 }
 
-/** Participants of an exercise who are not named otherwise. */
+/** Returns the exercise participants who are not already listed as present. */
 function atTheTable({ exercise, present }: RunView): RunView['present'] {
   return (exercise?.people ?? [])
     .filter(({ id, presence }) => presence !== 'missing' && !present.some((person) => person.id === id))
     .map(({ id, name, role }) => ({ id, name, role }));
 }
 
-/** What lasts in a run that no process owns ended with its last entry: it did not go on until somebody made a report. */
+/** If no process owns the run, open spans end at its last entry rather than when the report is generated. */
 function closedSpans({ spans, state }: RunView, events: readonly JournalEvent[]): Report['timeline']['spans'] {
   const last = events.findLast(
     ({ type, run }) =>
@@ -172,7 +175,7 @@ function identity(
   };
 }
 
-/** A runbook that is only ever held as a restore test is one whenever it is rehearsed. */
+/** If a runbook is only scheduled as a restore test, every rehearsal of it is reported as one. */
 function heldAs({ front }: Runbook): 'rehearsal' | 'restore test' {
   const kinds = (front.drills ?? [])
     .map(({ kind }) => kind)
@@ -273,7 +276,7 @@ function readinessGroup(readiness: ReadinessReport | null, facts: RunFacts, view
   };
 }
 
-/** Of the programs that readiness looked at: under their digest and their name. */
+/** Maps the digest and the name of each tool examined by readiness checks to its version. */
 function toolVersions(checks: readonly CheckResult[]): Map<string, string> {
   const versions = new Map<string, string>();
   for (const {
@@ -319,7 +322,10 @@ const UNKNOWN = {
   retest: null,
 };
 
-/** The runbook's known gaps, and what this run found; the same id is the same action item, and what is said of it counts; then how it stands now. */
+/**
+ * Merges the runbook's known gaps with this run's action items by ID. Manually entered details take precedence, and the
+ * current status is applied last.
+ */
 function findings(runbook: Runbook, { facts }: ReportHistory, live: readonly ActionItem[]): ReportActionItem[] {
   const all = new Map<string, ReportActionItem>();
   const known = runbook.findings.map(({ text: description, ...finding }) => ({ description, ...finding }));
@@ -331,7 +337,7 @@ function findings(runbook: Runbook, { facts }: ReportHistory, live: readonly Act
   return [...all.values()];
 }
 
-/** Without the gaps that the runbook knew before. */
+/** Excludes the gaps that the runbook already listed. */
 function foundInRun(
   items: ReportActionItem[],
   { view, live = [] }: ReportSources,
@@ -341,7 +347,7 @@ function foundInRun(
   return items.filter(({ id }) => own.some((item) => item.id === id));
 }
 
-/** Where a run took a key out of escrow and no verification speaks for it, that alone is said. */
+/** If the run used an escrowed key that has no matching verification, only the use is reported. */
 function escrowGroup({ escrow = [], view }: ReportSources, { keys }: RunFacts): EscrowedKey[] {
   const used = keys.filter(
     ({ source, secret }) =>
@@ -385,20 +391,20 @@ function approval({ now, events, view }: ReportSources, runbook: Runbook, histor
 
 type Drills = NonNullable<Runbook['front']['drills']>;
 
-/** A tabletop moves only the date of a tabletop, and only if it counts. */
+/** A tabletop exercise only advances the tabletop schedule, and only if its outcome qualifies. */
 function drillsHeld({ front: { drills = [] } }: Runbook, { tabletop }: RunView): Drills {
   return tabletop === undefined
     ? drills
     : drills.filter(({ kind }) => kind === 'tabletop' && movesDueDate(tabletop.outcome));
 }
 
-/** The earliest next drill, counted from the end of the run: what it leaves due. */
+/** Returns the earliest due date for the next exercise, measured from the end of the run. */
 function nextDrill(drills: Drills, from: Date): string | null {
   const dates = drills.flatMap(({ every }) => (every === undefined ? [] : [addPeriod(from, every).toISOString()]));
   return dates.sort()[0] ?? null;
 }
 
-/** What was not over by the end of the window that the runbook sets it, however well it went. */
+/** Lists the steps that missed their runbook deadline, even if they succeeded. */
 function missedWindows({ steps }: RunView): Report['deviations'] {
   return steps.flatMap(({ number, title, due, finished_at }) =>
     due?.met === false && due.by !== null

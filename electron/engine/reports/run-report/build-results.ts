@@ -1,4 +1,4 @@
-/** The group “results” of a report: targets, and the verdict in a sentence. */
+/** Builds the report's results section: RTO, RPO and a one-sentence verdict. */
 import type { Report } from '../../../contract/report.ts';
 import type { RunView, StepView } from '../../../contract/run.ts';
 import { pluralize, formatDuration } from '../../../contract/wording.ts';
@@ -29,7 +29,7 @@ export function buildResults(
   };
 }
 
-/** The minutes of a conversation are no recovery time. */
+/** A tabletop exercise has no measurements, because discussion time is not recovery time. */
 function measuredTargets({ mode, rto, rpo }: RunView): Pick<Report['results'], 'rto' | 'rpo'> {
   const measured = ({ target_s, achieved_s, met }: RunView['rto']) => ({
     target_s,
@@ -47,7 +47,10 @@ function isMet({ state, left_behind }: RunView, rto: boolean | null, rpo: boolea
 
 const NOT_AS_WRITTEN: ReadonlySet<StepView['state']> = new Set(['failed', 'unknown', 'deferred', 'overridden']);
 
-/** A rehearsal in time is no recovery in time while parts of the procedure were not done. Approvals, decisions and messages take no machine. */
+/**
+ * A rehearsal that omits work understates the recovery time. Approvals, decisions and notifications are excluded
+ * because they take no machine time.
+ */
 function notMeasured(view: RunView, facts: RunFacts, notProven: number): string {
   if (notProven === 0) return '';
   const isShorter = view.steps.some(
@@ -57,7 +60,7 @@ function notMeasured(view: RunView, facts: RunFacts, notProven: number): string 
   return ` ${pluralize(notProven, 'step is', 'steps are')} not proven by this rehearsal${isShorter ? ', and a live recovery takes longer' : ''}.`;
 }
 
-/** What the recovery brought back goes on without it; the person who reads the report finds it, and can end it. */
+/** Lists the services that were left running, so that the reader can find and stop them. */
 function stillRunning({ left_running = [] }: RunView): string {
   return left_running
     .map(
@@ -67,7 +70,7 @@ function stillRunning({ left_running = [] }: RunView): string {
     .join('');
 }
 
-/** The sentence that stands first: met or not met, in one look. */
+/** Returns the report's opening sentence, which states whether the objectives were met. */
 function verdict(view: RunView, facts: RunFacts, notProven: number): string {
   if (view.state !== 'succeeded') return `The system was not recovered: the run is ${view.state}.`;
   const open = view.steps.filter(

@@ -1,4 +1,4 @@
-/** The bytes of a report that its signatures cover, and their digest. */
+/** Computes the canonical bytes that report signatures cover, and their digest. */
 import { createHash } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
 import { toCanonicalJson } from '../../base/files/canonical-json.ts';
@@ -6,8 +6,8 @@ import { isRecord } from '../../base/files/plain-data.ts';
 import type { ReportSignature } from '../../../contract/report-signature.ts';
 
 /**
- * What is signed: the report with no signatures in it (`approval.signatures` empty, `approval.compliance` null), since each
- * of them names the digest of the rest.
+ * Serialises the report without its signatures (`approval.signatures` empty, `approval.compliance` null), because each
+ * signature contains the digest of the rest.
  */
 export function bytesToSign(report: unknown): Buffer {
   const approval = isRecord(report) ? report['approval'] : undefined;
@@ -18,21 +18,23 @@ export function bytesToSign(report: unknown): Buffer {
   return Buffer.from(toCanonicalJson({ ...report, approval: { ...approval, signatures: [], compliance: null } }));
 }
 
-/** SHA-256 in hex of `bytesToSign`. */
+/** Returns the hex SHA-256 of `bytesToSign`. */
 export function reportDigest(report: unknown): string {
   return createHash('sha256').update(bytesToSign(report)).digest('hex');
 }
 
-/** What a signer of a report signs, as a C2SP signed note: this revision, by its digest, in this role, at this time. */
+/**
+ * The statement that a signer signs as a C2SP signed note. It binds the revision's digest to their role and the time.
+ */
 interface SignatureStatement extends Pick<ReportSignature, 'person' | 'name' | 'role' | 'at' | 'enrolled_at'> {
   run: string;
   revision: number;
-  sha256: string; // of the report's canonical bytes
-  /** The note that was signed before this one under the same revision; null for the first. */
+  sha256: string; // Digest of the report's canonical bytes.
+  /** The previous signed note for the same revision, or null for the first signature. */
   before: string | null;
 }
 
-/** One `name value` line a field; a name holds no line break. */
+/** Formats one `name value` line per field. Names must not contain line breaks. */
 export function formatStatement(statement: SignatureStatement): string {
   const { run, revision, sha256, person, name, role, at, enrolled_at, before } = statement;
   const previous = before === null ? '-' : createHash('sha256').update(before).digest('hex');

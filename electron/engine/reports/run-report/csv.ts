@@ -1,4 +1,7 @@
-/** The step table as CSV (RFC 4180), for a spreadsheet each quarter. Cells that a spreadsheet would compute are escaped. */
+/**
+ * Exports the step table as CSV (RFC 4180) for quarterly reviews. Cells that a spreadsheet would treat as formulas are
+ * escaped.
+ */
 import { stringify } from 'csv-stringify/sync';
 import type { Report, ReportStep } from '../../../contract/report.ts';
 import { formatCommand } from '../../../contract/describe-assertion.ts';

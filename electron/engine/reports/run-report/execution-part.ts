@@ -1,4 +1,4 @@
-/** Group 7 as blocks: the table of the drill log, then what each step ran and what was judged. */
+/** Renders section 7: the execution log, followed by each step's commands and assertions. */
 import type { Report, ReportLine, ReportStep } from '../../../contract/report.ts';
 import { pluralize, formatBytes, formatDuration, formatUtcTime } from '../../../contract/wording.ts';
 import {
@@ -66,7 +66,7 @@ export function executionPart(report: Report): ReportBlock[] {
   ];
 }
 
-/** Target against measured, as in a drill log that is signed: each line, and its steps below it. */
+/** Builds the execution log table, which compares budgeted and measured times for each stage and its steps. */
 function logTable({ execution, lines = [] }: Report): ReportBlock {
   const head = ['', 'Step', 'Result', 'Target', 'Measured', 'Planned', 'Actual', 'Waited', 'By', 'Deviation'];
   const shown = shownSteps(execution);
@@ -134,7 +134,7 @@ function notExecuted(shown: readonly ReportStep[], { not_executed }: Report): Re
   };
 }
 
-/** What did not run has nothing to show but what was judged or approved before. */
+/** A step that did not run only has details if it has assertion results or approvals. */
 function hasDetail(step: ReportStep): boolean {
   return (
     ((step.commands.length > 0 || step.actions !== undefined) && step.verdict !== 'not executed') ||

@@ -1,4 +1,7 @@
-/** The first sheet, for the person who reads no other: met or not met, by how much, what happened, who vouches for it. */
+/**
+ * Renders the standalone summary page: whether the objectives were met and by how much, the timeline and the
+ * signatures.
+ */
 import type { Element } from 'hast';
 import { h, s } from 'hastscript';
 import type { Report } from '../../../contract/report.ts';
@@ -18,10 +21,10 @@ import { renderPairs, renderStatus, renderTable } from '../../base/document/rend
 import { sheetHeader, verdictLine } from '../../base/document/sheet.ts';
 import { headlineOf } from './headline.ts';
 
-/** So that everything fits on one sheet; the rest is counted and stands in its part. */
+/** Row limit that keeps the summary on one page. Additional rows are counted here and listed in their own section. */
 const FEW = 3;
 
-/** Everything but a live recovery says so on its first line. */
+/** Every report type except a live recovery starts with a banner. */
 const BANNERS: Partial<Record<Report['identity']['type'], string>> = {
   rehearsal: 'REHEARSAL: no production system was changed',
   'restore test': 'RESTORE TEST: no production system was changed',
@@ -192,7 +195,7 @@ function peopleBlock({ people }: Report): Element {
   return h('section', [heading('People'), renderPairs([...operator, ...rows])]);
 }
 
-/** What happened again and again in the same way is one row, with how often. */
+/** Collapses identical deviations into one row with a count. */
 function deviationRows({ deviations }: Report): string[][] {
   const rows = new Map<string, { first: Report['deviations'][number]; times: number }>();
   for (const one of deviations) {
@@ -218,7 +221,7 @@ function openFindings({ findings }: Report): string[][] {
     ]);
 }
 
-/** The first rows under their heading; where there are none, one line says so. */
+/** Renders a heading and the first few rows, or a single line if there are no rows. */
 function shortTable(
   title: string,
   head: readonly string[],

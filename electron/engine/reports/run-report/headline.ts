@@ -1,4 +1,7 @@
-/** The word at the top of a report. It is "met" only if both targets were judged, and nobody says that the system does not work. */
+/**
+ * Returns the report's headline verdict. It is "met" only if both RTO and RPO were assessed and the system was not
+ * reported as down.
+ */
 import { metRpo, metRto } from '../../../contract/outage-summary.ts';
 import type { Report } from '../../../contract/report.ts';
 import type { ReportSheet } from '../../base/document/sheet.ts';

@@ -1,6 +1,6 @@
 /**
- * The report as one self-contained HTML file: no script, no external resource. It is built as a tree, so text from
- * runbooks, tools and people can never become markup. The report itself travels in it, so that it can be checked.
+ * Renders the report as a self-contained HTML file without scripts or external resources. It is built as an element
+ * tree to prevent HTML injection from runbooks, tools or user input. The report data is embedded for verification.
  */
 import { h } from 'hastscript';
 import type { Report } from '../../../contract/report.ts';
@@ -14,7 +14,7 @@ import { outagePage } from './outage-page.ts';
 import { afterActionTitle, isOfTabletop } from './after-action/tabletop-report.ts';
 import { AFTER_ACTION_CSS, afterActionPages } from './after-action/pages.ts';
 
-/** Where the report's own data lies in the file. */
+/** The name of the `meta` element that contains the report data. */
 export const EMBEDDED_REPORT_ID = 'blackstart-report';
 
 export function reportHtml(report: Report): string {

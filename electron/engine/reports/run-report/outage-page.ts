@@ -1,4 +1,4 @@
-/** Page one of a live recovery: the outage in plain sentences. */
+/** Renders page one of a live recovery report: a plain-language summary of the incident. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { OutageSummary } from '../../../contract/outage-summary.ts';

@@ -1,4 +1,6 @@
-/** The parts of the annex that tell of the whole outage: every attempt, and what people did beyond the runbook. */
+/**
+ * Builds the annex sections that cover the whole incident: all recovery attempts and any actions outside the runbook.
+ */
 import type { Attempt } from '../../../contract/outage-summary.ts';
 import type { Report } from '../../../contract/report.ts';
 import { formatBytes, toSentence } from '../../../contract/wording.ts';

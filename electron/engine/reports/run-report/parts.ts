@@ -1,4 +1,4 @@
-/** The fourteen groups of a report as parts, in the order of `contract/report.ts`. */
+/** Renders the 14 report sections in the order defined in `contract/report.ts`. */
 import { HOT_WASH_PARTS, HOT_WASH_QUESTIONS } from '../../../contract/after-action.ts';
 import type { Report } from '../../../contract/report.ts';
 import {
@@ -306,7 +306,7 @@ function lateness(due: string | null, sent: string): string | StatusMark {
     : formatReportTime(sent);
 }
 
-/** What was said at the end of the run, question by question. */
+/** Renders the answers from the debrief at the end of the run. */
 export function hotWash(wash: NonNullable<Report['hot_wash']>): ReportBlock[] {
   const rows = HOT_WASH_PARTS.flatMap((part): [string, string][] =>
     wash.said[part] === undefined ? [] : [[HOT_WASH_QUESTIONS[part], wash.said[part]]],

@@ -1,4 +1,4 @@
-/** The part of a report about the people of the run. */
+/** Renders the report section on the people involved in the run. */
 import type { Report } from '../../../contract/report.ts';
 import { formatReportDateTime, statusMark, type ReportBlock, pairs } from '../../base/document/block.ts';
 

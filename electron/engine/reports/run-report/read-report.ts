@@ -1,4 +1,7 @@
-/** The report of a run from the record: a frozen revision with its signatures, or a draft of the next one. Writes nothing. */
+/**
+ * Reads a run's report from the audit log: either a frozen revision with its signatures, or a draft of the next
+ * revision. Read-only.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -42,16 +45,16 @@ export interface ReportRecord {
   reader: JournalReader;
   dataDir: string;
   clock: Clock;
-  /** Verifier key of this device, or null where there is none yet. */
+  /** The device's verifier key, or null if it has none yet. */
   device: string | null;
-  /** Of a record that lies in a bundle; default the newest note of the data folder. */
+  /** Set for an audit log inside a bundle. Defaults to the latest checkpoint in the data folder. */
   checkpoint?: Report['integrity']['checkpoint'];
 }
 
-/** A run with what its report is made from. */
+/** A run and the source data for its report. */
 export interface ReportedRun {
   view: RunView;
-  runbook: Runbook; // the frozen one
+  runbook: Runbook; // From the run's snapshot.
   events: readonly JournalEvent[];
   history: ReportHistory;
 }
@@ -66,8 +69,8 @@ export function readReportedRun({ reader }: ReportRecord, view: RunView): Report
 }
 
 /**
- * The newest revision while nothing was recorded since it was frozen, else a draft of the next.
- * @param revision a number: that one. EngineError `not-found` when it was never issued
+ * Returns the latest revision if nothing has been recorded since it was frozen, or otherwise a draft of the next one.
+ * @param revision Selects a specific revision. Throws EngineError `not-found` if it was never issued.
  */
 export function readReport(record: ReportRecord, view: RunView, revision?: number): Report {
   const run = readReportedRun(record, view);
@@ -93,13 +96,15 @@ export function readReport(record: ReportRecord, view: RunView, revision?: numbe
   return draftReport(record, run);
 }
 
-/** Undefined when it is missing or of another version's form: a report is written all the same, as a draft. */
+/**
+ * Returns undefined if the revision is missing or has an incompatible schema. The caller then falls back to a draft.
+ */
 function readFrozen(reader: Pick<JournalReader, 'blobs'>, sha256: string): Report | undefined {
   const text = readBlobText(reader.blobs, sha256);
   return text === null ? undefined : Report.safeParse(JSON.parse(text)).data;
 }
 
-/** What a reader is given: the frozen bytes, and who has signed them by now. */
+/** Combines a frozen revision with its current signatures. */
 export function withSignatures(report: Report, signatures: Report['approval']['signatures']): Report {
   return {
     ...report,
@@ -132,13 +137,13 @@ export function draftReport(record: ReportRecord, { view, runbook, events }: Rep
     record: recordFacts(record, events),
     plan: planOf(view.id, created, reader),
     blocks: blocksOf([...takenEvents(reader, created), ...events], reader),
-    escrow: record.checkpoint === undefined ? escrowedKeysOfRun(reader, view.id) : [], // a bundle has no register
+    escrow: record.checkpoint === undefined ? escrowedKeysOfRun(reader, view.id) : [], // A bundle has no escrow register.
     version: VERSION,
     now: new Date(clock.now()),
   });
 }
 
-/** A bundle holds one run, and so knows no other. */
+/** A bundle contains only one run, so it has no data on the rest of the incident. */
 function outageOf(
   { reader, clock, dataDir, checkpoint }: ReportRecord,
   { id, incident, mode }: RunView,
@@ -151,7 +156,10 @@ function outageOf(
   return { outage: { runs, unstarted: members.map(({ system }) => system) } };
 }
 
-/** What was recorded of it on the laptop from which it was taken over, and on those before; who signed a report there signed that one. */
+/**
+ * Returns the events from all laptops that previously owned the run. Report events are excluded, because those
+ * signatures cover the earlier reports.
+ */
 function takenEvents(reader: Pick<JournalReader, 'blobs'>, { data: { taken_over } }: Created): JournalEvent[] {
   if (taken_over === undefined) return [];
   const entries = readTakenOverEvents(reader, taken_over.events).filter(({ type }) => !type.startsWith('report.'));
@@ -169,7 +177,7 @@ function createdOf(run: string, events: readonly JournalEvent[]): Created {
   throw new EngineError('not-found', `There is no run ${run}.`, { hint: 'To see all runs, run: blackstart runs' });
 }
 
-/** When each step was to begin and end, as the plan stood at the start. */
+/** Returns each step's planned start and end, as forecast at the start of the run. */
 function planOf(run: string, created: Created, reader: JournalReader): PlannedTimes {
   const snapshot = RunSnapshot.parse(JSON.parse(readBlobText(reader.blobs, created.data.snapshot.sha256) ?? 'null'));
   const [first] = takenEvents(reader, created);
@@ -178,7 +186,7 @@ function planOf(run: string, created: Created, reader: JournalReader): PlannedTi
   return forecastRun(runState, runState.createdAt).steps;
 }
 
-/** A step keeps the block with which it last ran, also when the runbook was edited later in the run. */
+/** Each step is reported with the block that it last ran, even if the runbook was edited later in the run. */
 function blocksOf(events: readonly JournalEvent[], { blobs }: JournalReader): StepBlocks {
   const [newest, used] = [new Map<string, StepBlock>(), new Map<string, StepBlock>()];
   for (const event of events.map(readRunEvent)) {
@@ -205,7 +213,7 @@ function recordFacts(record: ReportRecord, events: readonly JournalEvent[]): Rec
     verified: null,
     ...(record.checkpoint === undefined
       ? { device_key: describeDeviceKeyForReport(record.dataDir, reader, events) }
-      : {}), // of another laptop's record nothing is known
+      : {}), // Unknown for another laptop's audit log.
     checkpoint:
       record.checkpoint === undefined
         ? newestCheckpoint(join(record.dataDir, 'checkpoints'), device)
@@ -217,7 +225,7 @@ function recordFacts(record: ReportRecord, events: readonly JournalEvent[]): Rec
   };
 }
 
-/** The newest note that this device signed; null when there is none. */
+/** Returns the latest checkpoint signed by this device, or null if there is none. */
 export function newestCheckpoint(folder: string, device: string | null): Report['integrity']['checkpoint'] {
   if (device === null || !existsSync(folder)) return null;
   const sizes = readdirSync(folder)
@@ -237,12 +245,12 @@ function rootOf(note: string, size: number, device: string): string | null {
     const [, entries, root] = openNote(note, [parseVerifier(device)]).text.split('\n');
     return entries === String(size) && root !== undefined ? Buffer.from(root, 'base64').toString('hex') : null;
   } catch (thrown) {
-    if (thrown instanceof EngineError) return null; // the verification names a note that does not hold
+    if (thrown instanceof EngineError) return null; // Audit log verification reports invalid notes.
     throw thrown;
   }
 }
 
-/** As it was when the run began: what was checked since says nothing about what the operator knew. */
+/** Returns readiness as of the start of the run. Later checks do not reflect what the operator knew. */
 function readinessAtStart(
   reader: ReportRecord['reader'],
   runbook: ReportedRun['runbook'],
@@ -250,7 +258,7 @@ function readinessAtStart(
 ): ReadinessReport {
   const kept = data.checked === undefined ? null : readBlobText(reader.blobs, data.checked.sha256);
   if (kept !== null) return ReadinessReport.parse(JSON.parse(kept));
-  // Earlier versions kept none, and judged a runbook by its own checks alone.
+  // Earlier versions did not store the readiness report and only evaluated the root runbook's checks.
   const { scopes, checks } = planChecks(runbook);
   return buildReadinessReport(
     { runbook, scopes, checks, missing: [] },

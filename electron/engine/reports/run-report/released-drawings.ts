@@ -1,6 +1,7 @@
 /**
- * The releases f91b718 and 85f2703 signed only the data of a report, so their files are verified by drawing that data again as they
- * did. Their programs are frozen in `assets/report-drawings`. None is ever added: later files carry a signature over their bytes.
+ * Releases f91b718 and 85f2703 signed only the report data, so their files are verified by rendering that data again
+ * with their original renderers, frozen in `assets/report-drawings`. Do not add more: later files carry a signature
+ * over their bytes.
  */
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
@@ -15,11 +16,11 @@ const NEWEST_FIRST = ['85f2703', 'f91b718'];
 type Render = (report: unknown, format: ReportFormat) => string;
 const Drawing = z.object({ renderReport: z.custom<Render>((value) => typeof value === 'function') });
 
-/** Nothing for a later report: no release knows its field `integrity.files_signed`. */
+/** Yields nothing for later reports, because the legacy renderers do not know the `integrity.files_signed` field. */
 export function* drawAsReleased(report: unknown, format: ReportFormat): Generator<string, undefined> {
   for (const release of NEWEST_FIRST) {
     const render = Drawing.parse(createRequire(import.meta.url)(`${FOLDER}${release}.cjs`)).renderReport;
-    // A release that does not know all of the data never wrote it, and its page would leave something out.
+    // If a release drops any field, it cannot have written this report, and its output would be incomplete.
     const known = attempt(() => toCanonicalJson(JSON.parse(render(report, 'json'))));
     if (known === toCanonicalJson(report)) yield render(report, format);
   }

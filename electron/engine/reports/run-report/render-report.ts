@@ -1,4 +1,4 @@
-/** A report in each of its formats. */
+/** Renders a report in any supported format. */
 import { Report } from '../../../contract/report.ts';
 import { reportCsv } from './csv.ts';
 import { reportHtml } from './html.ts';
@@ -25,7 +25,7 @@ export function renderReport(report: Report, format: ReportFormat): string {
   }
 }
 
-/** The report as Markdown, for a ticket or a wiki. */
+/** Renders the report as Markdown, for use in a ticket or wiki. */
 function reportMarkdown(report: Report): string {
   const { identity, outage } = report;
   const headline = headlineOf(report);

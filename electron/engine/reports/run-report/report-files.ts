@@ -1,6 +1,7 @@
 /**
- * The files of a signed report. They are written and signed when a person signs, and kept in the record. An export hands them out
- * unchanged, so it needs no key and no right to write, and no later wording changes a signed report.
+ * Stores and reads the files of a signed report. They are rendered and signed when a person signs, and stored in the
+ * audit log. Exports return them unchanged, so they need no key or write access, and later wording changes cannot
+ * affect a signed report.
  */
 import { hash } from 'node:crypto';
 import type { Report } from '../../../contract/report.ts';
@@ -16,11 +17,11 @@ import type { ReportFiles } from './report-history.ts';
 
 export interface ReportFile {
   text: string;
-  /** Why it will not verify: nobody has signed this text, or the file that was signed cannot be read from the record. */
+  /** Why the file will not verify: it is an unsigned draft, or the signed file cannot be read from the audit log. */
   unsigned: 'draft' | 'file-missing' | null;
 }
 
-/** @param at when the newest of the report's signatures was made */
+/** @param at The time of the report's latest signature. */
 export function storeSignedFiles(journal: Journal, report: Report, at: string): ReportFiles {
   const title = `Report of run ${report.identity.run}, revision ${report.approval.revision.number}`;
   const sign = (format: SignableFormat): string => {
@@ -42,7 +43,7 @@ export function storeSignedFiles(journal: Journal, report: Report, at: string): 
   };
 }
 
-/** @param revision as for `readReport` */
+/** @param revision See `readReport`. */
 export function readReportFile(
   record: ReportRecord,
   view: RunView,

@@ -1,4 +1,4 @@
-/** What happened to the report of a run after the run: what people said, which revisions were frozen, who signed them. */
+/** Replays a report's history after the run: added details, frozen revisions and signatures. */
 import { z } from 'zod';
 import {
   REPORT_FACT_FIELDS,
@@ -11,11 +11,11 @@ import type { ReportSignature, RevisionSignatures } from '../../../contract/repo
 import type { JournalEvent } from '../../record/journal/journal.ts';
 
 const Blob = z.object({ sha256: z.string(), size: z.int() });
-/** `facts` is JSON of `ReportFacts`. */
+/** `facts` references a blob that contains `ReportFacts` as JSON. */
 export const ReportCompletedEvent = z.object({ by: z.string(), facts: Blob, reason: z.string().nullable() });
-/** `report` is the canonical text of the revision, so its SHA-256 is the digest that is signed. */
+/** `report` references the canonical JSON of the revision, so the blob's SHA-256 is the signed digest. */
 export const ReportIssuedEvent = z.object({ number: z.int(), at: z.string(), report: Blob });
-/** The report in each format, with the signatures up to the one that the event adds. */
+/** The report in each format, including all signatures up to the one that this event adds. */
 const ReportFiles = z.object({ html: Blob, json: Blob, md: Blob, csv: Blob });
 export type ReportFiles = z.infer<typeof ReportFiles>;
 export const ReportSignedEvent = z.object({
@@ -30,7 +30,7 @@ export const ReportSignedEvent = z.object({
   files: ReportFiles.optional(),
 });
 
-/** Events that a revision does not grow old by: its own, what becomes of its action items, and the end of the run's key. */
+/** Events that do not make a revision stale: report events, action item updates and run key events. */
 const OWN: ReadonlySet<string> = new Set([
   'report.issued',
   'report.signed',
@@ -40,22 +40,22 @@ const OWN: ReadonlySet<string> = new Set([
 ]);
 
 export interface ReportRevision extends RevisionSignatures {
-  /** Nothing of this run was recorded since it was frozen. */
+  /** True if nothing has been recorded for the run since the revision was frozen. */
   current: boolean;
-  /** One for each signature; null for those of the releases that kept no files. */
+  /** One entry per signature. Null for signatures from releases that did not store files. */
   files: (ReportFiles | null)[];
 }
 
 export interface ReportHistory {
   facts: ReportFacts;
-  /** By field of the report. */
+  /** Attributions, keyed by report field. */
   said: Record<string, Attribution>;
   corrections: FactCorrection[];
   /** Oldest first. */
   revisions: ReportRevision[];
 }
 
-/** @param readText the text of a blob that an event names; null when it is missing */
+/** @param readText Returns the text of a blob referenced by an event, or null if it is missing. */
 export function readReportHistory(
   events: readonly JournalEvent[],
   readText: (sha256: string) => string | null,
@@ -94,7 +94,7 @@ function complete(
   history.facts = { ...history.facts, ...facts };
 }
 
-/** A fact as one line: its text, or the texts of its parts. */
+/** Flattens a value into a single line of text. */
 export function formatFact(value: unknown): string {
   const flat = (part: unknown): string =>
     Array.isArray(part)

@@ -1,6 +1,6 @@
 /**
- * Reports with the right to write: what people add to them, and their signatures. Everything is journaled; a revision is
- * frozen when it is signed first, and what is recorded later makes the next one.
+ * Write operations on reports: adding details and signing. All changes are journaled. A revision is frozen at its first
+ * signature, and anything recorded later goes into the next revision.
  */
 import { EngineError } from '../../../contract/errors.ts';
 import type { Report } from '../../../contract/report.ts';
@@ -27,7 +27,7 @@ import { signerTitle } from './trust-parts.ts';
 import { nameKey } from '../../record/people/person-name.ts';
 
 export interface ReportCompletion {
-  /** Name of who says it. */
+  /** The name of the person who adds the details. */
   by: string;
   facts: ReportFacts;
   reason?: string | undefined;
@@ -39,12 +39,12 @@ export interface SignReportRequest {
   passphrase: string;
 }
 
-/** Whose signatures a report asks for, besides the roles that its runbook lets sign. */
+/** Roles that can always sign a report, in addition to the signing roles in its runbook. */
 const ALWAYS: readonly string[] = ['operator', 'witness', 'compliance-officer'];
-/** Other names under which a role is enrolled. */
+/** Aliases under which a role can be enrolled. */
 const ALSO: Readonly<Record<string, readonly string[]>> = { 'compliance-officer': ['compliance'] };
 
-/** A runbook that lets one of these sign asks for no further signature. */
+/** If a runbook lists one of these aliases as a signing role, it does not add another signature. */
 const OTHER_NAMES = Object.values(ALSO).flat();
 
 export class ReportManager {
@@ -64,7 +64,9 @@ export class ReportManager {
     return readReportStatus(this.#record, view, this.#people.all());
   }
 
-  /** EngineError `refused` for nothing said, a name that cannot be, or somebody whose enrolment was revoked. */
+  /**
+   * Throws EngineError `refused` if no details are given, the name is invalid or the person's enrollment was revoked.
+   */
   complete(view: RunView, { by, facts, reason }: ReportCompletion): ReportStatus {
     const { reader: journal } = this.#record;
     const said = ReportFacts.parse(facts);
@@ -91,14 +93,18 @@ export class ReportManager {
     return this.status(view);
   }
 
-  /** EngineError `refused` when the run is not over, the person may not sign in that role, or the passphrase is not theirs; `not-found` for nobody of that id. */
+  /**
+   * Throws EngineError `refused` if the run has not ended, the person cannot sign in that role or the passphrase is
+   * wrong, and `not-found` for an unknown person.
+   */
   async sign(view: RunView, { person: id, role, passphrase }: SignReportRequest): Promise<ReportStatus> {
     const { reader: journal, clock } = this.#record;
     const refusal = signRefusal(readReportedRun(this.#record, view), this.#people.find(id), role);
     if (refusal !== null) throw refusal;
     const signer = await this.#people.unlock(id, passphrase);
     const person = this.#people.require(id);
-    // a passphrase takes a moment to check; another window may have signed or corrected meanwhile
+    // Check again, because another window may have signed or corrected the report while the passphrase was being
+    // verified.
     const again = signRefusal(readReportedRun(this.#record, view), person, role);
     if (again !== null) throw again;
     const revision = this.#revisionToSign(view);
@@ -111,7 +117,7 @@ export class ReportManager {
       ...said,
       before: revision.signatures.at(-1)?.note ?? null,
     });
-    // the device vouches for who was enrolled under that key
+    // The device countersigns to attest who was enrolled with that key.
     const note = signNote(text, [signer]) + journal.sign(text).slice(text.length + 1);
     const blob = journal.blobs.put(Buffer.from(note));
     const signatures = [...revision.signatures, { ...said, note, vkey: person.vkey }];
@@ -131,7 +137,7 @@ export class ReportManager {
     return this.status(view);
   }
 
-  /** The newest revision while it is current, else a new one, frozen now over a fresh checkpoint. */
+  /** Returns the latest revision if it is current. Otherwise creates a checkpoint and freezes a new revision. */
   #revisionToSign(view: RunView): ReportRevision {
     const { reader: journal, clock } = this.#record;
     journal.checkIndex();
@@ -154,7 +160,7 @@ export class ReportManager {
   }
 }
 
-/** Who ran a run was no witness of it, no matter who says so. */
+/** The operator of a run can never be recorded as its witness. */
 function refuseSameWitness({ people = [] }: ReportFacts, { events }: ReportedRun, enrolled: People): void {
   const operators = readRunFacts(events, () => null).operators;
   const both = people.find(
@@ -169,7 +175,7 @@ function refuseSameWitness({ people = [] }: ReportFacts, { events }: ReportedRun
     });
 }
 
-/** Why this person cannot sign in this role now; null when they can. */
+/** Returns the error that prevents this person from signing in this role, or null if they can sign. */
 function signRefusal(run: ReportedRun, person: EnrolledPerson | null, role: string): EngineError | null {
   const { view, history } = run;
   const roles = rolesOf(run);
@@ -203,7 +209,7 @@ function roleRefusal(
   role: string,
 ): EngineError | null {
   const { operators, executors } = readRunFacts(events, () => null);
-  // where the record names nobody (a rehearsal may begin without), an enrolled operator says so by signing
+  // A rehearsal can start without a named operator. In that case, any enrolled operator can claim the role by signing.
   if (role === 'operator' && operators.length === 0)
     return roles.includes('operator')
       ? null
@@ -260,7 +266,7 @@ export function readReportStatus(
   };
 }
 
-/** What the report would call "not recorded" and a person may know. The report of a tabletop has no such fields. */
+/** Lists the fields that would show as "not recorded" and can be filled in manually. Tabletop reports have none. */
 function openFields({ history, runbook, events }: ReportedRun): string[] {
   const known: Partial<Record<keyof ReportFacts, boolean>> = {
     type: true,

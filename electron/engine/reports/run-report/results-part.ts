@@ -1,4 +1,4 @@
-/** The part of a report with the results. */
+/** Renders the report's results section. */
 import type { Report } from '../../../contract/report.ts';
 import {
   statusMark,

@@ -1,4 +1,7 @@
-/** What a report needs from a run's events beyond the view: who did what, with which tools, and the deviations. */
+/**
+ * Extracts the report data that the run view lacks from the run's events: who did what, the tools used and the
+ * deviations.
+ */
 import type { Report, ReportMessage } from '../../../contract/report.ts';
 import type { ClockReading } from '../../../contract/run/clock-reading.ts';
 import { type RunEventOf, readRunEvent, type RunEvent } from '../../../contract/run/events.ts';
@@ -7,39 +10,39 @@ import type { JournalEvent } from '../../record/journal/journal.ts';
 import { describeClockEvent } from '../../recovery/run/manager/clock-changes.ts';
 
 export interface RunFacts {
-  /** Of `run.created`. */
+  /** Data from the `run.created` event. */
   created: {
     declaredBy: string | null;
     vouched: { signers: string[]; version: number | null } | null;
     blackstart: { version: string; bundle: string | null } | null;
   };
-  /** Names as they are spelled, by person id. */
+  /** Display names, keyed by person ID. */
   names: Map<string, string>;
-  /** First and last seen, by person id. */
+  /** First and last activity, keyed by person ID. */
   presence: Map<string, { from: string; to: string }>;
-  /** Who led the run, in order. */
+  /** The run's operators, in order. */
   operators: string[];
-  /** Who approved or refused, by person id. */
+  /** People who gave or refused an approval, keyed by person ID. */
   approvers: Map<string, { name: string; role: string }>;
-  /** Who started a step last, by step. */
+  /** The person who last started each step. */
   executors: Map<string, string>;
   tools: Map<string, { program: string; sha256: string | null }[]>;
   keys: Report['data']['keys'];
   messages: ReportMessage[];
   tried: NonNullable<Report['communications']['tried']>;
   handovers: (RunEventOf<'run.handed-over'>['data'] & { at: string })[];
-  /** By step: when each of its events was recorded, on all clocks. */
+  /** The clock readings of each step's events, keyed by step. */
   readings: Map<string, ClockReading[]>;
   deviations: { at: string; step: string; what: string; who: string }[];
   clock: { at: string; what: string }[];
   attested: { source: string; offset_ms: number } | null;
   injects: { id: string; at: string; by: string }[];
   scratch: Map<string, { kind: string; gone: boolean; checked: boolean }>;
-  /** Keys of this run's own, as verifier keys. */
+  /** The verifier keys of this run's signing keys. */
   runKeys: string[];
-  /** Steps that a person left out; what a rule left out was not meant to run. */
+  /** Steps skipped by a person. Steps skipped by a rule were never meant to run. */
   skippedByPeople: Set<string>;
-  /** Steps that the runbook keeps out of this kind of run. */
+  /** Steps that the runbook excludes in this mode. */
   skippedByMode: Set<string>;
 }
 
@@ -68,7 +71,7 @@ function noFacts(): RunFacts {
   };
 }
 
-/** @param readText the text of a blob that an event names; null when the blob is missing */
+/** @param readText Returns the text of a blob referenced by an event, or null if it is missing. */
 export function readRunFacts(events: readonly JournalEvent[], readText: (sha256: string) => string | null): RunFacts {
   const facts = noFacts();
   for (const stored of events) {
@@ -196,7 +199,7 @@ function passedOver(channels: string[] | undefined): { passed_over?: string[] } 
   return channels === undefined || channels.length === 0 ? {} : { passed_over: channels };
 }
 
-/** A key that is asked for again is the same key. */
+/** A key that is requested more than once is listed only once. */
 function addKey(facts: RunFacts, key: Report['data']['keys'][number]): void {
   const known = facts.keys.some(
     (one) =>
@@ -208,7 +211,7 @@ function addKey(facts: RunFacts, key: Report['data']['keys'][number]): void {
   if (!known) facts.keys.push(key);
 }
 
-/** What spoke against starting, and why a person started all the same. */
+/** Records the warnings that the operator overrode at the start, with the reasons given. */
 function addStartDeviations(facts: RunFacts, { data, wall }: RunEvent & { type: 'run.created' }): void {
   const by = data.operator === null ? '' : `${data.operator.name}: `;
   const state = data.readiness?.toLowerCase().replaceAll('_', ' ') ?? 'not ready';
@@ -225,7 +228,7 @@ function addStartDeviations(facts: RunFacts, { data, wall }: RunEvent & { type: 
     add(`Started although the readiness checks had not passed (${state})`, data.proceeded_not_ready);
 }
 
-/** What was said at the run's own beginning stands. */
+/** A takeover does not replace the details recorded at the original start of the run. */
 function addTakeover(
   facts: RunFacts,
   { data, wall }: RunEvent & { type: 'run.created' },
@@ -261,7 +264,7 @@ function markSeen(facts: RunFacts, id: string, at: string): void {
   facts.presence.set(id, { from: facts.presence.get(id)?.from ?? at, to: at });
 }
 
-/** `person/priya-raman` → `Priya Raman`, where the run has seen her. */
+/** Maps `person/priya-raman` to `Priya Raman` if the name appears in the run. */
 function nameOf(facts: RunFacts, actor: string): string {
   const id = actor.replace(/^person\//u, '');
   return facts.names.get(id) ?? id;

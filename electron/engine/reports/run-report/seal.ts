@@ -1,4 +1,4 @@
-/** The foot of a report's first sheet: who signed, and the checkpoint that the sheet can be held against. */
+/** Renders the footer of a report's first page: the signatures and a checkpoint for verifying the audit log. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import type { Report } from '../../../contract/report.ts';
@@ -15,7 +15,7 @@ export function seal({
   generated_at,
   generated_with,
 }: Report): Element {
-  // A small team has no witness and no compliance officer, and their empty lines would read as a lack.
+  // Small teams may have no witness or compliance officer, and blank lines would look like missing signatures.
   const others = ['witness', 'compliance-officer'].filter((role) =>
     people.some(({ part }) => part === role.replace('-', ' ')),
   );

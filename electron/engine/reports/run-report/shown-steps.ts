@@ -1,7 +1,10 @@
-/** Which steps a reader sees one by one: those of a runbook that was not called are told with the step that would have called it. */
+/**
+ * Selects the steps that a report lists individually. The steps of a runbook that was never called are collapsed into
+ * the call step.
+ */
 import type { ReportStep } from '../../../contract/report.ts';
 
-/** The record and its CSV keep every step; `title` says how many stand behind a call that was not made. */
+/** The audit log and the CSV still contain every step. `title` includes the number of collapsed steps. */
 export function shownSteps(execution: readonly ReportStep[]): ReportStep[] {
   const notMade = execution
     .filter(({ kind, verdict }) => kind === 'call' && verdict === 'not executed')

@@ -1,4 +1,4 @@
-/** What follows the first sheet: the recovery line by line, and what a rehearsal did not prove. */
+/** Renders the sections after the first page: a summary by stage, and the steps that a rehearsal did not verify. */
 import type { Report } from '../../../contract/report.ts';
 import { pluralize } from '../../../contract/wording.ts';
 import type { ReportBlock, ReportPart } from '../../base/document/block.ts';

@@ -1,4 +1,4 @@
-/** Two laptops in one run: which it was begun on, what was done there, and who went on here and why. */
+/** Renders the takeover section: where the run started, what was done there, and who took it over and why. */
 import type { Report } from '../../../contract/report.ts';
 import type { TakeoverOrigin } from '../../../contract/run/summary.ts';
 import { formatReportDateTime, type ReportBlock, pairs } from '../../base/document/block.ts';

@@ -1,6 +1,7 @@
 /**
- * The picture of a run as SVG: steps as bars in lanes, tool and human time in different hatching, with the lines of the
- * outage, the restored service, the target and the points of no return. Readable in black and white.
+ * Draws the run timeline as SVG. Steps are bars in lanes, with different hatching for automated and manual time.
+ * Markers show the incident start, service restoration, the RTO and points of no return. The chart is readable in black
+ * and white.
  */
 import { scaleUtc } from 'd3-scale';
 import type { Element } from 'hast';
@@ -10,18 +11,18 @@ import { formatUtcTime } from '../../../contract/wording.ts';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 
 const WIDTH = 1000;
-const LEFT = 80; // room for the lanes' names
-const LABEL_ROW = 19; // labels of lines stand in two rows, so that neighbours do not hide each other
+const LEFT = 80; // Space for the lane labels.
+const LABEL_ROW = 19; // Marker labels use two rows to avoid overlaps.
 const LABEL_ROWS = 2;
 const TOP = LABEL_ROW * LABEL_ROWS + 10;
 const LANE = 25;
-const LETTER = 8.3; // a label's letters are about so wide at its type size
+const LETTER = 8.3; // Approximate character width of a label.
 
 const NUMBER_WIDTH = 24;
 
 type Axis = (instant: string) => number;
 
-/** Runs shorter than this are labelled to the second. */
+/** Runs shorter than this show seconds on the time axis. */
 const SHORT_RUN_MS = 15 * 60_000;
 
 interface Mark {
@@ -78,7 +79,7 @@ function layOut(report: Report): { axis: Axis; marks: Mark[]; domain: [number, n
   return { axis: (instant) => Math.round(scale(new Date(instant)) * 10) / 10, marks, domain: [first, last] };
 }
 
-/** The target is drawn only when it lies near the run: an RTO of 4 h would squeeze a drill of three minutes to a dot. */
+/** The RTO marker is only drawn if it is close to the run. An RTO of 4 h would shrink a 3-minute exercise to a dot. */
 function lineMarks(report: Report): Mark[] {
   const { activation, results, execution } = report;
   const marks: Mark[] = [];
@@ -104,14 +105,14 @@ function targetAt({ activation: { outage_at }, results: { rto } }: Report): stri
     : new Date(Date.parse(outage_at) + rto.target_s * 1000).toISOString();
 }
 
-/** The words at the right that say where a far target is are about so wide. */
+/** Approximate width of the label for an off-scale RTO. */
 const FAR_LABEL = 190;
 
 function targetIsFar(report: Report): boolean {
   return targetAt(report) !== null && !lineMarks(report).some(({ kind }) => kind === 'target');
 }
 
-/** A target that is too far away to be drawn is said. */
+/** Shows an off-scale RTO as a label instead of a marker. */
 function beyond(report: Report, y: number): Element[] {
   const target = targetAt(report);
   if (target === null || !targetIsFar(report)) return [];
@@ -154,7 +155,7 @@ function laneNames(lanes: number, messagesTop: number, injected: number): Elemen
   return [...rows, ...name(messagesTop, 'Notified'), ...(injected === messagesTop ? [] : name(injected, 'Injects'))];
 }
 
-/** Lanes in which something happened, closed up: those of calls that were not made would stand empty. The main one is always there. */
+/** Maps the used lanes to consecutive rows, so that skipped calls leave no gaps. The main lane is always included. */
 function usedLanes({ timeline }: Report): Map<number, number> {
   const of = new Map(timeline.lanes.map(({ step, lane }) => [step, lane]));
   const used = new Set([0, ...timeline.spans.map(({ step }) => of.get(step) ?? 0)]);
@@ -190,7 +191,7 @@ function bars(report: Report, axis: Axis, rows: ReadonlyMap<number, number>): El
     );
     return bar;
   });
-  return [...drawn, ...numbers]; // no bar covers a number
+  return [...drawn, ...numbers]; // Draw numbers last so that bars do not cover them.
 }
 
 function messages(report: Report, axis: Axis, top: number): Element[] {
@@ -211,10 +212,13 @@ function injects(report: Report, axis: Axis, y: number): Element[] {
   });
 }
 
-/** Which label goes without when there is no room: a point of no return, never the answer. */
+/** Label priority when space is short. Points of no return are dropped first, and the restoration time last. */
 const FIRST_LABELLED: readonly Mark['kind'][] = ['back', 'target', 'outage', 'handover', 'no-return'];
 
-/** Each label takes the first row that is free there; where none is, the line stays and the tables say the time. */
+/**
+ * Each label takes the first free row. If none is free, the marker is drawn without a label, and the tables give its
+ * time.
+ */
 function lines(marks: readonly Mark[], axis: Axis, bottom: number): Element[] {
   const taken = Array.from({ length: LABEL_ROWS }, (): [number, number][] => []);
   const ordered = [...marks].sort((a, b) => FIRST_LABELLED.indexOf(a.kind) - FIRST_LABELLED.indexOf(b.kind));
@@ -238,12 +242,12 @@ function lines(marks: readonly Mark[], axis: Axis, bottom: number): Element[] {
       labels.push(s('text', { x, y: LABEL_ROW * (row + 1) - 3, 'text-anchor': anchor, class: `label ${kind}` }, text));
     return line;
   });
-  return [...drawn, ...labels]; // no line crosses a word
+  return [...drawn, ...labels]; // Draw labels last so that lines do not cross them.
 }
 
 function ticks(report: Report, axis: Axis, [first, last]: readonly [number, number], height: number): Element[] {
   const scale = scaleUtc([new Date(first), new Date(last)], [LEFT, WIDTH - 14]);
-  const digits = last - first < SHORT_RUN_MS ? 8 : 5; // minutes alone would repeat in a run of seconds
+  const digits = last - first < SHORT_RUN_MS ? 8 : 5; // Short runs need seconds to keep ticks distinct.
   const edge = WIDTH - (targetIsFar(report) ? FAR_LABEL : 0);
   return scale
     .ticks(4)

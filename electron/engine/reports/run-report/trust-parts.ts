@@ -1,4 +1,4 @@
-/** Groups 13 and 14 as blocks: who signed, and what vouches for the record. */
+/** Renders sections 13 and 14: the signatures and the integrity evidence for the audit log. */
 import type { Report } from '../../../contract/report.ts';
 import type { ReportSignature } from '../../../contract/report-signature.ts';
 import { formatBytes, capitalize } from '../../../contract/wording.ts';
@@ -12,12 +12,12 @@ import {
   pairs,
 } from '../../base/document/block.ts';
 
-/** `compliance-officer` → `Compliance officer`. */
+/** Converts `compliance-officer` to `Compliance officer`. */
 export function roleTitle(role: string): string {
   return capitalize(role.replaceAll('-', ' '));
 }
 
-/** The operator of a tabletop is its facilitator. */
+/** The operator of a tabletop exercise is called the facilitator. */
 export function signerTitle(role: string, type: Report['identity']['type']): string {
   return role === 'operator' && type === 'tabletop' ? 'Facilitator' : roleTitle(role);
 }
@@ -165,7 +165,10 @@ export function integrityPart({ integrity: i }: Report): ReportBlock[] {
   ];
 }
 
-/** The record has the type of an event, or words: `step.approved` → `Step approved`. */
+/**
+ * The stored reason is either free text or an event type. An event type such as `step.approved` becomes `Step
+ * approved`.
+ */
 function describeCheckpointReason(reason: string): string {
   return /^[a-z]+\.[a-z-]+$/u.test(reason) ? roleTitle(reason.replace('.', ' ')) : reason;
 }

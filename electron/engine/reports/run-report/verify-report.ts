@@ -1,6 +1,6 @@
 /**
- * Whether a report is still the one that was signed: its data has the digest that the signatures name, the signatures are
- * those of the people whom it names, and the laptop that it names has signed the bytes of the file.
+ * Verifies that a report is unchanged since signing: its data matches the signed digest, the signatures belong to the
+ * named people, and the named device signed the file's bytes.
  */
 import { hash } from 'node:crypto';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
@@ -17,17 +17,19 @@ import { ASK_FOR_ORIGINAL, readByteSignature, verifyPage } from '../signed-pages
 import { isRecord } from '../../base/files/plain-data.ts';
 import { parseJson } from '../../base/platform/attempt.ts';
 
-/** What this laptop knows of its own; on another one all of it is empty. */
+/** Data available on the laptop that issued the report. On other laptops, all of it is empty. */
 export interface LocalKnowledge {
-  /** Verifier keys of people, by id: all that ever were enrolled under it. */
+  /** All verifier keys ever enrolled, keyed by person ID. */
   people: ReadonlyMap<string, readonly string[]>;
-  /** Devices, and others whom somebody vouched for. */
+  /** Device keys and other explicitly trusted keys. */
   trusted: readonly string[];
-  /** Digest of a revision that this record issued, or null. */
+  /** Returns the digest of a revision issued in this audit log, or null. */
   issued(run: string, revision: number): string | null;
-  /** The report whose Markdown or CSV file this record names by that digest, or null. */
+  /** Returns the report whose stored Markdown or CSV file has this digest, or null. */
   findByFile(sha256: string): Report | null;
-  /** Reports as this record gives them now: for Markdown and CSV of the releases that recorded no digests. */
+  /**
+   * Returns the reports in this audit log. Used for Markdown and CSV files from releases that stored no file digests.
+   */
   reports(): Iterable<Report>;
 }
 
@@ -40,8 +42,8 @@ interface EmbeddedData {
 }
 
 /**
- * @param bytes the file
- * @throws EngineError `refused` when the file is no report
+ * @param bytes The file contents.
+ * @throws EngineError `refused` if the file is not a report.
  */
 export function verifyReport(bytes: Uint8Array, known: LocalKnowledge): ReportVerification {
   const page = verifyPage(bytes, known.trusted);
@@ -73,14 +75,14 @@ function decode(bytes: Uint8Array): string {
   }
 }
 
-/** The data inside, or null when the file carries none. */
+/** Extracts the embedded report data, or returns null if there is none. */
 function readEmbeddedData(text: string): EmbeddedData | null {
   const inside = new RegExp(`<meta name="${EMBEDDED_REPORT_ID}" content="([A-Za-z0-9+/=]+)">`, 'u').exec(text)?.[1];
   const json = inside === undefined ? text : Buffer.from(inside, 'base64').toString('utf8');
   const value = parseJson(json);
   if (isRecord(value) && 'blackstart_report' in value)
     return { format: inside === undefined ? 'json' : 'html', text, value };
-  // a broken one is still one: an altered report must not pass for something else
+  // Treat a corrupt report as a report, so that an altered file cannot pass as another file type.
   if (
     /^\s*\{\s*"blackstart_report"/u.test(json) ||
     inside !== undefined ||
@@ -104,7 +106,10 @@ function broken(value: unknown, message: string): ReportVerification {
   };
 }
 
-/** Markdown or CSV whose digest is not in the record: only a file of an earlier release can still be genuine. */
+/**
+ * Verifies a Markdown or CSV file whose digest is not in the audit log. It can only be genuine if an earlier release
+ * wrote it.
+ */
 function ofOtherFormat(text: string, known: LocalKnowledge): ReportVerification {
   const isMarkdown = /^# (?:After-action report: |[^]*\n[^\n]+, run \d{8}-\d{6}-[0-9a-f]+\n)/u.test(text);
   const isCsv = text.startsWith('number,id,title,phase,kind,state,verdict,');
@@ -128,7 +133,7 @@ function judge(report: Report, embedded: EmbeddedData | null, known: LocalKnowle
   const { approval, identity } = report;
   const sha256 = reportDigest(embedded?.value ?? report);
   const device = deviceOf(report, known);
-  // A draft has no signed file, and `report.unsigned` says so.
+  // A draft has no file signature. That case is reported as `report.unsigned`.
   if (embedded !== null && approval.signatures.length > 0)
     problems.push(...findFileProblems(report, embedded, device?.verifier ?? null));
   const signatures = judgeSignatures(
@@ -152,7 +157,7 @@ function judge(report: Report, embedded: EmbeddedData | null, known: LocalKnowle
   };
 }
 
-/** @param device the key that the data names: the people's signatures cover it, so nobody can put their own in its place */
+/** @param device The device key named in the report data. The personal signatures cover it, so it cannot be swapped. */
 function findFileProblems(report: Report, { format, text, value }: EmbeddedData, device: Verifier | null): Problem[] {
   const problem = (kind: string, what: string): Problem[] => [{ kind, message: `${what} ${ASK_FOR_ORIGINAL}` }];
   const changed = problem('file.changed', 'The file was changed after it was signed.');
@@ -171,7 +176,9 @@ function findFileProblems(report: Report, { format, text, value }: EmbeddedData,
   return signed.sha256 === hash('sha256', split.content) ? [] : changed;
 }
 
-/** Reports of the releases f91b718 and 85f2703 do not carry the notes; `record verify` checks theirs. */
+/**
+ * Reports from releases f91b718 and 85f2703 do not include the approval notes. `record verify` checks those instead.
+ */
 function findInvalidApprovals(
   { execution, identity, integrity, taken_over }: Report,
   known: LocalKnowledge,
@@ -258,7 +265,7 @@ function signatureFault(
   }
 }
 
-/** Who signed must be several people, and what this laptop's record issued must be this. */
+/** Checks that the signers are distinct people and that the digest matches the revision in the local audit log. */
 function judgeApproval(
   { approval, identity, people }: Report,
   sha256: string,

@@ -1,4 +1,6 @@
-/** Puts a report where the person wants it, so that a power cut or a pulled stick leaves the old file or the new one. */
+/**
+ * Writes a report atomically, so that a power loss or an unplugged USB drive leaves either the old file or the new one.
+ */
 import { accessSync, constants, lstatSync, writeFileSync } from 'node:fs';
 import { EngineError } from '../../../contract/errors.ts';
 import { writeFileDurably } from '../../base/files/durable-file.ts';
@@ -6,10 +8,10 @@ import { isFile } from '../../base/files/file-access.ts';
 import { hintForWriting } from '../../base/files/path-hint.ts';
 import { errorCode } from '../../base/platform/attempt.ts';
 
-/** Of a folder that takes no new file, a file that is mounted by itself, a share that cannot sync a folder. */
+/** Error codes for an unwritable folder, a bind-mounted file, or a network share that cannot fsync a folder. */
 const CANNOT_REPLACE = ['EACCES', 'EPERM', 'EROFS', 'EBUSY', 'EINVAL', 'ENOTSUP'];
 
-/** @throws EngineError `disk` when the file cannot be written there */
+/** @throws EngineError `disk` if the file cannot be written. */
 export function writeReport(file: string, content: string): void {
   try {
     if (!tryReplace(file, content)) writeFileSync(file, content, { flush: isFile(file) });
@@ -21,12 +23,14 @@ export function writeReport(file: string, content: string): void {
   }
 }
 
-/** False where it has to be written in place; so are links, pipes and devices such as `/dev/stdout`. */
+/**
+ * Returns false if the file must be written in place, which includes symlinks, pipes and devices such as `/dev/stdout`.
+ */
 function tryReplace(file: string, content: string): boolean {
   const old = lstatSync(file, { throwIfNoEntry: false });
   if (old?.isFile() === false) return false;
   try {
-    if (old !== undefined) accessSync(file, constants.W_OK); // a rename would not ask
+    if (old !== undefined) accessSync(file, constants.W_OK); // A rename would bypass the file's permissions.
     writeFileDurably(file, content, (old?.mode ?? 0o666) & 0o777);
     return true;
   } catch (thrown) {

@@ -1,4 +1,4 @@
-/** What the signed pages share: their look, and the foot that ties them to the record. */
+/** The styles shared by signed reports, and the footer that links them to the audit log. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { htmlPage, VIEWPORT } from '../../base/document/html-page.ts';
@@ -24,11 +24,11 @@ export interface Paper {
   title: string;
   body: Element[];
   css?: string;
-  /** Begins on a new sheet, after the signature. */
+  /** Starts on a new page, after the signature. */
   appendix?: Element[];
 }
 
-/** @throws EngineError `waiting` while this laptop's key is locked */
+/** @throws EngineError `waiting` if the device key is locked. */
 export function signPaper(journal: Journal, { title, body, css = '', appendix = [] }: Paper): string {
   const { note, size, words } = journal.checkpoint('a signed page');
   const foot = h('div.foot', [

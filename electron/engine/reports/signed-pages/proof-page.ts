@@ -1,4 +1,4 @@
-/** One signed sheet about one restore: what was restored, when, what was counted, how long it took. */
+/** Renders the signed one-page test report for a restore test: what was restored, when, the counts and the duration. */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { type BackupProof, groupTables, findNewestEntry } from '../../../contract/prove.ts';
@@ -24,12 +24,12 @@ import { formatCompared } from '../../../contract/comparison.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 import { describeLeftOut } from '../../../contract/comparison.ts';
 
-/** Of checks and tables together; more do not fit on the sheet. */
+/** Maximum rows for checks and tables combined, so that the report fits on one page. */
 const MOST_ROWS = 10;
 const MOST_CHECKS = 8;
 const MOST_PARTS = 4;
 const MOST_COMPARED = 3;
-/** Makes room on the sheet for two long tables, the auditor's choice or the reason of a failure. */
+/** A compact layout that makes room for two long tables, an auditor's selection or a failure reason. */
 const DENSE_CSS =
   '@media print{.sheet{font-size:10.5px;line-height:1.3} h1{font-size:19px} h2{font-size:12px;margin:.45rem 0 .15rem;padding-bottom:2px} .sheet td,.sheet th{padding-top:1px;padding-bottom:1px;font-size:inherit} .results{margin-top:.5rem}}';
 
@@ -38,7 +38,7 @@ interface PageSources {
   library: { runbooks(): Runbook[] };
 }
 
-/** @returns the HTML file. EngineError `waiting` while this laptop's key is locked */
+/** Returns the signed HTML file. Throws EngineError `waiting` if the device key is locked. */
 export function signProofPage({ journal, library }: PageSources, proof: BackupProof): string {
   const runbook =
     proof.runbook === null ? undefined : library.runbooks().find(({ front }) => front.id === proof.runbook);
@@ -83,7 +83,7 @@ function result(label: string, value: string, mark: StatusMark): Element {
   return h('div', [h('div.label', label), h('div.value', value), renderStatus(mark)]);
 }
 
-/** In seconds. `full` includes the download, and is projected where a sample was restored. */
+/** Returns times in seconds. `full` includes the download and is extrapolated if only a sample was restored. */
 function timesOf({ evidence, level }: BackupProof): { measured: number; full: number; fullSize: number | null } | null {
   const { restore_ms, fetch_ms = 0, projected_ms, full_size, size } = factsOf(evidence);
   if (!isRestoredLevel(level) || restore_ms === undefined) return null;
@@ -147,7 +147,7 @@ function checksSection(proof: BackupProof): Element[] {
 
 const NODE_TONES = { pass: 'good', warn: 'care', unknown: 'care', fail: 'bad' } as const;
 
-/** Where the sheet has no room for all parts, those that are not proven stay. */
+/** If not all parts fit on the page, those that were not verified take priority. */
 function treeSection({ tree }: BackupProof): Element[] {
   const nodes = tree === undefined ? [] : flattenTree(tree).slice(1);
   if (nodes.length === 0) return [];
@@ -180,7 +180,7 @@ function comparisonSection({ comparison }: BackupProof): Element[] {
   return [section(title, [renderTable(['Counted', 'Before', 'Now', 'Change'], rows), ...notes])];
 }
 
-/** Of the main content: the largest database, if there is one. */
+/** Lists the tables of the main content, which is the largest database if there is one. */
 function tablesSection(proof: BackupProof): Element[] {
   const [main] = groupTables(proof);
   if (main === undefined) return [];
@@ -294,7 +294,7 @@ function describeChoice({ by, among, draw }: BackupProof['choice']): string {
   }
 }
 
-/** In the middle: names of copies and paths differ at their ends. */
+/** Truncates in the middle, because backup names and paths differ at their ends. */
 function shorten(text: string, most: number): string {
   return text.length <= most ? text : `${text.slice(0, most / 2)}…${text.slice(1 - most / 2)}`;
 }

@@ -1,6 +1,6 @@
 /**
- * A page with this laptop's signature over its bytes, in a comment on its last line. Nothing is drawn again to verify it,
- * so no later wording can break it.
+ * Signs an HTML page with the device key and stores the signature in a comment on the last line. Verification does not
+ * render the page again, so later wording changes cannot break it.
  */
 import { hash } from 'node:crypto';
 import { nullIfRefused } from '../../../contract/errors.ts';
@@ -8,27 +8,27 @@ import type { ReportVerification } from '../../../contract/report-signature.ts';
 import type { Journal } from '../../record/journal/journal.ts';
 import { openNote, parseVerifier, splitNote, toNoteLine, type Verifier } from '../../base/signed-note/note.ts';
 
-/** Name of a `meta` element, by which a page is known that has lost its signature. */
+/** The name of a `meta` element that identifies a signed report even if its signature was removed. */
 export const SIGNED_PAGE_META = 'blackstart-page';
 
 const OPENING = '<!-- blackstart-signature ';
 const STATEMENT = /^blackstart\/page\/v1\ntitle (.+)\nsha256 ([0-9a-f]{64})\nat (\S+)\nkey (\S+)\n$/u;
 export const ASK_FOR_ORIGINAL = 'Ask for the original file: saving it from a browser or an editor changes it.';
 
-/** What this laptop's key says of some bytes. */
+/** The statement that the device key signs for a file's contents. */
 interface ByteStatement {
   title: string;
   sha256: string;
   at: string;
 }
 
-/** A file taken apart: the bytes that were signed, and the signed note. */
+/** A file split into its signed content and the signed note. */
 export interface SignedFile {
   content: string;
   note: string;
 }
 
-/** @throws EngineError `waiting` while this laptop's key is locked */
+/** @throws EngineError `waiting` if the device key is locked. */
 export function signPage(journal: Journal, title: string, content: string): string {
   journal.deviceSigner();
   const data = { title: toNoteLine(title), sha256: hash('sha256', content) };
@@ -40,7 +40,7 @@ export function signBytes(journal: Journal, { title, sha256, at }: ByteStatement
   return journal.sign(`blackstart/page/v1\ntitle ${title}\nsha256 ${sha256}\nat ${at}\nkey ${journal.device.vkey}\n`);
 }
 
-/** Null unless the note is signed by the key that it names. */
+/** Returns null unless the note is signed by the key that it names. */
 export function readByteSignature(note: string): (ByteStatement & { key: Verifier }) | null {
   return nullIfRefused(() => {
     const [, title = '', sha256 = '', at = '', vkey = ''] = STATEMENT.exec(splitNote(note).text) ?? [];
@@ -55,7 +55,10 @@ export function addPageSignature({ content, note }: SignedFile): string {
   return `${content}${OPENING}${Buffer.from(note).toString('base64')} -->\n`;
 }
 
-/** Null unless the signature is the very end of the file: a browser would show whatever follows the comment. */
+/**
+ * Returns null unless the signature is at the very end of the file, because a browser would render anything after the
+ * comment.
+ */
 export function splitSignedPage(file: string): SignedFile | null {
   const end = file.lastIndexOf(OPENING);
   const note = Buffer.from(file.slice(end + OPENING.length).split(' ')[0] ?? '', 'base64').toString('utf8');
@@ -63,11 +66,14 @@ export function splitSignedPage(file: string): SignedFile | null {
   return addPageSignature(signed) === file ? signed : null;
 }
 
-/** Null for a file of another kind. @param trusted verifier keys */
+/**
+ * Returns null for any other kind of file.
+ * @param trusted The trusted verifier keys.
+ */
 export function verifyPage(bytes: Uint8Array, trusted: readonly string[]): ReportVerification | null {
-  // Latin-1 keeps every byte as it is, also where the file is no longer UTF-8.
+  // Latin-1 preserves every byte, even if the file is no longer valid UTF-8.
   const file = Buffer.from(bytes).toString('latin1');
-  // Only HTML: in a JSON or Markdown report, these words can be part of what somebody wrote.
+  // Only match HTML. In a JSON or Markdown report, the marker could appear in user text.
   if (!/^\s*</u.test(file) || !file.includes(`<meta name="${SIGNED_PAGE_META}"`)) return null;
   const split = splitSignedPage(file);
   const sha256 = hash('sha256', Buffer.from(split?.content ?? file, 'latin1'));
@@ -82,7 +88,7 @@ export function verifyPage(bytes: Uint8Array, trusted: readonly string[]): Repor
   const problems: ReportVerification['problems'] = [];
   if (signed.sha256 !== sha256)
     problems.push({ kind: 'file.changed', message: `The page was changed after it was signed. ${ASK_FOR_ORIGINAL}` });
-  // Anybody can change a page and sign it again with a new key of the same name.
+  // Anyone can modify a page and sign it again with a new key of the same name.
   else if (!known)
     problems.push({
       kind: 'signature.unknown-key',

@@ -1,4 +1,4 @@
-/** `--answers FILE`: what a person would say, for runs with nobody there. Unknown ids are errors. */
+/** Parses `--answers FILE`, which supplies operator input for unattended runs. Unknown IDs are errors. */
 import { z } from 'zod';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunPlan } from '../../../../contract/run/plan.ts';
@@ -13,7 +13,7 @@ import { currentCheckId } from '../../../../contract/current-check-id.ts';
 import { Fingerprint } from '../../../../contract/host-key.ts';
 import { parsePersonName, personId } from '../../../record/people/person-name.ts';
 
-/** At the table nobody proves who they are, so no credential is needed there. */
+/** Approvers do not authenticate in a tabletop exercise, so the credential is optional. */
 const Approval = z.strictObject({ by: z.string(), credential_env: z.string().optional() });
 const Failure = z.strictObject({
   do: z.enum(['retry', 'skip', 'defer', 'override', 'done', 'goto', 'abort']),
@@ -28,7 +28,7 @@ const Confirmation = z.strictObject({
   checklist: z.union([z.boolean(), z.array(z.boolean())]).optional(),
 });
 
-/** An escrowed key by a quorum of share files; `passphrase_env` names a variable. */
+/** Supplies an escrowed key as a quorum of share files. `passphrase_env` is the name of an environment variable. */
 const SharesGiven = z.strictObject({
   shares: z.array(z.string()).min(1).max(255),
   passphrase_env: z.string().optional(),
@@ -45,14 +45,17 @@ export const Answers = z.strictObject({
     .optional(),
   attestations: z.record(StepPath, z.strictObject({ by: z.string(), note: z.string() })).optional(),
   point_of_no_return: z.record(StepPath, z.string()).optional(),
-  /** By host, as in `known_hosts`. */
+  /** Keyed by host, as in `known_hosts`. */
   host_keys: z.record(z.string(), z.strictObject({ fingerprint: Fingerprint, by: z.string().min(1) })).optional(),
   notes: z.record(StepPath, z.string()).optional(),
   exercise: ExerciseAnswers.optional(),
 });
 export type Answers = z.infer<typeof Answers>;
 
-/** @throws EngineError `refused` with line and fix, when the file is not YAML or says something that answers cannot say */
+/**
+ * @throws EngineError `refused`, with the line number and a fix, if the file is invalid YAML or does not match the
+ * schema.
+ */
 export function parseAnswers(text: string, path: string): Answers {
   return parseYamlOrThrow(Answers, text, path);
 }
@@ -61,8 +64,9 @@ const hasValue = (value: unknown): boolean =>
   typeof value === 'object' && value !== null ? Object.values(value).some(hasValue) : value !== undefined;
 
 /**
- * A tabletop waits for nobody, so a file that was not saved would record an exercise that never took place.
- * @throws EngineError `refused` if the file is empty, or has only an empty `exercise`
+ * An unattended tabletop exercise never waits for input, so an unsaved file would record an exercise that never took
+ * place.
+ * @throws EngineError `refused` if the file is empty or contains only an empty `exercise`.
  */
 export function requireTabletopAnswers({ exercise, ...others }: Answers, path: string): void {
   if (!hasValue(exercise) && Object.keys(others).length === 0)
@@ -71,7 +75,10 @@ export function requireTabletopAnswers({ exercise, ...others }: Answers, path: s
     });
 }
 
-/** An answer under today's id goes before one under a former id. Answers for a step that was removed are dropped. */
+/**
+ * An answer under the current step ID takes precedence over one under a former ID. Answers for removed steps are
+ * dropped.
+ */
 function withCurrentIds(given: Answers, plan: RunPlan, checks: ReadonlySet<string>): Answers {
   const moved = <T>(section: Record<string, T> = {}, stays?: ReadonlySet<string>): Record<string, T> =>
     Object.fromEntries(
@@ -120,8 +127,8 @@ function currentCheckOrStep(plan: RunPlan, id: string, checks: ReadonlySet<strin
 }
 
 /**
- * @returns the answers under the ids that the steps have today
- * @throws EngineError `refused` for an id that the run does not have, or that is of another kind
+ * Validates the answers and returns them keyed by the current step IDs.
+ * @throws EngineError `refused` if an ID is not in the run or refers to the wrong kind of step.
  */
 export function checkAnswers(given: Answers, plan: RunPlan): Answers {
   const runbooks = runbooksIn(plan.snapshot);
@@ -152,13 +159,13 @@ export function checkAnswers(given: Answers, plan: RunPlan): Answers {
   return answers;
 }
 
-/** What an earlier exercise brings along is known only when it is taken over. */
+/** Injects reused from an earlier exercise cannot be validated until that exercise is loaded. */
 function checkExercise(
   { injects, scores, stock, reuse, participants = [] }: ExerciseAnswers,
   plan: RunPlan,
   isStep: (id: string) => boolean,
 ): void {
-  // A refused name must not leave a half-made run.
+  // Validate names up front, so that an invalid one does not leave a partially created run.
   for (const { name } of participants) personId(parsePersonName(name));
   const known = new Set([...plan.snapshot.root.runbook.injects, ...(stock ?? [])].map(({ id }) => id));
   const isInject = (id: string): boolean => reuse !== undefined || known.has(id);

@@ -1,4 +1,4 @@
-/** A person changes a value of a run that goes on, and with it perhaps the copy that is restored. */
+/** Changes a parameter of an active run, which may also change the restore point. */
 import type { ChosenCopy } from '../../../../contract/copies.ts';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
@@ -15,7 +15,7 @@ import type { LiveRun } from './live-run.ts';
 
 type Change = Extract<RunCommand, { do: 'change' }>;
 
-/** @throws EngineError `usage` for a name or a value that cannot be */
+/** @throws EngineError `usage` for an invalid name or value. */
 export async function decideChange(live: LiveRun, command: Change, actor: Actor): Promise<CommandDecision> {
   const { runState } = live;
   const { name, step, repeat } = command;
@@ -68,7 +68,7 @@ async function findCopy(live: LiveRun, { path: name }: RunValue, now: string): P
   const slot = (await live.offerCopies({ [name]: now })).find((one) => one.name === name);
   const chosen = slot === undefined ? null : asChosen(slot);
   if (chosen !== null || (!live.runState.chosenCopies.has(name) && slot?.obstacle !== 'too-late')) return chosen;
-  // The record would go on speaking of the copy before.
+  // Otherwise the audit log would still name the previous restore point.
   throw new EngineError('usage', slot?.problem ?? `There is no copy ${now}.`, {
     hint: 'Choose one of the copies in the list.',
   });

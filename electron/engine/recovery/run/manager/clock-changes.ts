@@ -1,12 +1,14 @@
-/** What the record says about this laptop's clock while a run was under way: a note for the person who reads its times, never a stop. */
+/**
+ * Reports changes to the system clock during a run. They help readers interpret the timestamps and never stop the run.
+ */
 import type { RunState } from '../../../../contract/run/state.ts';
 import { formatDuration, formatUtcDateTime } from '../../../../contract/wording.ts';
 import type { JournalEvent, JournalReader } from '../../../record/journal/journal.ts';
 
-/** These belong to the laptop, so they name no run. */
+/** These events apply to the whole laptop and have no run ID. */
 const CLOCK_EVENT_TYPES: readonly string[] = ['clock.jump', 'clock.rollback'];
 
-/** One sentence; null for any other event. */
+/** Returns a one-sentence description of a clock event, or null for any other event. */
 export function describeClockEvent({ type, wall, data }: Pick<JournalEvent, 'type' | 'wall' | 'data'>): string | null {
   const number = (name: string): number => (typeof data[name] === 'number' ? data[name] : 0);
   switch (type) {
@@ -21,7 +23,7 @@ export function describeClockEvent({ type, wall, data }: Pick<JournalEvent, 'typ
   }
 }
 
-/** The notes of one run, read on from where the last look ended. */
+/** Reads the clock changes of one run incrementally. */
 export class ClockChanges {
   readonly #journal: Pick<JournalReader, 'events'>;
   readonly #runState: RunState;
@@ -43,12 +45,12 @@ export class ClockChanges {
       this.#seen = event.seq;
       this.#notes.push(describeClockEvent(event) ?? '');
     }
-    this.#seen = Math.max(this.#seen, this.#runState.seq); // whatever came before the run's newest event has been looked at
+    this.#seen = Math.max(this.#seen, this.#runState.seq); // All earlier entries have been scanned.
     return this.#notes;
   }
 }
 
-/** Events of the clock between the first and the last of a run. */
+/** Returns the clock events between the first and last event of a run. */
 export function clockEventsDuring(
   journal: Pick<JournalReader, 'events'>,
   events: readonly JournalEvent[],

@@ -1,4 +1,4 @@
-/** Whether the outage time of a run may be corrected as asked, and what the record gets for it. */
+/** Validates a correction to a run's incident start and builds the events that record it. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { OutageCorrectionRequest, OutageTimeChange } from '../../../../contract/outage-correction.ts';
 import type { RunState } from '../../../../contract/run/state.ts';
@@ -10,7 +10,7 @@ import { type People, revokedRefusal } from '../../../record/people/people.ts';
 
 const LONGEST_TEXT = 500;
 
-/** @throws EngineError `usage` without a name, reason or time; `refused` for a time that cannot be */
+/** @throws EngineError `usage` if the name, reason or time is missing, `refused` if the time is not allowed. */
 export function judgeOutageCorrection(
   { mode, created, createdAt }: Readonly<RunState>,
   { outage_at, by, reason }: OutageCorrectionRequest,
@@ -35,7 +35,7 @@ export function judgeOutageCorrection(
     throw new EngineError('refused', `The outage time is already ${formatUtcDateTime(was)}.`, {
       hint: 'Give another time.',
     });
-  // A later time would take work that was really done out of the recovery time.
+  // A later time would exclude actual recovery work from the recovery time.
   const declared = created.declared_at ?? begun;
   if (Date.parse(time) > Date.parse(declared))
     throw new EngineError(
@@ -49,7 +49,7 @@ export function judgeOutageCorrection(
   };
 }
 
-/** One for each run, and one for their incident if they have one. */
+/** Returns one event per run, plus one for the incident if there is one. */
 export function listCorrectionEvents(
   { change, actor }: ReturnType<typeof judgeOutageCorrection>,
   runs: readonly { id: string }[],

@@ -1,4 +1,6 @@
-/** Makes a run: judges the request, freezes its runbook, and records it with the copies that it has chosen. */
+/**
+ * Creates a run: validates the request, snapshots the runbook and journals the run with its selected restore points.
+ */
 import type { RunPace } from '../../../../contract/run/events.ts';
 import type { NewEvent } from '../../../record/journal/journal.ts';
 import { type Answers, checkAnswers } from './answers.ts';
@@ -50,7 +52,7 @@ interface NewRun {
 
 const readWhatHappened = ({ what }: StartRequest): string | undefined => what?.trim().slice(0, 300) || undefined;
 
-/** @returns its id */
+/** Returns the ID of the new run. */
 export async function createRun(
   deps: RunManagerDeps,
   { sources, measured, engine, admit }: Surroundings,

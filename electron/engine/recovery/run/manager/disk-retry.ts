@@ -1,11 +1,11 @@
 /**
- * A disk that refuses (full, read-only, failing) is a state that passes: what could not be recorded is tried again until the
- * disk takes it. It is reported once, shown while it lasts, and recorded when it is over.
+ * Treats disk errors (full, read-only, failing) as transient and retries the write until it succeeds. An error is
+ * reported once, displayed while it persists, and journaled after it clears.
  */
 import { EngineError, toEnvelope } from '../../../../contract/errors.ts';
 import type { Clock } from '../../../base/platform/clock.ts';
 
-/** How long to wait before a disk that refused is asked again. */
+/** Delay between retries after a disk error. */
 export const DISK_RETRY_MS = 2_000;
 
 export class DiskRetry {
@@ -14,20 +14,20 @@ export class DiskRetry {
   #since: number | null = null;
   #said: string | null = null;
 
-  /** @param tell is called at the first refusal only, and whenever the disk says something else than before */
+  /** @param tell Called on the first error, and again only if the error message changes. */
   constructor(clock: Clock, tell: (thrown: unknown) => void) {
     this.#clock = clock;
     this.#tell = tell;
   }
 
-  /** What stands in the way, in words; null while the disk takes everything. */
+  /** A description of the current disk error, or null if writes succeed. */
   get problem(): string | null {
     return this.#said === null
       ? null
       : `${this.#said} Nothing that was acknowledged is lost; the run waits, and goes on by itself once the disk takes its record again.`;
   }
 
-  /** Notes a refusal of the disk; false for any other fault, which is not told here. */
+  /** Tracks a disk error. Returns false for any other error, which is not reported here. */
   noteDiskError(thrown: unknown): boolean {
     if (!(thrown instanceof EngineError) || thrown.code !== 'disk') return false;
     const said = toEnvelope(thrown).message;
@@ -38,7 +38,7 @@ export class DiskRetry {
     return true;
   }
 
-  /** What the record should say of a refusal that is over now; null when there was none. */
+  /** Returns the audit log message for a disk error that has cleared, or null if there was none. */
   describeRecovery(): string | null {
     if (this.#since === null) return null;
     return `The disk refused the record for ${Math.max(1, Math.round((this.#clock.uptime() - this.#since) / 1000))} s: ${this.#said ?? ''} Nothing that was acknowledged is lost.`;
@@ -50,8 +50,8 @@ export class DiskRetry {
   }
 
   /**
-   * Does `act` until the disk lets it; other faults are thrown on.
-   * @param giveUp asked after each refusal; when it says so, or when `signal` aborts, the refusal is thrown
+   * Retries `act` after disk errors until it succeeds. Other errors are rethrown.
+   * @param giveUp Called after each disk error. If it returns true, or if `signal` aborts, the error is thrown.
    */
   async retry<T>(act: () => T | Promise<T>, giveUp: () => boolean, signal?: AbortSignal): Promise<T> {
     const isOver = (): boolean => giveUp() || (signal?.aborted ?? false);

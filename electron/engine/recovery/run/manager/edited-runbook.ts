@@ -1,4 +1,6 @@
-/** A runbook that was edited while its run is under way: what is different, and the plan in which only steps that have not run follow the new text. */
+/**
+ * Detects edits made to a runbook during its run, and builds a plan that applies them only to steps that have not run.
+ */
 import { EngineError, describeError } from '../../../../contract/errors.ts';
 import type { EditedRunbook } from '../../../../contract/run.ts';
 import { pathInScope } from '../../../../contract/run/plan.ts';
@@ -11,13 +13,13 @@ import { withOpenValues } from '../../../runbooks/format/system/open-values.ts';
 
 export interface RunbookEdit {
   view: EditedRunbook;
-  /** Null when the new text cannot be taken over: `view.problem` says why. */
+  /** Null if the edited version cannot be used. `view.problem` gives the reason. */
   taken: { snapshot: RunSnapshot; dropped: string[]; signature: string } | null;
 }
 
-/** Null while every text of the run is as it was, and when a file is not there any more: the run has its own copy. */
+/** Returns null if no runbook has changed. A missing file is ignored, because the run has its own snapshot. */
 export function findRunbookEdit(sources: StartContext, runState: RunState): RunbookEdit | null {
-  if (runState.order.length === 0) return null; // a scenario has no step that could follow a new text
+  if (runState.order.length === 0) return null; // A scenario has no steps to update.
   const byPath = new Map(runbooksIn(runState.plan.snapshot).map((runbook) => [runbook.path, runbook]));
   const texts = [...byPath.values()].map((before) => ({ before, now: findAgain(sources, before) }));
   const problem = texts.find(({ now }) => now instanceof EngineError)?.now;
@@ -43,7 +45,7 @@ export function findRunbookEdit(sources: StartContext, runState: RunState): Runb
 
 const NO_STEPS = { changed: [], added: [], removed: [], done: [] };
 
-/** The file that the run was begun with, else the runbook of the same id; an error where it is there and broken. */
+/** Looks up the runbook by its original path, then by ID. Returns an error if it exists but is invalid. */
 function findAgain({ findRunbook }: StartContext, { path, front }: Runbook): FoundRunbook | EngineError | null {
   for (const name of [path, front.id]) {
     try {
@@ -57,7 +59,7 @@ function findAgain({ findRunbook }: StartContext, { path, front }: Runbook): Fou
   return null;
 }
 
-/** Whether the new text comes too late for a step: it has run, was passed by, or is at work. */
+/** Returns true if an edit can no longer affect the step because it has finished, was skipped or is in progress. */
 function isPast(step: StepState): boolean {
   return isSettled(step) || step.state === 'running' || isAtWork(step);
 }
@@ -72,7 +74,7 @@ function hasBegun({ startedAt, finishedAt, jumpedTo }: StepState): boolean {
 
 interface NewText {
   snapshot: RunSnapshot;
-  /** Steps as the files say them now, by path. */
+  /** The steps in the current files, keyed by path. */
   written: ReadonlyMap<string, Step>;
 }
 
@@ -114,7 +116,7 @@ function freezeNewText(sources: StartContext, runState: RunState): NewText {
   };
 }
 
-/** What a person gave when the run began; a value that the old text set by itself is set by the new one now. */
+/** Returns the parameters that the user supplied at the start. Defaults are resolved again from the edited runbook. */
 function givenValues(
   sources: StartContext,
   before: RunbookSnapshot,
@@ -129,7 +131,10 @@ function givenValues(
   );
 }
 
-/** The new text with the old one of each step that is past; steps that had begun stay even where the new text leaves them out. */
+/**
+ * Merges the edited runbook with the previous version of each past step. Steps that have started are kept even if the
+ * edit removes them.
+ */
 function withPast(runState: RunState, scope: string, before: Runbook, now: Runbook): Runbook {
   const stateOf = (id: string): StepState | undefined => runState.steps.get(pathInScope(scope, id));
   const old = new Map(before.steps.map((step) => [step.id, step]));

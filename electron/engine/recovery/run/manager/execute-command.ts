@@ -1,4 +1,7 @@
-/** From what a person asks to what the rules judge: files become blobs, approvers prove who they are, secrets go to the store. */
+/**
+ * Prepares user commands for the run rules: stores files as blobs, authenticates approvers and moves secrets to the
+ * secret store.
+ */
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
@@ -27,17 +30,17 @@ import { findNamedAudiences } from '../../comms/named-audiences.ts';
 import { findFrozenRunbook } from '../rules/template-variables.ts';
 
 export interface CommandOptions {
-  /** Who acts; by default the run's operator. */
+  /** Defaults to the run's operator. */
   actor?: Actor;
-  /** True when the command comes from an answers file: approvals and messages are recorded so. */
+  /** True if the command comes from an answers file. Approvals and notifications are then recorded as unattended. */
   unattended?: boolean;
-  /** Where a secret that is handed over came from; default a person's typing. */
+  /** The source of a supplied secret. Defaults to user input. */
   source?: string;
 }
 
 type RuledCommand = Exclude<RunCommand, { do: 'input' | 'survivors' | UnplannedVerb }>;
 
-/** @throws EngineError `refused` with the reason when the run does not allow it */
+/** @throws EngineError `refused`, with the reason, if the run state does not allow the command. */
 export async function executeCommand(
   live: LiveRun,
   people: People,
@@ -73,7 +76,7 @@ async function decide(
   return decideCommand(live.runState, resolved, actor);
 }
 
-/** Processes that a crash left behind may have ended since: then nothing stands in the way. */
+/** Rechecks processes orphaned by a crash. If they have exited, they no longer block the step. */
 async function lookForSurvivors(live: LiveRun, path: string): Promise<void> {
   const step = stepFor(live, path);
   if (step.survivors.length > 0 && findStepSurvivors(live, step).length === 0)
@@ -85,7 +88,7 @@ function forgetTyped(live: LiveRun, step: StepState): void {
   live.secretsChanged();
 }
 
-/** The run's operator; what a facilitator does is theirs, by the name in the plan where there is one. */
+/** Returns the run's operator. Facilitator actions are attributed to the facilitator named in the plan, if any. */
 function actorOf({ runState: { operator, exercise } }: LiveRun, command: RunCommand): Actor {
   const id = operator?.id ?? 'engine';
   const leads = exercise !== null && (command.do === 'exercise' || command.do === 'inject');
@@ -97,7 +100,7 @@ function actorOf({ runState: { operator, exercise } }: LiveRun, command: RunComm
   };
 }
 
-/** A step that asks for somebody's word takes it from those whom its check names. */
+/** Only the people named by the step's check may give its attestation. */
 function requireAllowedAttester(live: LiveRun, people: People, path: string, actor: Actor): void {
   const step = stepFor(live, path);
   const wanted = step.waitingFor === 'attestation' ? attestationOf(live.runState.plan, step.plan)?.by : undefined;
@@ -197,7 +200,7 @@ async function resolveCommand(
   }
 }
 
-/** A status update is also the notification of each audience of which somebody was told. */
+/** A status update also counts as a notification for each audience that includes one of its recipients. */
 function resolveStatus(live: LiveRun, command: Extract<RunCommand, { do: 'status' }>): ResolvedCommand {
   const { runbook, folder } = findFrozenRunbook(live.runState, '');
   const whom = shortened(live, command.whom).slice(0, 300);
@@ -214,13 +217,13 @@ function resolveStatus(live: LiveRun, command: Extract<RunCommand, { do: 'status
   return { ...command, whom, text: shortened(live, command.text), notifies };
 }
 
-/** What people write goes into an event, masked and short enough for one. */
+/** Masks secrets in user input and truncates it to fit in an event. */
 function shortened(live: LiveRun, text: string): string {
   const masked = live.redactor().text(text);
   return masked.length <= 2000 ? masked : `${masked.slice(0, 2000)}…`;
 }
 
-/** The passphrase opens the person's key; the key signs what was approved. */
+/** Unlocks the approver's key with their passphrase and signs the approval statement. */
 async function proveApprover(
   live: LiveRun,
   people: People,
@@ -261,7 +264,7 @@ async function proveApprover(
   return { id, name: person.name, roles: person.roles, unattended, isLate, statement, signature };
 }
 
-/** The value goes into the store before the event that says so; only its length and source are recorded. */
+/** Stores the secret before the event is journaled. The event contains only its length and source. */
 function giveSecret(live: LiveRun, path: string, value: string | Uint8Array, source: string): ResolvedCommand {
   const { step, name } = askedSecret(live, path);
   const bytes = typeof value === 'string' ? Buffer.from(value, 'utf8') : value;

@@ -1,11 +1,14 @@
-/** Runs psql on a filtered dump, with psql's output and exit status. Arguments: `superuser|restricted FILES_AS_JSON PSQL ARG…` */
+/**
+ * Runs psql on a filtered dump and passes through its output and exit code.
+ * Arguments: `superuser|restricted FILES_AS_JSON PSQL ARG…`
+ */
 import { createReadStream } from 'node:fs';
 import { z } from 'zod';
 import { filterPsqlInput } from '../../../backup/formats/postgres-dump/filter-psql-input.ts';
 import { errorMessage } from '../../../base/platform/attempt.ts';
 import { askProgram, feedAttached } from '../../../base/tool/start-attached.ts';
 
-/** What psql returns for an error in its script. */
+/** The psql exit code for a script error. */
 const SCRIPT_ERROR = 3;
 
 const [role, files = '[]', psql = '', ...args] = process.argv.slice(2);

@@ -1,8 +1,10 @@
-/** Step ids of earlier versions of a runbook (`yaml former-ids`), so that answers files outlive a rewrite. */
+/**
+ * Maps step IDs from earlier runbook versions (`yaml former-ids`), so that answers files keep working after a rewrite.
+ */
 import { pathInScope, type RunPlan, runbookOf } from '../../../../contract/run/plan.ts';
 import type { FormerIds } from '../../../../contract/runbook.ts';
 
-/** Today's path of a step; null when the step was removed. A path that nobody knows comes back as it is. */
+/** Returns the current path of a step, or null if it was removed. Unknown paths are returned unchanged. */
 export function currentStepPath(plan: RunPlan, path: string): string | null {
   const found = follow(plan, '', path);
   return found === null || plan.byPath.has(found) ? found : path;
@@ -19,7 +21,7 @@ function follow(plan: RunPlan, scope: string, path: string): string | null {
     : pathInScope(scope, renamed);
 }
 
-/** The exact name counts first, then the longest `call/*`. */
+/** An exact match takes precedence, then the longest `call/*` pattern. */
 function rename({ renamed = {}, removed = [] }: FormerIds, path: string): string | null {
   const entries = new Map<string, string | null>([
     ...Object.entries(renamed),
@@ -31,7 +33,7 @@ function rename({ renamed = {}, removed = [] }: FormerIds, path: string): string
     const target = entries.get(`${path.slice(0, cut)}/*`);
     if (target === undefined) continue;
     const rest = path.slice(cut + 1);
-    // The steps of a call became the runbook's own: their former ids are here too.
+    // The called steps were inlined into this runbook, so their former IDs are in this map too.
     if (target === '*') return rename({ renamed, removed }, rest);
     return target === null ? null : target.replace('*', rest);
   }

@@ -1,4 +1,6 @@
-/** Database clients obey commands in their input, such as `\!`. In a rehearsal that input is a dump, which is not trusted. */
+/**
+ * Database clients execute meta-commands such as `\!` in their input. In a rehearsal, that input is an untrusted dump.
+ */
 import { basename, isAbsolute, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findProgram } from '../../../base/tool/find-program.ts';
@@ -7,18 +9,18 @@ import type { RunContext } from '../steps/run-context.ts';
 
 const FILTERED_PSQL = fileURLToPath(new URL('./filtered-psql-child.ts', import.meta.url));
 const WITHOUT_SUPERUSER = ['owner', 'privileges', 'tablespaces', 'publications', 'subscriptions', 'security-labels'];
-/** `-f FILE`, also after flags as in `-Xqf FILE`, and `--file=FILE`. */
+/** Matches `-f FILE`, combined flags such as `-Xqf FILE`, and `--file=FILE`. */
 const FILE_OPTION = /^(?:--file(?:=|$)|(?<flags>-[1aAbeEHnqStwxXz0]*)f)(?<file>.*)$/su;
 
 export interface TemporaryServer {
-  /** The path that a client names in order to reach it. */
+  /** The path that clients use to connect to the server. */
   address: string;
   isSuperuser: boolean;
 }
 
 type GuardContext = Pick<RunContext, 'nodePath' | 'runState'>;
 
-/** Changes only the stages that are a stock client of one of these servers. */
+/** Rewrites only the pipeline stages that run a standard client against one of these servers. */
 export function guardClients(
   context: GuardContext,
   servers: readonly TemporaryServer[],
@@ -61,7 +63,7 @@ function guardPsql(
   return [...child, isSuperuser ? 'superuser' : 'restricted', JSON.stringify(inputs), psql.path, ...args];
 }
 
-/** The first file option is replaced by one for standard input, and the others are removed. */
+/** Replaces the first file option with one that reads stdin, and removes the others. */
 function takeFiles(given: readonly string[]): { files: string[]; args: string[] } {
   const [files, args, rest] = [new Array<string>(), new Array<string>(), [...given]];
   for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
@@ -77,7 +79,10 @@ function takeFiles(given: readonly string[]): { files: string[]; args: string[] 
   return { files, args };
 }
 
-/** A file beside a runbook that one of its steps names literally is the author's code. A backup is named by a parameter. */
+/**
+ * A file next to the runbook that a step references literally is the author's script. Backups are referenced through
+ * parameters.
+ */
 function isOwnScript({ runState }: GuardContext, path: string): boolean {
   const { root, calls } = runState.plan.snapshot;
   return [root, ...Object.values(calls)].some(({ folder, runbook }) => {

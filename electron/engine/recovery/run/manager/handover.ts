@@ -1,4 +1,6 @@
-/** The operator changes within a run: what is done, what runs and what worries, signed by the person who leaves and the person who comes. */
+/**
+ * Hands a run over to another operator. Both operators sign a note on completed work, work in progress and concerns.
+ */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
 import type { HandoverNotes } from '../../../../contract/run/events.ts';
@@ -11,7 +13,10 @@ import type { ResolvedCommand } from '../rules/resolved-command.ts';
 type SignedHandover = Extract<ResolvedCommand, { do: 'handover' }>;
 type Handover = Extract<RunCommand, { do: 'handover' }>;
 
-/** @throws EngineError `refused` for a passphrase that does not fit, somebody revoked, or a handover that may not be; `not-found` for a stranger */
+/**
+ * @throws EngineError `refused` for a wrong passphrase, a revoked person or a disallowed handover, `not-found` for an
+ * unknown person.
+ */
 export async function createSignedHandover(live: LiveRun, people: People, command: Handover): Promise<SignedHandover> {
   const words = wordsOf(live, command);
   const [from, to] = [whoIs(people, command.outgoing.person), whoIs(people, command.incoming.person)];

@@ -1,4 +1,4 @@
-/** What is known before a run begins. Of a live one, readiness speaks of the copies that it would restore. */
+/** Evaluates a run before it starts. For a live run, readiness reflects the restore points that it would use. */
 import type { ReadinessReport } from '../../../../contract/readiness.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { ReadinessState } from '../../../../contract/vocabulary.ts';
@@ -15,7 +15,7 @@ export interface StartJudgement {
   state: ReadinessState;
   report: ReadinessReport | undefined;
   offers: CopyOffer[];
-  /** Those that were given, and the copies that were found. */
+  /** The supplied parameters plus the resolved restore points. */
   params: Record<string, string>;
 }
 
@@ -31,7 +31,7 @@ export async function judgeStart(
     mode === 'live'
       ? ((await deps.offerCopies?.(freezeWhatIsThere(sources, runbook, params), { listings })) ?? [])
       : [];
-  // The check of a backup looks at its newest copy, whichever is chosen.
+  // A backup check always examines the latest restore point, regardless of the selection.
   const isCopy = (name: string): boolean => offers.some((offer) => offer.name === name && offer.chosen !== null);
   const checkedWith = Object.fromEntries(Object.entries(own).filter(([name]) => !isCopy(name)));
   const checked = deps.checked?.(runbook, checkedWith);
@@ -48,7 +48,7 @@ export async function judgeStart(
   };
 }
 
-/** Readiness names a called runbook that is missing, and the start refuses it. */
+/** Tolerates a missing called runbook. Readiness reports it, and starting the run fails. */
 function freezeWhatIsThere(sources: StartContext, runbook: Runbook, given: StartRequest['params']): RunToRestore {
   const options = { mode: 'live', runDir: '', given } as const;
   return (
@@ -59,7 +59,7 @@ function freezeWhatIsThere(sources: StartContext, runbook: Runbook, given: Start
   );
 }
 
-/** Whether a rehearsal would start a database server that this laptop cannot put into a sandbox. */
+/** Returns true if a rehearsal would start a database server that this laptop cannot isolate. */
 export function startsUnisolatedServer(
   { processEnv, dataDir }: RunManagerDeps,
   sources: StartContext,

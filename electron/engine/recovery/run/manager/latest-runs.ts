@@ -1,7 +1,7 @@
-/** The few of all finished runs that Home and the due drills depend on. */
+/** Selects the few finished runs that the start page and the exercise schedule need. */
 import { isMeasuredRecovery, type RunSummary } from '../../../../contract/run/summary.ts';
 
-/** Of each runbook, mode and result: the run that began last and the one that ended last. */
+/** Returns the last started and last finished run for each combination of runbook, mode and result. */
 export function selectLatestRuns(finished: Iterable<RunSummary>): RunSummary[] {
   const [begun, ended] = [new Map<string, RunSummary>(), new Map<string, RunSummary>()];
   for (const run of finished) {

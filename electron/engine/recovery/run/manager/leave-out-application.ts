@@ -1,4 +1,7 @@
-/** Before a rehearsal: where its application cannot be started in isolation and on restored data, its steps are "not proven". */
+/**
+ * Runs before a rehearsal. If the application cannot start in isolation on restored data, its steps are simulated and
+ * reported as not verified.
+ */
 import { ASKS_APPLICATION, STARTS_APPLICATION } from '../../../../contract/application.ts';
 import type { RunbookSnapshot, RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { Step } from '../../../../contract/runbook.ts';
@@ -29,7 +32,7 @@ export async function leaveOutUnstartable(snapshot: RunSnapshot, laptop: Laptop)
   return { ...snapshot, calls, root: await judge(snapshot.root) };
 }
 
-/** @param others the steps of the other runbooks of the run, which share the temporary places */
+/** @param others The steps of the run's other runbooks, which share the same sandboxes. */
 async function judgeRunbook(
   frozen: RunbookSnapshot,
   others: readonly Step[],
@@ -48,7 +51,7 @@ async function judgeRunbook(
       lacking === null || !isOfApplication(step) ? step : { ...step, block: { ...block, modes, proven_by: lacking } },
     );
   }
-  // No server is started for steps that are left out.
+  // Do not start servers that only the omitted steps use.
   const [named, needed] = [placesIn(steps), placesIn(steps.filter(isCarriedOut))];
   const scratch = Object.entries(runbook.front.scratch ?? {}).filter(([name]) => needed.has(name) || !named.has(name));
   return {
@@ -60,12 +63,12 @@ async function judgeRunbook(
 const isCarriedOut = ({ block: { modes } }: Step): boolean =>
   modes?.rehearsal !== 'simulate' && modes?.rehearsal !== 'skip';
 
-/** The scratch resources of the temporary places that these steps name. */
+/** Returns the sandbox resources that these steps reference. */
 export function placesIn(steps: readonly Pick<Step, 'block'>[]): Set<string> {
   return new Set(JSON.stringify(steps.map(({ block }) => block)).match(/(?<=\{\{scratch\.)place_\w+/gu));
 }
 
-/** On an empty place a sound application fails, which would say nothing about the backups. */
+/** Even a healthy application fails on an empty target, and that failure would say nothing about the backups. */
 function findUnfilled(step: Step, before: readonly Step[]): string | null {
   const filled = placesIn(before.filter((one) => isCarriedOut(one) && !isOfApplication(one)));
   const empty = [...placesIn([step])]
@@ -77,7 +80,7 @@ function findUnfilled(step: Step, before: readonly Step[]): string | null {
     : `An earlier step that restores the place ${empty}. If the application does not need it, list what it needs in application.data.`;
 }
 
-/** @returns what the laptop lacks */
+/** Returns the missing prerequisite on this laptop, or null if there is none. */
 async function askLaptop(
   { run = [], env = {} }: StepOf<'run'>,
   frozen: RunbookSnapshot,

@@ -1,8 +1,8 @@
 /**
- * A run that this process owns: one state, one way into the journal, and the effects that are under way.
+ * A run owned by this process. It holds the run state, the only write path to the journal, and the effects in progress.
  *
- * The order is always the same: an event becomes durable, the state takes it in, those who watch are told, and only then
- * follows what the rules say comes next.
+ * Events are always processed in the same order: persist the event, apply it to the state, notify watchers, and only
+ * then execute the next actions.
  */
 import { z } from 'zod';
 import { EngineError, messageOf } from '../../../../contract/errors.ts';
@@ -54,7 +54,7 @@ export interface LiveRunDeps {
   journal: Journal;
   dataDir: string;
   nodePath: string;
-  /** `{{blackstart}}`: the command line's program. */
+  /** The value of `{{blackstart}}`: the command-line executable. */
   blackstart: string;
   processEnv: Readonly<Record<string, string | undefined>>;
   secrets: SecretStore;
@@ -64,7 +64,7 @@ export interface LiveRunDeps {
   exerciseSources: ExerciseSources;
   watch: RunWatcher;
   offerCopies: OfferCopies;
-  /** Called once its end is recorded. */
+  /** Called after the end of the run is journaled. */
   ended(): void;
 }
 
@@ -74,7 +74,9 @@ export interface RunWatcher {
   fault(run: string, message: string): void;
 }
 
-/** A tool that ends within this time has its start and its result in one transaction: half the cost of a short step. */
+/**
+ * If a tool exits within this time, its start and result share one transaction, which halves the cost of a short step.
+ */
 const QUEUE_MS = 20;
 
 export class LiveRun implements StepExecutorContext {
@@ -109,7 +111,7 @@ export class LiveRun implements StepExecutorContext {
   #killing: Promise<unknown> = Promise.resolve();
   readonly disk: DiskRetry;
   readonly #clockChanges: ClockChanges;
-  /** A statement that is due: why. What the disk refuses of it is made up with the next event. */
+  /** The reason for a pending checkpoint. If writing it fails, it is retried with the next event. */
   #dueCheckpoint: string | null = null;
   #waiters: (() => void)[] = [];
   checkpointWords: string | null = null;
@@ -146,7 +148,7 @@ export class LiveRun implements StepExecutorContext {
     return !this.#isReleased;
   }
 
-  /** Nothing is started any more. */
+  /** True once the run has stopped starting new work. */
   get isStopping(): boolean {
     return this.#isStopping;
   }
@@ -163,7 +165,7 @@ export class LiveRun implements StepExecutorContext {
     return this.#clockChanges.read();
   }
 
-  /** What keeps the run from being recorded now, in words; null when nothing does. */
+  /** A description of the disk error that blocks journaling, or null if there is none. */
   get diskProblem(): string | null {
     return this.disk.problem;
   }
@@ -188,7 +190,7 @@ export class LiveRun implements StepExecutorContext {
     this.applyRecorded(stored);
   }
 
-  /** Acts on entries of this run that are in the journal already. */
+  /** Applies entries of this run that are already in the journal. */
   applyRecorded(stored: readonly JournalEvent[]): void {
     for (const entry of stored) this.#applyEntry(entry);
     this.signCheckpoint();
@@ -209,16 +211,23 @@ export class LiveRun implements StepExecutorContext {
     return this.retryOnDiskError(() => this.append(events()), signal);
   }
 
-  /** Does what may be refused by the disk until it is not; rejects when the run is left meanwhile. */
+  /**
+   * Retries `act` until it no longer fails with a disk error. Rejects if the run is stopped or released in the
+   * meantime.
+   */
   async retryOnDiskError<T>(act: () => T | Promise<T>, signal?: AbortSignal): Promise<T> {
     return this.disk.retry(act, () => this.#isReleased || this.#isStopping, signal);
   }
 
-  /** Makes the statement that is due, or `reason`'s; what is durable stays so when the disk refuses the statement. */
+  /**
+   * Signs the pending checkpoint, or a new one for `reason`. Events that are already durable are unaffected if the
+   * write fails.
+   */
   signCheckpoint(reason: string | null = this.#dueCheckpoint): void {
     this.#dueCheckpoint = reason;
     if (reason === null) return;
-    // Nothing holds a recovery up: with a locked device key the statement waits and the run goes on; the record says so since the run's key was due.
+    // A locked device key must not block a recovery, so postpone the checkpoint. The locked state was already journaled
+    // when the run key was due.
     if (this.journal.device.locked !== null) return;
     try {
       this.checkpointWords = this.journal.checkpoint(reason).words;
@@ -233,7 +242,7 @@ export class LiveRun implements StepExecutorContext {
     void this.clock
       .sleep(QUEUE_MS)
       .then(() => {
-        if (!this.#queuedEvents.includes(body)) return; // another event took it along
+        if (!this.#queuedEvents.includes(body)) return; // Already flushed with another event.
         const due = this.#queuedEvents.splice(0);
         if (!this.#isReleased) this.append(due);
       })
@@ -243,7 +252,7 @@ export class LiveRun implements StepExecutorContext {
   #applyEntry(entry: JournalEvent): void {
     const event: RunEvent | null = readRunEvent(entry);
     if (event !== null) applyEvent(this.runState, event);
-    if (event?.type === 'step.intent' || event?.type === 'step.retried') this.#lastOutput.delete(event.data.step); // of an earlier attempt
+    if (event?.type === 'step.intent' || event?.type === 'step.retried') this.#lastOutput.delete(event.data.step); // Discard the previous attempt's output.
     this.#deps.watch.event(this.id, entry);
     if (event?.type === 'step.approved' || event?.type === 'run.handed-over' || event?.type === 'run.finished')
       this.#dueCheckpoint = event.type;
@@ -254,7 +263,7 @@ export class LiveRun implements StepExecutorContext {
       this.#executor.stop(event.data.step);
   }
 
-  /** Until now only recorded: from here on what follows happens. */
+  /** Starts executing actions. Until this is called, events are only recorded. */
   start(): void {
     this.#isNotStarted = false;
     this.advanceUntilIdle();
@@ -266,12 +275,15 @@ export class LiveRun implements StepExecutorContext {
     if (!this.#isReleased) this.fault(thrown);
   }
 
-  /** Whether anything is under way that will report by itself. */
+  /** True if any work is in progress that will complete without user input. */
   get isBusy(): boolean {
     return this.#executor.size > 0 || this.#ending !== null || this.#isAdvancing || this.diskProblem !== null;
   }
 
-  /** On abort: what runs, and what a crash left behind. A daemon that a step started on purpose is not among them. */
+  /**
+   * On abort, stops running steps and processes orphaned by a crash. Daemons that a step started on purpose keep
+   * running.
+   */
   #endEverything(): void {
     this.#executor.stopAll();
     this.commands.stop();
@@ -281,7 +293,7 @@ export class LiveRun implements StepExecutorContext {
     );
   }
 
-  /** Does what follows by itself, until nothing does. Safe to call at any time. */
+  /** Executes automatic actions until none remain. Safe to call at any time. */
   advanceUntilIdle(): void {
     this.#advanceAgain = true;
     if (this.#isAdvancing || this.#isReleased || this.#isNotStarted) return;
@@ -317,7 +329,7 @@ export class LiveRun implements StepExecutorContext {
     for (const wanted of launch) this.#executor.start(wanted);
   }
 
-  /** Services and scratch resources go before the run says that it is over. */
+  /** Stops services and removes sandbox resources before the run is recorded as finished. */
   #finish(events: readonly RunEventBody[]): void {
     this.#ending ??= this.#cleanUp('end')
       .then(async () => {
@@ -346,7 +358,7 @@ export class LiveRun implements StepExecutorContext {
     if (this.runState.mode === 'rehearsal') await this.#deps.scratch.stop(this, why);
   }
 
-  /** Nothing is under way any more: no effect, no end. */
+  /** Resolves when no effect or final cleanup is in progress. */
   async whenIdle(): Promise<void> {
     while (!this.#isReleased && (this.#executor.size > 0 || this.#ending !== null || this.#isAdvancing)) {
       await Promise.race(
@@ -359,14 +371,14 @@ export class LiveRun implements StepExecutorContext {
     this.#waiters.splice(0).forEach((wake) => wake());
   }
 
-  /** Resolves at the next event, or when an effect has ended. */
+  /** Resolves on the next event or when an effect completes. */
   nextChange(): Promise<void> {
     return new Promise((resolve) => this.#waiters.push(resolve));
   }
 
   /**
-   * Leaves the run so that it can be resumed later: ends what runs, stops services, and in a rehearsal that failed tears
-   * down what it made.
+   * Suspends the run so that it can be resumed later. Stops running steps and services, and tears down the resources of
+   * a failed rehearsal.
    */
   async park(why: 'waiting' | 'failed' | 'closed', reason: string): Promise<void> {
     if (this.#isReleased) return;
@@ -385,7 +397,8 @@ export class LiveRun implements StepExecutorContext {
     }
     if (this.#isReleased) return;
     await this.#cleanUp(why === 'failed' ? 'end' : 'left');
-    // parked says that nothing was in effect: a step whose end could not be recorded is an interruption instead
+    // A parked run has no active effects. If a step's result could not be journaled, treat the run as interrupted
+    // instead.
     if (this.runState.order.some(({ effect }) => effect !== null))
       throw new EngineError('disk', this.diskProblem ?? 'The run could not be recorded, so it stopped.', {
         hint: 'Repair or free the disk, then resume the run.',
@@ -400,11 +413,11 @@ export class LiveRun implements StepExecutorContext {
     try {
       this.journal.endRunKey(this.id);
     } catch (thrown) {
-      if (!this.disk.noteDiskError(thrown)) throw thrown; // it ends with this process in any case
+      if (!this.disk.noteDiskError(thrown)) throw thrown; // It ends with this process anyway.
     }
   }
 
-  /** Ends what runs, and starts nothing any more. */
+  /** Stops running steps and prevents new ones from starting. */
   async stopSteps(): Promise<void> {
     this.#isStopping = true;
     this.#executor.stopAll();
@@ -412,7 +425,7 @@ export class LiveRun implements StepExecutorContext {
     await Promise.all([...this.#executor.completions(), this.commands.ended()]);
   }
 
-  /** Forgets every secret; nothing can be appended from here on. */
+  /** Discards all secrets. No events can be appended afterwards. */
   release(): void {
     this.#isReleased = true;
     this.#releaseSignal.abort();
@@ -428,7 +441,7 @@ export class LiveRun implements StepExecutorContext {
     this.#deps.watch.output(this.id, step, offset, bytes);
   }
 
-  /** @param others values in place of the present ones, by their paths */
+  /** @param others Overrides for the current parameter values, keyed by path. */
   offerCopies(others: Readonly<Record<string, string>> = {}): Promise<CopyOffer[]> {
     const valuesIn = (scope: string) => ({ ...this.templateVariables(scope).values, ...paramsOfScope(others, scope) });
     return this.#deps.offerCopies({ ...this.runState.plan.snapshot, valuesIn }, { secrets: this.secrets });
@@ -471,7 +484,7 @@ export class LiveRun implements StepExecutorContext {
   }
 
   #generation = 0;
-  /** Secrets changed: what masks them is made again. */
+  /** Invalidates the redactor after the secrets have changed. */
   secretsChanged(): void {
     this.#generation += 1;
   }
@@ -492,7 +505,7 @@ export class LiveRun implements StepExecutorContext {
     else this.#terminalInputs.set(step, type);
   }
 
-  /** Keystrokes for a step on a terminal; false when none is there to take them. */
+  /** Sends keystrokes to a step's terminal. Returns false if the step has no open terminal. */
   type(step: string, text: string): boolean {
     const type = this.#terminalInputs.get(step);
     type?.(text);
@@ -506,7 +519,10 @@ export class LiveRun implements StepExecutorContext {
 
 const Json = z.record(z.string(), z.json());
 
-/** Events hold JSON with integers only; the schemas of the contract say so, this makes it so for the journal's type. */
+/**
+ * Converts event data to the journal's type, which is JSON with integers only. The contract schemas already guarantee
+ * this.
+ */
 export function asEventData(data: RunEventBody['data']): EventData {
   return Json.parse(JSON.parse(JSON.stringify(data)));
 }

@@ -1,4 +1,4 @@
-/** How runs enter and leave outages. */
+/** Adds runs to incidents and closes incidents that unattended runs opened. */
 import type { RunView } from '../../../../contract/run.ts';
 import type { RunState } from '../../../../contract/run/state.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
@@ -22,7 +22,10 @@ export interface Entering extends Pick<
   expected_ms(): number | null;
 }
 
-/** @param runs those that belong to any incident @returns null for a drill that names none */
+/**
+ * @param runs All runs that belong to an incident.
+ * @returns Null for an exercise that does not specify an incident.
+ */
 export function enterOutage(deps: Deps, entering: Entering, runs: readonly RunState[]): AdmittedRun | null {
   const { incident, mode, runbook, by, run, declared_at, what, despite_dependencies: despite } = entering;
   const asked = { runbook: runbook.front.id, mode, by, despite };
@@ -42,7 +45,7 @@ export function enterOutage(deps: Deps, entering: Entering, runs: readonly RunSt
   return admitRun(deps.journal, { ...asked, incident: joinOutage(deps, joining, runs) }, runs);
 }
 
-/** A run that nobody attends closes the outage that it opened, unless other runs have joined. */
+/** An unattended run closes the incident that it opened, unless other runs have joined it. */
 export function closeOwnOutage(
   { journal }: Deps,
   { id, created, pace, finished }: Readonly<RunState>,

@@ -1,4 +1,4 @@
-/** What a run needs from people before it can go on: in a sentence, and as the lines of an answers file that give it. Pure. */
+/** Pure functions that describe the user input a run is waiting for, both as a sentence and as answers file entries. */
 import { toSentence } from '../../../../contract/wording.ts';
 import type { RunView, StepView } from '../../../../contract/run.ts';
 import type { Person } from '../../../../contract/record.ts';
@@ -8,21 +8,21 @@ import { describeHostKey, hostKeyAdvice } from '../../../../contract/host-key.ts
 
 export interface PendingInput {
   step: string;
-  /** `Step pw needs the secret "Password of postgres".` */
+  /** A sentence such as `Step pw requires the secret "Password of postgres".` */
   words: string;
-  /** Null where no file can give it. */
+  /** Null if the input cannot be supplied in an answers file. */
   answers: Answers | null;
-  /** What has to be done before, so that a value stands in no file. */
+  /** Preparation steps, for example to keep a secret out of the file. */
   before?: { words: string; command?: string }[];
 }
 
 export interface AnsweringPerson {
-  /** Who answers, for the record. */
+  /** The name to record in the audit log. */
   by: string;
   people: readonly Person[];
 }
 
-/** Every step that waits for somebody, those that failed first. */
+/** Lists all steps that are waiting for user input, failed steps first. */
 export function listPendingInputs(view: RunView, answering: AnsweringPerson): PendingInput[] {
   const needsDecision = ({ state }: StepView): boolean => state === 'failed' || state === 'unknown';
   const open = view.steps.filter((step) => step.waiting_for !== null);
@@ -168,7 +168,7 @@ function confirmation({ asks }: StepView): NonNullable<Answers['confirmations']>
   };
 }
 
-/** Several needs in one file; a later answer for the same step stands in for an earlier one. */
+/** Merges several sets of answers into one file. A later answer for the same step overrides an earlier one. */
 export function mergeAnswers(all: readonly Answers[]): Answers {
   const joined: Record<string, Record<string, unknown>> = {};
   for (const answers of all)

@@ -1,4 +1,7 @@
-/** Runs as the journal tells them: no lock, nothing written but the index. Shared by those who only look and by the engine. */
+/**
+ * Reads runs from the journal without taking the lock. Only the index is written. Used by read-only commands and by the
+ * engine.
+ */
 import { join } from 'node:path';
 import { z } from 'zod';
 import { RunDocument, type RunView } from '../../../../contract/run.ts';
@@ -14,13 +17,16 @@ import { readRunState, RunIndex, unchanged } from './run-index.ts';
 import { createRunView } from './run-view.ts';
 import { areBlobsUnchanged, noteUsedBlobs, UsedBlobs } from './used-blobs.ts';
 
-/** Whether the process that owns a run lives: same boot, same pid, same start. */
+/** Returns true if the run's owner process is alive, identified by boot ID, PID and start time. */
 export function isOwnedByLivingProcess({ engine, finished, parked }: RunState, boot: string): boolean {
   if (finished !== null || parked !== null) return false;
   return engine.boot === boot && isLiving({ pid: engine.pid, startTime: engine.start_time });
 }
 
-/** The view of a run that this process does not own; @param isOwned whether another one does, when that is known */
+/**
+ * Builds the view of a run that this process does not own.
+ * @param isOwned Whether another process owns the run, if known.
+ */
 export function createStoredRunView(
   runState: RunState,
   reader: Pick<JournalReader, 'blobs' | 'events'>,
@@ -51,7 +57,7 @@ export function createStoredRunView(
   );
 }
 
-/** Newest first. */
+/** Returns the views of all runs, latest first. */
 export function readRunViews(reader: JournalReader, clock: Clock, dataDir: string): RunView[] {
   const index = new RunIndex(reader);
   return index
@@ -60,7 +66,7 @@ export function readRunViews(reader: JournalReader, clock: Clock, dataDir: strin
     .reverse();
 }
 
-/** Of the runs that belong to an incident, newest first. */
+/** Returns the views of the runs that belong to an incident, latest first. */
 export function readIncidentRunViews(reader: JournalReader, clock: Clock, dataDir: string): RunView[] {
   const index = new RunIndex(reader);
   return index
@@ -69,17 +75,17 @@ export function readIncidentRunViews(reader: JournalReader, clock: Clock, dataDi
     .reverse();
 }
 
-/** Newest first. */
+/** Returns the summaries of all runs, latest first. */
 export function readRunSummaries(reader: JournalReader, clock: Clock, dataDir: string): RunSummary[] {
   return new RunIndex(reader)
     .summaries((runState) => toRunSummary(createStoredRunView(runState, reader, clock, dataDir)))
     .reverse();
 }
 
-/** Of runs that are over. They are many times as large as the summaries, so only those who ask for them keep them. */
+/** Cached documents of finished runs. They are much larger than summaries, so they are only saved on request. */
 const SavedDocuments = z.array(z.object({ document: unchanged(RunDocument), blobs: UsedBlobs }));
 
-/** Newest first. */
+/** Returns the documents of all runs, latest first. */
 export function readRunDocuments(reader: JournalReader, clock: Clock, dataDir: string): RunDocument[] {
   const index = new RunIndex(reader);
   const ids = index.readableIds();
@@ -93,7 +99,7 @@ export function readRunDocuments(reader: JournalReader, clock: Clock, dataDir: s
       .map((kept) => [kept.document.id, kept]),
   );
   const all = ids.map((run) => usable.get(run) ?? createDocument(index.runState(run), reader, clock, dataDir));
-  // If a writer went on meanwhile, no one size stands for all documents.
+  // If another process appended in the meantime, the documents do not share one journal size and cannot be cached.
   if (index.size === size && size - saved.size >= INDEX_EVERY_ENTRIES) {
     const finished = all.filter(({ document }) => document.finished_at !== null);
     reader.index?.write('documents', size, finished);
@@ -115,7 +121,7 @@ function createDocument(
   return { document: toRunDocument(createStoredRunView(runState, source, clock, dataDir)), blobs };
 }
 
-/** @param name id, unique prefix or `last` */
+/** @param name A run ID, a unique prefix or `last`. */
 export function readRunView(reader: JournalReader, name: string, clock: Clock, dataDir: string): RunView {
   const view = createStoredRunView(readRunState(reader, name), reader, clock, dataDir);
   reader.index?.save();

@@ -1,6 +1,9 @@
-/** What running tools printed last, for pages that come late; the whole of it is in a blob once the step has ended. */
+/**
+ * Buffers the recent output of running tools for clients that connect late. The full output is stored as a blob when
+ * the step ends.
+ */
 
-/** Kept of a step. */
+/** Buffer size per step. */
 const RECENT_BYTES = 1024 * 1024;
 
 export interface OutputPart {
@@ -19,7 +22,7 @@ export class RecentOutput {
     tail.add(bytes);
   }
 
-  /** Null when nothing of this step is kept here. */
+  /** Returns null if no output is buffered for the step. */
   read(run: string, step: string, offset: number, length: number): OutputPart | null {
     return this.#byStep.get(`${run} ${step}`)?.read(offset, length) ?? null;
   }
@@ -29,11 +32,11 @@ export class RecentOutput {
   }
 }
 
-/** A ring: each byte of a flood is copied once. Pages of memory that were never written cost nothing. */
+/** A ring buffer, so that each byte is copied only once under heavy output. Untouched pages use no memory. */
 class OutputTail {
   readonly #ring = Buffer.allocUnsafeSlow(RECENT_BYTES);
   readonly #first: number;
-  /** The offset behind the last byte. A byte is stored at its offset, modulo the ring's size. */
+  /** The offset just past the last byte. Each byte is stored at its offset modulo the buffer size. */
   #end: number;
 
   constructor(offset: number) {

@@ -1,4 +1,6 @@
-/** Takes up a run that another process began: what it left is found, and what it was doing becomes a question. */
+/**
+ * Resumes a run that another process started. Finds orphaned processes and asks the operator about interrupted steps.
+ */
 import type { RunEventBody, RunPace } from '../../../../contract/run/events.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
 import {
@@ -16,27 +18,27 @@ export interface ResumeRequest {
   operator?: string | undefined;
   passphrase?: string | undefined;
   pace: RunPace;
-  /** Checked against the runbook before anything is recorded. */
+  /** Validated against the runbook before anything is recorded. */
   answers?: Answers;
   /**
-   * Which text counts where the runbook was edited meanwhile (`view(run).edited`): `new` for the steps that have not run, by
-   * default the old one. Also of a run that is active here already, while none of its steps is at work.
+   * Which version to use if the runbook was edited (`view(run).edited`). `new` applies the edit to steps that have not
+   * run; the default is `old`. This also works for a run that is already active here, provided no step is in progress.
    */
   runbook?: 'old' | 'new' | undefined;
-  /** Takes the run up only to end it: nothing of it starts any more but its teardown. */
+  /** Resumes the run only to abort it. Only teardown steps are started. */
   abort?: { reason: string; by: string } | undefined;
 }
 
 const CANNOT_SEE = 'Blackstart cannot see on Windows whether its programs are still running: look in Task Manager';
 
-/** Living processes of a step. Recorded pids count only within the boot that they were started in. */
+/** Returns the step's processes that are still running. Recorded PIDs are only valid within the same boot. */
 export function findStepSurvivors(context: RunContext, step: StepState): Survivor[] {
   const effect = step.effect;
   const processes = effect !== null && effect.since.boot === context.clock.bootId() ? effect.processes : [];
   return findSurvivors({ processes, marker: `${context.id}/${step.plan.path}/` });
 }
 
-/** What the journal shows as begun and not ended: the outcome is unknown, and the operator decides. */
+/** Creates events for steps that started but have no result. Their outcome is unknown, and the operator must decide. */
 export function createInterruptionEvents(context: RunContext): RunEventBody[] {
   return context.runState.order
     .filter(({ effect }) => effect !== null)
@@ -60,7 +62,7 @@ export function createInterruptionEvents(context: RunContext): RunEventBody[] {
     });
 }
 
-/** A service that still runs is kept and ended with the run; one that does not is reported. */
+/** Adopts services that are still running, so that they stop with the run, and reports those that have exited. */
 export function adoptServices(context: RunContext, before: readonly StepState[]): RunEventBody[] {
   return before.map((step): RunEventBody => {
     const service = adoptService(context, step.plan.path);
@@ -77,11 +79,11 @@ export function adoptServices(context: RunContext, before: readonly StepState[])
   });
 }
 
-/** Ends what lives of a step, or looks again. */
+/** Kills the step's remaining processes, or checks whether they have exited. */
 export async function handleSurvivors(context: RunContext, step: StepState, then: 'kill' | 'look'): Promise<void> {
   const before = findStepSurvivors(context, step).map(({ pid }) => pid);
   const left = then === 'kill' ? await killSurvivors(() => findStepSurvivors(context, step)) : before;
-  // The window looks again and again; only a change is worth an entry.
+  // The window polls, so only journal an entry when something has changed.
   if (then === 'look' && left.length > 0) return;
   await context.record(() => [
     {

@@ -1,7 +1,7 @@
 /**
- * All runs of a journal, replayed as it grows: each event is read once, however often the runs are looked at. Of a run that is
- * over only its summary stays in memory; it is replayed on demand, from its own entries. The summaries are saved
- * beside the journal, so that the next process replays only the runs that are open or new.
+ * An incremental index of all runs in a journal. Each event is read once, regardless of how often runs are queried. For
+ * a finished run, only the summary stays in memory, and the full state is replayed on demand. Summaries are saved next
+ * to the journal, so that the next process only replays open or new runs.
  */
 import { z } from 'zod';
 import { EngineError } from '../../../../contract/errors.ts';
@@ -20,15 +20,17 @@ import { readTakenOverEvents } from './taken-over-events.ts';
 import { areBlobsUnchanged, noteUsedBlobs, UsedBlobs } from './used-blobs.ts';
 
 interface IndexedRun {
-  /** Exactly one of these three is not null. */
+  /** Exactly one of `runState`, `over` and `fault` is non-null. */
   runState: RunState | null;
   over: RunSummary | null;
-  /** Why it is invalid. */
+  /** The error that makes the run unreadable. */
   fault: EngineError | null;
   blobs: UsedBlobs;
 }
 
-/** Checks and hands on the value itself: a parsed copy would have its members in another order, and JSON output with it. */
+/**
+ * Validates a value and returns it as is. A parsed copy would reorder its properties, which would change JSON output.
+ */
 export function unchanged<T>(schema: z.ZodType<T>): z.ZodType<T> {
   return z.custom<T>((value) => schema.safeParse(value).success);
 }
@@ -45,20 +47,20 @@ export class RunIndex {
   readonly #reader: Reader;
   readonly #runs = new Map<string, IndexedRun>();
   readonly #ids: string[] = [];
-  /** Readable runs that are not over, oldest first. */
+  /** IDs of readable, unfinished runs, oldest first. */
   readonly #open = new Set<string>();
   #measured = new Map<string, number>();
-  /** Selections from the runs that are over; null after these have changed. */
+  /** Cached selections of finished runs. Reset to null when those runs change. */
   #selected: { latest: RunSummary[]; inIncidents: string[] } | null = null;
   #seen = 0;
-  /** Entries that the saved summaries cover; null until the first look. */
+  /** Number of entries covered by the saved summaries, or null before the first read. */
   #savedSize: number | null = null;
 
   constructor(reader: Reader) {
     this.#reader = reader;
   }
 
-  /** Oldest first. */
+  /** Returns all run IDs, oldest first. */
   ids(): readonly string[] {
     this.#catchUp();
     return this.#ids;
@@ -69,12 +71,16 @@ export class RunIndex {
     return this.#runs.has(run);
   }
 
-  /** Those of them that this version can read; one odd run must not hide the others. Oldest first. */
+  /**
+   * Returns the IDs of the runs that this version can read, oldest first. One unreadable run must not hide the others.
+   */
   readableIds(): string[] {
     return this.ids().filter((run) => this.#runs.get(run)?.fault === null);
   }
 
-  /** Up to the newest event; EngineError `not-found` for an unknown run, `refused` for one that is invalid. */
+  /**
+   * Returns the current run state. Throws EngineError `not-found` for an unknown run, or `refused` for an invalid one.
+   */
   runState(run: string): RunState {
     this.#catchUp();
     const indexed = this.#runs.get(run);
@@ -86,13 +92,16 @@ export class RunIndex {
     return indexed.runState ?? this.#readAgain(run, this.#seen);
   }
 
-  /** Of a run that is over; null for every other. */
+  /** Returns the summary of a finished run, or null for any other run. */
   summary(run: string): RunSummary | null {
     this.#catchUp();
     return this.#runs.get(run)?.over ?? null;
   }
 
-  /** Of every readable run, oldest first. @param summariseOpen for a run that is not over */
+  /**
+   * Returns the summaries of all readable runs, oldest first.
+   * @param summariseOpen Summarises an unfinished run.
+   */
   summaries(summariseOpen: (runState: RunState) => RunSummary): RunSummary[] {
     this.#catchUp();
     return [...this.#runs.values()].flatMap(
@@ -100,41 +109,47 @@ export class RunIndex {
     );
   }
 
-  /** The same of the open runs and those of `selectLatestRuns`, in no order; its cost does not grow with the record. */
+  /**
+   * Returns the summaries of open runs and those chosen by `selectLatestRuns`, unordered. The cost is independent of
+   * the journal size.
+   */
   latestSummaries(summariseOpen: (runState: RunState) => RunSummary): RunSummary[] {
     this.#catchUp();
     return [...this.#select().latest, ...this.#openStates().map(summariseOpen)];
   }
 
-  /** Readable runs that are not over, oldest first. */
+  /** Returns the IDs of readable, unfinished runs, oldest first. */
   openIds(): string[] {
     this.#catchUp();
     return [...this.#open];
   }
 
-  /** Readable runs that belong to an incident, oldest first. */
+  /** Returns the IDs of readable runs that belong to an incident, oldest first. */
   incidentIds(): readonly string[] {
     this.#catchUp();
     return this.#select().inIncidents;
   }
 
-  /** A whole id, a unique prefix, or `last`. EngineError `not-found` or `usage`. */
+  /** Resolves a full ID, a unique prefix or `last`. Throws EngineError `not-found` or `usage`. */
   resolveId(name: string): string {
     return name !== 'last' && this.has(name) ? name : resolveId(this.ids(), name);
   }
 
-  /** Newest measured milliseconds of each step's block in runs that did it for real. */
+  /** Returns the latest measured duration of each step block in milliseconds, ignoring simulated steps. */
   measuredDurations(): Record<string, number> {
     this.#catchUp();
     return Object.fromEntries(this.#measured);
   }
 
-  /** How many entries all answers so far are made from. */
+  /** The number of journal entries processed so far. */
   get size(): number {
     return this.#seen;
   }
 
-  /** Saves what was replayed, if that is enough to be worth it. Never fails, and replays nothing if nobody has looked yet. */
+  /**
+   * Saves the index if enough has been replayed to make it worthwhile. Never throws, and does nothing if the index has
+   * not been read.
+   */
   save(): void {
     attempt(() => {
       if (this.#savedSize === null) return;
@@ -155,12 +170,12 @@ export class RunIndex {
     this.save();
   }
 
-  /** @returns how many entries need not be read */
+  /** Loads the saved index and returns the number of entries that can be skipped. */
   #restore(): number {
     const saved = this.#reader.index?.read('summaries', SavedRuns) ?? null;
     if (saved === null || !saved.content.runs.every(({ blobs }) => areBlobsUnchanged(this.#reader.blobs, blobs)))
       return 0;
-    // All is read before anything changes, so that a failed read leaves nothing half done.
+    // Read everything before changing any state, so that a failed read cannot leave a partial update.
     const runs = saved.content.runs.map((run) => ({
       ...run,
       events: run.over === null ? [...this.#reader.events({ run: run.id, until: saved.size })] : [],
@@ -183,7 +198,7 @@ export class RunIndex {
 
   #take(run: string, stored: JournalEvent): void {
     const known = this.#runs.get(run);
-    if (known === undefined && stored.type !== 'run.created') return; // a run's key comes before it
+    if (known === undefined && stored.type !== 'run.created') return; // The run key event precedes `run.created`.
     const indexed = known ?? this.#add(run, { runState: null, over: null, fault: null, blobs: [] });
     if (indexed.fault !== null) return;
     try {
@@ -212,7 +227,7 @@ export class RunIndex {
     applyEvent(runState, event);
     if (event.type === 'step.result' && event.data.ok && event.data.purpose === 'work' && event.data.duration_ms > 0)
       this.#measured.set(event.data.block, event.data.duration_ms);
-    // A run that is active here shares its state, which may be ahead of the event.
+    // An active run shares its state object, which may already be ahead of this event.
     if (runState.finished !== null && runState.seq === event.seq) this.#finish(indexed, runState);
   }
 
@@ -250,13 +265,16 @@ export class RunIndex {
   }
 }
 
-/** One run, replayed alone. @param name id, unique prefix or `last`. EngineError as `resolveId` and `runState` of `RunIndex` */
+/**
+ * Replays a single run. Throws like `RunIndex.resolveId` and `RunIndex.runState`.
+ * @param name A run ID, a unique prefix or `last`.
+ */
 export function readRunState(reader: Reader, name: string): RunState {
   const run = resolveId(findCandidateIds(reader, name), name);
   return new RunIndex({ blobs: reader.blobs, events: (filter) => reader.events({ ...filter, run }) }).runState(run);
 }
 
-/** Only a prefix needs the ids of all runs. */
+/** All run IDs are only needed to resolve a prefix. */
 function findCandidateIds(reader: Reader, name: string): string[] {
   const types = ['run.created'];
   if (name !== 'last' && reader.events({ run: name, types }).next().done !== true) return [name];
@@ -264,7 +282,7 @@ function findCandidateIds(reader: Reader, name: string): string[] {
   return [...new Set([...reader.events({ types, after })].flatMap(({ run }) => run ?? []))];
 }
 
-/** The state that the run's own events among `events` make; null when its beginning is missing. */
+/** Builds the run's state from its events in `events`. Returns null if its first event is missing. */
 export function replayRun(
   run: string,
   events: Iterable<JournalEvent>,

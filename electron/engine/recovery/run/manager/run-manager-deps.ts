@@ -17,7 +17,7 @@ import type { CopyListings, CopyOffer } from '../../copies/offer-copies.ts';
 type Params = Readonly<Record<string, string>>;
 
 export interface CopyAccess {
-  /** Those that a run holds; the sources of the runbook give the rest. */
+  /** Secrets that the run already holds. Any others are fetched from the runbook's sources. */
   secrets?: SecretStore;
   listings?: CopyListings | undefined;
 }
@@ -32,26 +32,29 @@ export interface RunManagerDeps {
   people: People;
   findRunbook: FindRunbook;
   readiness(runbook: Runbook, params: Params): ReadinessState;
-  /** All that readiness knows; a run keeps it for its report. @param down default what is marked as down */
+  /**
+   * Returns the full readiness report, which the run stores for its own report.
+   * @param down Defaults to the services currently marked as down.
+   */
   checked?(runbook: Runbook, params: Params, down?: readonly string[]): ReadinessReport;
-  /** The checks behind `checked`. */
+  /** Returns the checks that `checked` evaluates. */
   planChecks?(runbook: Runbook, params: Params): CheckPlan;
-  /** Default: no copy is known. */
+  /** If omitted, no restore points are offered. */
   offerCopies?: OfferCopies;
-  /** What readiness last found wrong with backups of a runbook; default nothing. */
+  /** Returns the backup faults from the runbook's last readiness checks. Defaults to none. */
   faults?(runbook: Runbook, params: Params): (ObservedFault & { check: string })[];
-  /** Environment that tools inherit the allowed names from. */
+  /** The environment from which tools inherit allowlisted variables. */
   processEnv: Readonly<Record<string, string | undefined>>;
-  /** Node, for children of our own; default this process's program. */
+  /** The Node executable for child processes. Defaults to the current executable. */
   nodePath?: string;
-  /** `{{blackstart}}`: the path of the command line. */
+  /** The value of `{{blackstart}}`: the path of the command-line executable. */
   blackstart: string;
-  /** Default: the system's. */
+  /** Defaults to the system keychain. */
   keychain?: Keychain;
-  /** Keys out of escrow; without it such sources have nothing. */
+  /** Access to escrowed keys. If omitted, escrow sources return nothing. */
   escrow?: EscrowAccess;
-  /** Injects that fit any runbook; default none. */
+  /** Returns generic injects that work with any runbook. Defaults to none. */
   stock?: () => readonly Inject[];
-  /** Keeps the laptop awake while a run goes on; called with the run's id, returns what lets it sleep again. */
+  /** Prevents the laptop from sleeping during a run. Takes the run ID and returns a release function. */
   inhibitSleep?: (run: string) => () => void;
 }

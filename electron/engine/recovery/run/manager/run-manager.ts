@@ -1,8 +1,9 @@
 /**
- * All runs of a data folder: start, resume, take over, command, and close. The page's engine and the command line both use it.
+ * Starts, resumes, takes over, controls and closes the runs in a data folder. Used by both the window and the command
+ * line.
  *
- * Pace `step` (the window): a program waits for a person's start. `auto` (unattended): it starts as soon as it may.
- * To read runs without the lock of the data folder, see `read-runs.ts`.
+ * With pace `step` (the window), the operator starts each command. With `auto` (unattended), commands start as soon as
+ * they are ready. To read runs without locking the data folder, see `read-runs.ts`.
  */
 import type { RunCommand, RunView } from '../../../../contract/run.ts';
 import type { RunPace, RunEventBody } from '../../../../contract/run/events.ts';
@@ -72,7 +73,7 @@ import { isFailedBackup } from '../../../../contract/failed-backup.ts';
 
 export type RunUpdate =
   | { kind: 'event'; run: string; event: JournalEvent }
-  /** Copy what is to be kept: the bytes are overwritten later. */
+  /** The buffer is reused, so copy any bytes that you need to keep. */
   | { kind: 'output'; run: string; step: string; offset: number; bytes: Uint8Array }
   | { kind: 'fault'; run: string; message: string };
 
@@ -82,11 +83,11 @@ export class RunManager {
   readonly #listeners = new Set<(update: RunUpdate) => void>();
   readonly #index: RunIndex;
   readonly #recentOutput = new RecentOutput();
-  /** Views of runs that are over: nothing about them changes any more. */
+  /** Cached views of finished runs, which no longer change. */
   readonly #finishedViews = new Map<string, RunView>();
-  /** For each run under way: what lets go of the data folder's lock, and lets the laptop sleep again. */
+  /** For each active run, a callback that releases the data folder lock and the sleep inhibitor. */
   readonly #releases = new Map<string, () => void>();
-  /** Two who ask for the same run get the same one. */
+  /** Deduplicates concurrent requests to resume the same run. */
   readonly #resuming = new Map<string, Promise<LiveRun>>();
   readonly #edits: RunbookEditTracker;
 
@@ -94,7 +95,7 @@ export class RunManager {
     this.#deps = given;
     this.#index = new RunIndex(given.journal);
     this.#edits = new RunbookEditTracker(this.#sources(), given.clock);
-    removeLeftoverSecretFiles(given.dataDir); // of a process that was killed
+    removeLeftoverSecretFiles(given.dataDir); // Left by a killed process.
     given.journal.subscribeToOthers((events) => {
       for (const [run, event] of new Map(events.map((one) => [one.run, one]))) {
         if (run === null) continue;
@@ -104,7 +105,7 @@ export class RunManager {
     });
   }
 
-  /** @param listings with the same one, several calls ask each store once */
+  /** @param listings A cache. Pass the same one to several calls to query each store only once. */
   async prepare(request: StartRequest, listings?: CopyListings): Promise<StartPreparation & StartOutlook> {
     const { runbook } = this.#deps.findRunbook(request.id);
     const { state, report, offers } = await judgeStart(this.#deps, this.#sources(), runbook, request, listings);
@@ -140,8 +141,8 @@ export class RunManager {
   }
 
   /**
-   * @param answers are checked against the runbook before the run is made
-   * @param found a runbook that is in no library: that of a scenario
+   * @param answers Validated against the runbook before the run is created.
+   * @param found A runbook that is not in the library, such as one generated from a scenario.
    */
   async start(
     request: StartRequest,
@@ -188,7 +189,9 @@ export class RunManager {
     return this.#index.incidentIds().map((run) => this.#index.runState(run));
   }
 
-  /** Milliseconds from the start of a run to the service restored; null when the runbook does not say. */
+  /**
+   * Returns the expected milliseconds from run start to service restoration, or null if the runbook has no estimate.
+   */
   expectedRecoveryMs(idOrPath: string, mode: Mode): number | null {
     const { runbook } = this.#deps.findRunbook(idOrPath);
     if (unreviewedSteps(runbook).length > 0) return null;
@@ -197,8 +200,9 @@ export class RunManager {
   }
 
   /**
-   * Goes on here with a run of another laptop, as its evidence bundle tells it.
-   * @throws EngineError `refused` when it is over or was taken over here before, `waiting` for what only a person may accept, `usage` for params
+   * Continues a run from another laptop, using its evidence bundle.
+   * @throws EngineError `refused` if the run has finished or was already taken over here, `waiting` if the user must
+   * accept a risk, `usage` for invalid parameters.
    */
   async takeOver(source: TakeOverSource, request: TakeOverRequest): Promise<LiveRun> {
     const { clock, journal, dataDir, people } = this.#deps;
@@ -295,7 +299,7 @@ export class RunManager {
     this.#edits.record(live, requireUsableEdit(live.id, this.#edits.find(live.runState)), 'new');
   }
 
-  /** A run that could not be taken up is nobody's: it is there to be resumed. */
+  /** Releases the run if `takeUp` fails, so that it can be resumed later. */
   async #orRelease(live: LiveRun, takeUp: () => Promise<void>): Promise<void> {
     try {
       await takeUp();
@@ -307,7 +311,7 @@ export class RunManager {
     }
   }
 
-  /** Scratch resources first; without them a rehearsal has nothing to work on. */
+  /** Starts the sandbox resources first, because a rehearsal cannot run without them. */
   async #startLiveRun(live: LiveRun): Promise<void> {
     const [unlock, allowSleep] = [this.#deps.journal.lock.hold('run'), this.#deps.inhibitSleep?.(live.id)];
     this.#releases.set(live.id, () => {
@@ -369,7 +373,7 @@ export class RunManager {
     }
     const { step, purpose, output, number } = event.data;
     if (event.type === 'command.ended') this.#recentOutput.forget(run, terminalName(Number(number)));
-    // A service goes on after its result, which names no output: what it says stays available here.
+    // A service keeps running after its result, which has no stored output, so keep its output buffered.
     const isStored = event.type === 'step.result' && output !== null;
     if (typeof step === 'string' && (isStored || (event.type === 'step.intent' && purpose === 'work')))
       this.#recentOutput.forget(run, step);
@@ -385,7 +389,7 @@ export class RunManager {
     for (const listener of this.#listeners) listener(update);
   }
 
-  /** Newest first; runs that this version cannot read are left out. */
+  /** Returns all runs, latest first, except those that this version cannot read. */
   list(): RunView[] {
     return this.#index
       .readableIds()
@@ -393,17 +397,20 @@ export class RunManager {
       .reverse();
   }
 
-  /** What a list says of each, newest first: cheap, however many there are. Those that are invalid are left out. */
+  /** Returns the summaries of all valid runs, latest first. This is cheap even with many runs. */
   summaries(): RunSummary[] {
     return this.#index.summaries((runState) => this.#summariseOpen(runState)).reverse();
   }
 
-  /** The open runs, and of the others the last of each runbook, mode and result; in no order. Enough for Home. */
+  /**
+   * Returns the open runs and the latest finished run for each runbook, mode and result, unordered. Used by the start
+   * page.
+   */
   latestSummaries(): RunSummary[] {
     return this.#index.latestSummaries((runState) => this.#summariseOpen(runState));
   }
 
-  /** Of the runs that belong to an incident, newest first. */
+  /** Returns the views of the runs that belong to an incident, latest first. */
   incidentViews(): RunView[] {
     return this.#index
       .incidentIds()
@@ -426,23 +433,23 @@ export class RunManager {
     return this.#index.openIds().filter((run) => this.isActiveElsewhere(run));
   }
 
-  /** Whether another process works on it now. */
+  /** Returns true if another process currently owns the run. */
   isActiveElsewhere(run: string): boolean {
     const runState = this.stateOf(run);
     return !this.#wasReleased(run, runState) && isOwnedByLivingProcess(runState, this.#deps.clock.bootId());
   }
 
-  /** This process owned it and does not any more. */
+  /** Returns true if this process owned the run and has released it. */
   #wasReleased(run: string, { engine }: RunState): boolean {
     return engine.pid === process.pid && this.#liveRuns.has(run);
   }
 
-  /** Oldest first, all of them. */
+  /** Returns all run IDs, oldest first. */
   ids(): string[] {
     return [...this.#index.ids()];
   }
 
-  /** Whether this journal knows a run of that whole id; cheap. */
+  /** Returns true if a run with this exact ID exists. This is a cheap lookup. */
   has(run: string): boolean {
     return this.#liveRuns.has(run) || this.#index.has(run);
   }
@@ -466,7 +473,7 @@ export class RunManager {
     return { ...view, ...this.#edits.view(runState) };
   }
 
-  /** One step, for those who follow every event: a view of all steps each time would make a long run quadratic. */
+  /** Returns the progress of a single step. Building the full view on every event would be quadratic for long runs. */
   stepProgress(run: string, step: string): StepProgress | null {
     const live = this.live(run);
     return live === null
@@ -474,13 +481,13 @@ export class RunManager {
       : createStepProgress(live, step);
   }
 
-  /** The run as it is active here, or null. */
+  /** Returns the run if it is active in this process, or null. */
   live(run: string): LiveRun | null {
     const live = this.#liveRuns.get(run);
     return live?.isOwned === true ? live : null;
   }
 
-  /** All that are active here. */
+  /** Returns all runs that are active in this process. */
   liveRuns(): LiveRun[] {
     return [...this.#liveRuns.values()].filter(({ isOwned }) => isOwned);
   }
@@ -489,7 +496,9 @@ export class RunManager {
     return this.#index.resolveId(name);
   }
 
-  /** The run as its events made it so far; nobody changes it. EngineError `not-found` for a run that is not here. */
+  /**
+   * Returns the current run state, which callers must not modify. Throws EngineError `not-found` for an unknown run.
+   */
   stateOf(name: string): Readonly<RunState> {
     const run = this.resolveId(name);
     return this.live(run)?.runState ?? this.#index.runState(run);
@@ -508,7 +517,7 @@ export class RunManager {
     return live.view();
   }
 
-  /** Of a run that is open or over. The runs of an incident share their outage, so all of them change, in one write. */
+  /** Corrects the incident start of an open or finished run. All runs in the same incident are updated in one write. */
   correctOutageTime(request: OutageCorrectionRequest): RunView {
     const { journal, people, clock } = this.#deps;
     const named = this.stateOf(request.run);
@@ -520,7 +529,7 @@ export class RunManager {
     return this.view(named.id);
   }
 
-  /** Entries that were made for several runs at once reach those that are active here, and those who watch. */
+  /** Passes entries that were written for several runs at once to the active runs and to watchers. */
   takeRecorded(events: readonly JournalEvent[]): void {
     for (const event of events) {
       if (event.run === null) continue;
@@ -531,7 +540,7 @@ export class RunManager {
     }
   }
 
-  /** While a tool runs, its last megabyte; afterwards the stored output. */
+  /** Reads from the last megabyte of output while the tool is running, and from the stored output afterwards. */
   readOutput(name: string, step: string, offset: number, length: number): OutputPart {
     const run = this.resolveId(name);
     const recent = this.#recentOutput.read(run, step, offset, length);
@@ -546,7 +555,9 @@ export class RunManager {
     return () => this.#listeners.delete(listener);
   }
 
-  /** EngineError `disk` when a run could not be parked; it is left then, and taken up like one that was interrupted. */
+  /**
+   * Throws EngineError `disk` if a run cannot be parked. That run is released and later resumes as an interrupted run.
+   */
   async close(): Promise<void> {
     const ends = this.liveRuns().map(async (live) => {
       try {

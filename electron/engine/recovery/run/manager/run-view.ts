@@ -1,4 +1,6 @@
-/** The view of a run with what only the engine knows: filled texts, commands that have not run yet, blobs. */
+/**
+ * Builds the run view, adding data that only the engine has: rendered templates, command previews and blob contents.
+ */
 import type { RunView } from '../../../../contract/run.ts';
 import type { Audience } from '../../../../contract/runbook.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
@@ -36,15 +38,15 @@ export interface RunViewSource {
   redactor(): { text(text: string): string };
   now(): ClockReading;
   checkpointWords: string | null;
-  /** What keeps the run from being recorded now. */
+  /** The disk error that currently blocks journaling. */
   diskProblem: string | null;
   lastOutputAt(step: string): string | null;
   commandOutput?(number: number): string | null;
-  /** What the clock of this laptop did meanwhile. */
+  /** Returns descriptions of system clock changes during the run. */
   clockChanges(): readonly string[];
 }
 
-/** Decisions that are still open leave it open. */
+/** Returns null if the condition depends on a decision that is still open. */
 function isWanted(runState: RunState, { when = 'true' }: Audience): boolean | null {
   const judged = evaluateExpression(when, valueTypes(runbookOf(runState.plan, '')), namesOfScope(runState, ''));
   return judged.kind === 'value' ? judged.value : null;
@@ -84,7 +86,7 @@ function viewTargets(run: RunViewSource): RunView['targets'] {
   }));
 }
 
-/** An address that is as the system file has it is no parameter of the run. */
+/** An address that matches the system file is not shown as a run parameter. */
 function paramsShown({ plan }: RunState, { values }: TemplateVariables): Record<string, string> {
   const {
     params,
@@ -97,7 +99,7 @@ function paramsShown({ plan }: RunState, { values }: TemplateVariables): Record<
   );
 }
 
-/** One step of a run that this process owns; null when the run has no such step. */
+/** Returns the progress of one step in a run that this process owns, or null if the step does not exist. */
 export function createStepProgress(run: RunViewSource, path: string): StepProgress | null {
   const { runState } = run;
   const step = runState.steps.get(path);
@@ -107,12 +109,15 @@ export function createStepProgress(run: RunViewSource, path: string): StepProgre
   return viewStepProgress(runState, step, { sources, now: sources.now, spans });
 }
 
-/** For one moment of a run. The names of a scope are gathered from all its steps, so they are gathered once. */
+/**
+ * The result is only valid for the current run state. Collecting a scope's variables scans all of its steps, so they
+ * are cached.
+ */
 function createViewSources(run: RunViewSource, isOwned: boolean): RunViewSources & { ruledOut: RuleOut } {
   const namesByScope = new Map<string, TemplateVariables>();
   const gatherNames = (scope: string): TemplateVariables => {
     const known = run.templateVariables(scope);
-    // for the eye: what a resource that is gone was called stays known
+    // For display only, keep the names of resources that have been removed.
     const values = { ...known.values, ...pastScratchVariables(run.runState, scope) };
     if (run.runState.mode !== 'tabletop') return { ...known, values };
     return { ...known, values, samples: sampleValues(runbookOf(run.runState.plan, scope)) };
@@ -143,7 +148,7 @@ function createViewSources(run: RunViewSource, isOwned: boolean): RunViewSources
     destroys: (step) => destructiveEffectOfStep(run.runState, step),
     words: ({ plan: { scope } }, assertion) => {
       const words = describeAssertion(Assertion.parse(fillNestedTemplates(assertion, (text) => shown(text, scope))));
-      // A numeric bound without a value is still as it was written.
+      // A numeric bound that has no value still contains its template.
       return run.runState.mode === 'tabletop' ? shown(words, scope) : words;
     },
     params: () => paramsShown(run.runState, shownNames('')),
@@ -153,7 +158,7 @@ function createViewSources(run: RunViewSource, isOwned: boolean): RunViewSources
   };
 }
 
-/** Of those that a step uses. */
+/** Returns the secrets used by the step that the user typed in. */
 export function findTypedSecrets(
   { runState, secrets }: Pick<RunViewSource, 'runState' | 'secrets'>,
   step: StepState,

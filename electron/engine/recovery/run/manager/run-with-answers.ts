@@ -1,4 +1,7 @@
-/** Works through a run until it ends or cannot go on. Answers come from the answers file, then from the operator, if there is one. */
+/**
+ * Drives a run until it ends or is blocked. Input comes from the answers file first, then from the operator, if
+ * present.
+ */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
@@ -19,22 +22,25 @@ import { siblingPath } from '../../../../contract/run/state.ts';
 
 export interface AnsweringOptions {
   people: People;
-  /** Where `credential_env` and `secrets.X.env` are looked up. */
+  /** The environment used to resolve `credential_env` and `secrets.X.env`. */
   env: Readonly<Record<string, string | undefined>>;
-  /** Folder that files named in the answers are relative to. */
+  /** Base folder for relative paths in the answers. */
   folder: string;
-  /** Leaves the run at the next chance, for example on an interrupt. */
+  /** Suspends the run at the next opportunity, for example on SIGINT. */
   signal?: AbortSignal;
-  /** Asks the person who is there for what no answer gives; false when they want to leave the run. Without it nobody is there. */
+  /**
+   * Prompts the operator for input that the answers lack. Returns false to suspend the run. Omitted for unattended
+   * runs.
+   */
   askOperator?: ((live: LiveRun) => Promise<boolean>) | undefined;
-  /** Who tries again once what had failed, or was interrupted, before this run was taken up. */
+  /** If set, steps that failed or were interrupted before the resume are retried once under this name. */
   retry?: string | undefined;
 }
 
 export interface RunOutcome {
   state: RunStatus;
   exit: ExitStatus;
-  /** What is needed, or why it failed; one sentence. */
+  /** One sentence that describes the required input or the cause of failure. */
   why: string;
 }
 
@@ -43,7 +49,7 @@ interface Answer {
   actor: Actor;
 }
 
-/** @throws EngineError `refused` when the answers do not fit the runbook; the run is parked then */
+/** @throws EngineError `refused` if the answers do not match the runbook. The run is parked first. */
 export async function runWithAnswers(live: LiveRun, given: Answers, options: AnsweringOptions): Promise<RunOutcome> {
   let answers: Answers;
   let exercise: UnattendedExercise | null;
@@ -96,7 +102,7 @@ function isFailedOrUnknown({ state, abandonedByGoto }: StepState): boolean {
   return (state === 'failed' || state === 'unknown') && !abandonedByGoto;
 }
 
-/** What waits for others is asked about only when nothing else is to be done. */
+/** Steps blocked by a third party only trigger a prompt when there is no other work. */
 function needsOperator({ runState, isBusy }: LiveRun): boolean {
   const steps =
     runState.aborted === null
@@ -112,7 +118,7 @@ function aborted(signal: AbortSignal | undefined): Promise<void> {
   return new Promise((resolve) => signal?.addEventListener('abort', () => resolve(), { once: true }));
 }
 
-/** A failed step comes first: what waits elsewhere does not hide it. */
+/** A failed step takes precedence over waiting steps when reporting why the run stopped. */
 async function leave(
   live: LiveRun,
   options: AnsweringOptions,
@@ -135,7 +141,7 @@ function unattendedExerciseOf(live: LiveRun, { exercise = {} }: Answers): Unatte
   return live.runState.exercise === null ? null : new UnattendedExercise(live, live.runState.exercise, exercise);
 }
 
-/** True when something was answered. */
+/** Returns true if an answer was submitted. */
 async function answerOne(
   live: LiveRun,
   remaining: RemainingAnswers,
@@ -161,10 +167,10 @@ async function answerOne(
   return false;
 }
 
-/** How long a live run waits for what a crash left behind to end by itself. */
+/** How long a live run waits for processes orphaned by a crash to exit. */
 const OUTLIVE_MS = 10 * 60_000;
 
-/** A retry starts beside nothing: in a drill what is left of the step is ended, in a live run it is waited for. */
+/** A retry must not overlap the previous attempt. Exercises kill its remaining processes; live runs wait for them. */
 async function waitForSurvivors(live: LiveRun, step: StepState): Promise<void> {
   if (step.survivors.length > 0 && live.runState.mode !== 'live') await handleSurvivors(live, step, 'kill');
   const end = live.clock.uptime() + OUTLIVE_MS;
@@ -174,7 +180,7 @@ async function waitForSurvivors(live: LiveRun, step: StepState): Promise<void> {
   }
 }
 
-/** The answers that have not been used; each is used once. */
+/** Tracks the unused answers. Each answer is used only once. */
 class RemainingAnswers {
   readonly #answers: Answers;
   readonly #options: AnsweringOptions;
@@ -338,7 +344,7 @@ class RemainingAnswers {
       : this.#once(`retry ${path}`, { do: 'retry', step: path, reason: 'The run was resumed to try again' }, retry);
   }
 
-  /** The next answer in the list of this step; a check's override counts as one. */
+  /** Returns the next unused failure answer for the step. A check override counts as one. */
   #failure(step: StepState): Answer | null {
     const path = step.plan.path;
     for (const [index, given] of (this.#answers.failures?.[path] ?? []).entries()) {

@@ -1,4 +1,4 @@
-/** Edited runbooks of the runs that are not over: looked for, shown, and recorded with what a person chose. */
+/** Detects runbook edits for unfinished runs, exposes them in the view and journals the operator's choice. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { RunView } from '../../../../contract/run.ts';
 import type { RunState } from '../../../../contract/run/state.ts';
@@ -9,7 +9,7 @@ import type { StartContext } from './start.ts';
 import { toSentence } from '../../../../contract/wording.ts';
 import { faultEvent } from '../rules/common-events.ts';
 
-/** Files are looked at again after this time only: a view is made at every event. */
+/** Minimum interval between file checks, because the view is rebuilt on every event. */
 const LOOK_AGAIN_MS = 2000;
 
 export class RunbookEditTracker {
@@ -26,7 +26,7 @@ export class RunbookEditTracker {
     return findRunbookEdit(this.#sources, runState);
   }
 
-  /** Nothing while a step is at work: the new text cannot be taken over then. */
+  /** Returns nothing while a step is in progress, because an edit cannot be applied then. */
   view(runState: RunState): Pick<RunView, 'edited'> {
     if (runState.finished !== null || runState.order.some(({ effect }) => effect !== null)) return {};
     const now = this.#clock.uptime();
@@ -38,7 +38,7 @@ export class RunbookEditTracker {
     return view;
   }
 
-  /** Of a text that cannot be used the record says why; the old one counts then. */
+  /** If the edited runbook is invalid, logs the reason and keeps the previous version. */
   record(host: RunContext, { view: { runbooks, problem }, taken }: RunbookEdit, wanted: 'old' | 'new'): void {
     this.#seen.delete(host.id);
     const { operator } = host.runState;
@@ -68,7 +68,7 @@ export class RunbookEditTracker {
   }
 }
 
-/** @throws EngineError `refused` where there is no new text, or none that can be used */
+/** @throws EngineError `refused` if the runbook was not edited or the edit cannot be used. */
 export function requireUsableEdit(run: string, edited: RunbookEdit | null): RunbookEdit {
   if (edited === null)
     throw new EngineError('refused', `The runbook of run ${run} was not edited.`, {

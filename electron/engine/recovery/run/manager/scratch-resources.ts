@@ -1,4 +1,7 @@
-/** Scratch resources of a rehearsal: started before its first step, torn down after it, and looked for afterwards. */
+/**
+ * Manages a rehearsal's sandbox resources: starts them before the first step, removes them at the end and verifies the
+ * removal.
+ */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { ScratchSpec } from '../../../../contract/front-matter.ts';
@@ -24,17 +27,20 @@ import { messageOf } from '../../../../contract/errors.ts';
 interface Resource {
   values: Record<string, string>;
   stop(): Promise<void>;
-  /** What is still there, in words; null when nothing is. */
+  /** Describes what remains of the resource, or returns null if it is gone. */
   left(): string | null;
   server?: TemporaryServer & { isolated: boolean };
 }
 
 export interface ScratchResources {
-  /** Returns the names of those that were there before and are empty now. EngineError when one cannot be started; those that were are stopped again. */
+  /**
+   * Returns the names of resources that were recreated empty. If one fails to start, stops the others and throws
+   * EngineError.
+   */
   start(host: RunContext): Promise<string[]>;
-  /** `left`: the run will be resumed, so what can wait on disk stays there. */
+  /** With `left`, the run will be resumed, so resources that can persist on disk are kept. */
   stop(host: RunContext, why: 'end' | 'left'): Promise<void>;
-  /** The database servers that are running. */
+  /** Returns the running database servers. */
   servers(): TemporaryServer[];
 }
 
@@ -74,7 +80,7 @@ export function canIsolateRehearsal(processEnv: RunContext['processEnv'], dataDi
   return findSandbox(withToolbox(toolEnvironment(processEnv, []), dataDir)) !== null;
 }
 
-/** Those of the runbook and of the runbooks that it calls. */
+/** Returns the resource specs of the root runbook and all called runbooks. */
 export function allSpecs({ root, calls }: Pick<RunSnapshot, 'root' | 'calls'>): Record<string, ScratchSpec> {
   return Object.fromEntries(
     [...Object.values(calls), root].flatMap(({ runbook }) => Object.entries(runbook.front.scratch ?? {})),
@@ -132,7 +138,7 @@ async function startOne(context: RunContext, name: string, spec: ScratchSpec): P
     redactor: context.redactor(),
     marker: `${context.id}/scratch`,
   };
-  // The folder tells the next start to look for a server's leftovers, wherever they are.
+  // The marker folder tells the next start to clean up after a server, wherever its files are.
   const marker = createTemporaryFolder(parent);
   try {
     const server = await (spec.kind === 'mariadb' ? startMariaDb(host, parent) : startPostgres(host, spec));
@@ -146,7 +152,7 @@ async function startOne(context: RunContext, name: string, spec: ScratchSpec): P
 const serverLeft = (folder: string) => () =>
   existsSync(folder) ? `the server's folder ${folder} is still there` : null;
 
-/** Its accounts are restricted with or without a sandbox. */
+/** MariaDB accounts are restricted whether or not a sandbox is available. */
 async function startMariaDb(host: ScratchHost, parent: string): Promise<Resource> {
   const sandbox = findSandbox(host.env) ?? undefined;
   const { options, stop } = await startScratchMariaDb(host, parent, { sandbox });
@@ -154,7 +160,7 @@ async function startMariaDb(host: ScratchHost, parent: string): Promise<Resource
   return { values: { options }, stop, left: serverLeft(dirname(options)), server };
 }
 
-/** A dump gets a superuser only inside a sandbox. */
+/** A dump is only loaded as superuser inside a sandbox. */
 async function startPostgres(host: ScratchHost, spec: Extract<ScratchSpec, { kind: 'postgres' }>): Promise<Resource> {
   const { database, offline = true } = spec;
   const sandbox = findSandbox(host.env);

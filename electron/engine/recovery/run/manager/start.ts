@@ -1,4 +1,6 @@
-/** Before a run begins: what is frozen, what has to be known, and what only a person may accept. */
+/**
+ * Prepares a run: snapshots the runbooks, resolves the required input and finds the risks that the user must accept.
+ */
 import { dirname, resolve } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
 import type { ParamQuestion } from '../../../../contract/run-methods.ts';
@@ -24,30 +26,30 @@ export interface FoundRunbook {
   runbook: Runbook;
   signature: SignatureState;
 }
-/** By id or by path. EngineError `not-found` or `refused`. */
+/** Finds a runbook by ID or path. Throws EngineError `not-found` or `refused`. */
 export type FindRunbook = (idOrPath: string) => FoundRunbook;
 
 export interface StartRequest {
-  id: string; // of the runbook, or a path
+  id: string; // Runbook ID or path.
   mode: Mode;
-  /** The copy of a called runbook has the name `CALL/NAME`. */
+  /** The restore point for a called runbook uses the key `CALL/NAME`. */
   params: Readonly<Record<string, string>>;
   outage_at?: string | undefined;
   declared_at?: string | undefined;
-  /** Id or name. In a live run an enrolled person. */
+  /** The operator's ID or name. A live run requires an enrolled person. */
   operator?: string | undefined;
-  /** Proves the operator; checked whenever it is given. */
+  /** Authenticates the operator. It is always verified if present. */
   passphrase?: string | undefined;
   acknowledge_unsigned?: string | undefined;
   proceed_not_ready?: string | undefined;
-  /** What a drill simulates as down; a live run takes it from the outage status. */
+  /** Services that an exercise simulates as down. A live run uses the service status instead. */
   dead?: readonly string[] | undefined;
-  /** The incident that it is a part of, and why it begins before what it depends on is back. */
+  /** The incident to join, and the reason for starting before its dependencies are recovered. */
   incident?: string | undefined;
   despite_dependencies?: string | undefined;
-  /** What has happened, in a few words. */
+  /** A short description of the incident. */
   what?: string | undefined;
-  /** Who says that, where no operator is named. */
+  /** The author of the description, if no operator is given. */
   by?: string | undefined;
 }
 
@@ -55,14 +57,14 @@ export interface StartPreparation {
   questions: ParamQuestion[];
   confirm: string[];
   fixed: string[];
-  /** The values that say where the run acts. */
+  /** The parameters that determine the run's targets. */
   of_places: string[];
-  /** Those, and the ones that say where a secret lies: all that the test of a place depends on. */
+  /** All parameters that a target test depends on: `of_places` plus those that locate secrets. */
   of_tests: string[];
   signature: SignatureState;
   readiness: ReadinessState;
   operators: Person[];
-  /** Roles for which fewer people are enrolled than the runbook wants; only a live run asks. */
+  /** Roles with fewer enrolled people than the runbook requires. Only checked for live runs. */
   short_of: UnderstaffedRole[];
   needs: ('operator' | 'unsigned' | 'not-ready' | 'params' | 'outage')[];
 }
@@ -73,7 +75,7 @@ export interface UnderstaffedRole {
   enrolled: number;
 }
 
-/** The person who runs the run counts as `operator`, whatever else they were enrolled as. */
+/** The person running the recovery counts as `operator`, regardless of their enrolled roles. */
 export function findUnderstaffedRoles(
   { front }: Runbook,
   people: readonly Person[],
@@ -93,9 +95,9 @@ export interface StartContext {
   readiness(runbook: Runbook, params: StartRequest['params']): ReadinessState;
   people: People;
   builtIns: Readonly<Record<string, string>>;
-  /** Folder that relative paths among the given params start from; default the runbook's own. */
+  /** Base folder for relative paths in the parameters. Defaults to the runbook folder. */
   base?: string;
-  /** Milliseconds since 1970, for params such as "10 min ago". */
+  /** Returns milliseconds since the epoch. Used for relative times such as "10 min ago". */
   now?: () => number;
 }
 
@@ -122,7 +124,7 @@ export function prepareStart(
   if (live) needs.push('operator', 'outage');
   if (live && signature.state !== 'signed') needs.push('unsigned');
   const here = sources.people.list().filter(({ revoked_at }) => revoked_at === null);
-  // before somebody is named, anybody who is enrolled may be the operator
+  // Until an operator is specified, any enrolled person is a candidate.
   const operator = here.find(({ id }) => request.operator === undefined || id === request.operator)?.id ?? null;
   const short_of = live ? findUnderstaffedRoles(runbook, here, operator) : [];
   if (live && (!isReadyToRun(readiness) || short_of.length > 0)) needs.push('not-ready');
@@ -143,7 +145,7 @@ export function prepareStart(
   };
 }
 
-/** A runbook without a system file names its server in the variables of its steps. */
+/** A runbook without a system file specifies its server in the environment variables of its steps. */
 export function valuesOfPlaces({ system, steps, front }: Runbook): string[] {
   const variables = steps.flatMap(({ block }) => Object.entries(('env' in block ? block.env : undefined) ?? {}));
   const named = valuesFilledInto([
@@ -157,7 +159,7 @@ export function valuesOfPlaceTests(runbook: Runbook): string[] {
   return [...valuesOfPlaces(runbook), ...valuesFilledInto(runbook.front.secrets ?? {})];
 }
 
-/** @param scope the path of a call; empty for the runbook at the top */
+/** @param scope The call path, or empty for the root runbook. */
 export function paramsOfScope(params: StartRequest['params'], scope: string): Record<string, string> {
   return Object.fromEntries(
     Object.entries(params).flatMap(([path, value]) => {
@@ -175,7 +177,7 @@ export function runbookFolder(runbook: Runbook): string {
   return dirname(resolve(runbook.path));
 }
 
-/** @param revoked the person of that name, if there was one */
+/** @param revoked The revoked person with that name, if any. */
 export function notEnrolled(named: string, revoked: Person | null): EngineError {
   return new EngineError(
     'refused',
@@ -184,7 +186,7 @@ export function notEnrolled(named: string, revoked: Person | null): EngineError 
   );
 }
 
-/** @throws EngineError when a live operator is not enrolled, or the passphrase does not open their key */
+/** @throws EngineError if the operator of a live run is not enrolled, or the passphrase does not unlock their key. */
 export async function authenticateOperator(
   people: People,
   mode: Mode,
@@ -204,13 +206,13 @@ export async function authenticateOperator(
 interface FreezeOptions {
   mode: Mode;
   runDir: string;
-  /** Values of parameters that a person gave. */
+  /** Parameter values supplied by the user. */
   given?: Readonly<Record<string, string>>;
   /** Whether every parameter must have a valid value. */
   complete?: boolean;
 }
 
-/** @throws EngineError `usage` for params, `refused` for runbooks that call each other in a circle */
+/** @throws EngineError `usage` for invalid parameters, `refused` for circular runbook calls. */
 export function createRunSnapshot(
   sources: StartContext,
   root: Runbook,
@@ -219,7 +221,7 @@ export function createRunSnapshot(
 ): RunSnapshot {
   const calls: Record<string, RunbookSnapshot> = {};
   const { mode, runDir, given = {} } = options;
-  // depth first, so that each call's path holds its caller's
+  // Traverse depth first, so that each call path includes its caller's path.
   const freezeCalls = (runbook: Runbook, scope: string, chain: readonly string[]): void => {
     for (const { id, block } of runbook.steps) {
       if (block.kind !== 'call') continue;
@@ -236,7 +238,7 @@ export function createRunSnapshot(
   return { format: 1, root: top, calls, measured };
 }
 
-/** Of a called runbook, only the copies can be given at the start. */
+/** For a called runbook, only restore point parameters can be set at the start. */
 function requireCopiesOfCalled(given: StartRequest['params'], run: RunToRestore): void {
   for (const [path, value] of Object.entries(given).filter(([name]) => name.includes('/'))) {
     const copies = listCopyUses(run, () => ({})).map(({ chooser }) => chooser.path);
@@ -250,7 +252,7 @@ function requireCopiesOfCalled(given: StartRequest['params'], run: RunToRestore)
   }
 }
 
-/** @param chain ids of the runbooks from the run's own to `caller` */
+/** @param chain Runbook IDs from the root runbook to `caller`. */
 export function refuseCircularCall(chain: readonly string[], caller: Runbook, { front: { id } }: Runbook): void {
   if (chain.includes(id))
     throw new EngineError('refused', `These runbooks call each other in a circle: ${[...chain, id].join(' → ')}.`, {
@@ -259,9 +261,9 @@ export function refuseCircularCall(chain: readonly string[], caller: Runbook, { 
     });
 }
 
-/** One runbook with the values of its parameters. EngineError `usage` as `createRunSnapshot`. */
+/** Snapshots one runbook with its parameter values. Throws EngineError `usage` like `createRunSnapshot`. */
 export function freezeRunbook(sources: StartContext, written: Runbook, options: FreezeOptions): RunbookSnapshot {
-  // Every runbook of a run passes here: the started one, those that it calls, and an edited one.
+  // This check covers every runbook in a run: the root runbook, called runbooks and edited versions.
   refuseUnreviewed(written);
   const { mode, runDir, complete = false } = options;
   const given = withRenamedValues(written, options.given ?? {});
@@ -286,7 +288,7 @@ export function freezeRunbook(sources: StartContext, written: Runbook, options: 
     Object.fromEntries(
       questions.flatMap(({ name, value, problem }) => (value === null || problem !== null ? [] : [[name, value]])),
     );
-  // braces that a person typed, or that stand in the name of a file, are no template
+  // Braces in user input or in a file name must not be treated as a template.
   const hasOwnTemplate = (name: string): boolean => {
     const param = runbook.front.params?.[name];
     const replaced = mode === 'live' ? undefined : param?.[mode];
@@ -300,7 +302,7 @@ export function freezeRunbook(sources: StartContext, written: Runbook, options: 
   };
 }
 
-/** The templates of messages are frozen with the run. EngineError `not-found` when one is not there. */
+/** Inlines message templates into the snapshot. Throws EngineError `not-found` if a template file is missing. */
 function withTemplates(runbook: Runbook, folder: string): Runbook {
   const steps = runbook.steps.map((step) => {
     if (step.block.kind !== 'notify' || step.block.template_file === undefined || step.block.template !== undefined)

@@ -1,4 +1,6 @@
-/** The effects of a run that are under way: at most one a step, each with a way to stop it, and none ends without a word in the record. */
+/**
+ * Tracks a run's effects in progress. Each step has at most one, each can be cancelled, and every outcome is journaled.
+ */
 import { describeError } from '../../../../contract/errors.ts';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import { requireStep } from '../../../../contract/run/state.ts';
@@ -12,7 +14,7 @@ import { createSshEvent } from '../steps/ssh-problems.ts';
 export interface StepExecutorContext extends RunContext {
   /** Whether this process still owns the run. */
   readonly isOwned: boolean;
-  /** Whether nothing is started any more. */
+  /** True once the run has stopped starting new work. */
   readonly isStopping: boolean;
   readonly disk: DiskRetry;
 }
@@ -22,7 +24,7 @@ export class StepExecutor {
   readonly #ended: () => void;
   readonly #running = new Map<string, { stop: AbortController; done: Promise<void> }>();
 
-  /** @param ended called after each, whatever became of it */
+  /** @param ended Called after each effect, regardless of its outcome. */
   constructor(host: StepExecutorContext, ended: () => void) {
     this.#host = host;
     this.#ended = ended;
@@ -32,7 +34,7 @@ export class StepExecutor {
     return this.#running.size;
   }
 
-  /** Does nothing for a step that has one already. */
+  /** Does nothing if the step already has an effect in progress. */
   start(wanted: StepLaunch): void {
     if (this.#running.has(wanted.step)) return;
     const stop = new AbortController();
@@ -51,13 +53,13 @@ export class StepExecutor {
     for (const { stop } of this.#running.values()) stop.abort();
   }
 
-  /** One promise for each, which never rejects. */
+  /** Returns one promise per effect. The promises never reject. */
   completions(): Promise<void>[] {
     return [...this.#running.values()].map(({ done }) => done);
   }
 
   async #execute(wanted: StepLaunch, signal: AbortSignal): Promise<void> {
-    await Promise.resolve(); // it is registered before it can end
+    await Promise.resolve(); // Yield so that the effect is registered before it can finish.
     const host = this.#host;
     const step = requireStep(host.runState, wanted.step);
     try {
@@ -77,12 +79,12 @@ export class StepExecutor {
       : Math.max(0, retrying.since.up + wanted.delayMs - now.up);
   }
 
-  /** An effect that could not be carried to its result: the step fails with the reason, once the disk takes it. */
+  /** Fails the step after its effect has thrown. Retries until the failure is journaled. */
   async #recordFailure({ step: path, purpose }: StepLaunch, thrown: unknown): Promise<void> {
     const host = this.#host;
     if (!host.isOwned) return;
     const isDisk = host.disk.noteDiskError(thrown);
-    if (isDisk && host.isStopping) return; // nothing more is recorded; who takes the run up finds it as it is
+    if (isDisk && host.isStopping) return; // Stop journaling and let the next resume handle the step.
     const ofSsh = createSshEvent(host, path, thrown);
     if (!isDisk && ofSsh === null) host.fault(thrown);
     const reason = host.redactor().text(describeError(thrown)).slice(0, 2000);

@@ -1,6 +1,7 @@
 /**
- * Taking over a run of another laptop from its evidence bundle: what speaks against it, what is frozen again, and what is
- * recorded. Its entries and the outputs that they name are kept here, so that the new run tells of both laptops by itself.
+ * Takes over a run from another laptop's evidence bundle: validates the request, creates a new snapshot and journals
+ * the takeover. The original entries and their outputs are copied, so that the new run has the full history from both
+ * laptops.
  */
 import { basename, join } from 'node:path';
 import { EngineError, nullIfRefused } from '../../../../contract/errors.ts';
@@ -27,13 +28,13 @@ import { asEventData } from './live-run.ts';
 import { replayRun } from './run-index.ts';
 import { withOpenValues } from '../../../runbooks/format/system/open-values.ts';
 
-/** A run of another laptop whose bundle holds, judged a moment ago. */
+/** A run from another laptop whose bundle has just been verified. */
 export interface TakeOverSource {
   run: string;
-  device: string; // name of its key
+  device: string; // Name of the device key.
   vkey: string;
-  known: boolean; // whether that key is trusted here
-  bundle: string; // SHA-256 of the file
+  known: boolean; // Whether that key is trusted on this laptop.
+  bundle: string; // SHA-256 of the bundle file.
   head: { size: number; hash: string };
   reader: JournalReader;
 }
@@ -42,11 +43,11 @@ export interface TakeOverRequest {
   operator: string;
   passphrase?: string | undefined;
   reason: string;
-  /** Values for this laptop, for example paths; the others stay as they were frozen there. */
+  /** Parameter overrides for this laptop, such as paths. Other parameters keep their original values. */
   params?: Readonly<Record<string, string>> | undefined;
-  /** Why the bundle's own runbook will do, where this laptop has none of the same digest. */
+  /** The reason for using the bundled runbook if this laptop has none with the same digest. */
   use_bundle_runbook?: string | undefined;
-  /** Why a laptop that is not known here is believed. */
+  /** The reason for accepting a bundle from an untrusted laptop. */
   accept_unknown_laptop?: string | undefined;
   incident?: string | undefined;
   despite_dependencies?: string | undefined;
@@ -66,11 +67,11 @@ export interface PreparedTakeOver {
 interface TakeOverTarget {
   runDir: string;
   measured: Record<string, number>;
-  /** Runs of this laptop that were taken over. */
+  /** Runs that this laptop has already taken over. */
   known: readonly RunState[];
 }
 
-/** @throws EngineError as `Runs.takeOver`; nothing has been written then */
+/** @throws EngineError like `RunManager.takeOver`, before anything is written. */
 export function prepareTakeOver(
   sources: StartContext,
   source: TakeOverSource,
@@ -121,7 +122,7 @@ function readStateThere({ run, reader }: TakeOverSource): RunState {
   return runState;
 }
 
-/** The runbook of this laptop where it has the very same, else the bundle's own, once somebody accepts that. */
+/** Uses the local runbook if it is identical. Otherwise uses the bundled one, provided the user accepts that. */
 function freezeHere(
   sources: StartContext,
   there: RunState,
@@ -132,7 +133,7 @@ function freezeHere(
   const missing: string[] = [];
   const here = (frozen: RunbookSnapshot): { runbook: Runbook; signature: SignatureState } => {
     const { front, sha256 } = frozen.runbook;
-    const found = nullIfRefused(() => sources.findRunbook(front.id)); // none of that id, or a broken one
+    const found = nullIfRefused(() => sources.findRunbook(front.id)); // Null if missing or invalid.
     if (found?.runbook.sha256 === sha256) return { runbook: found.runbook, signature: found.signature };
     missing.push(front.id);
     const path = join(runDir, basename(frozen.runbook.path));
@@ -177,7 +178,10 @@ function freezeHere(
   };
 }
 
-/** What a person or the other laptop settled; what the runbook fills with folders of a laptop is filled again. */
+/**
+ * Returns the parameter values to carry over. Defaults that depend on local paths are omitted, so that they are
+ * resolved again.
+ */
 function ownValues({ runbook: { front }, params, open }: RunbookSnapshot): Record<string, string> {
   return Object.fromEntries(
     Object.entries(params).filter(
@@ -198,14 +202,14 @@ export interface TakeOverRecord {
   request: TakeOverRequest;
   operator: { id: string; name: string; role: string } | null;
   engine: { pid: number; start_time: string | null; boot: string };
-  bundle: string | null; // of this program's package
+  bundle: string | null; // SHA-256 of the Blackstart package manifest.
   incident: RunIncident | null;
 }
 
-/** Of blobs that one event names. */
+/** Maximum number of blobs referenced by one event. */
 const NAMED_AT_ONCE = 100;
 
-/** Puts the entries and outputs into the store, then journals the run and what is known of its steps, all of it or nothing. */
+/** Stores the entries and outputs as blobs, then journals the run and its step states atomically. */
 export function recordTakeOver(journal: Journal, record: TakeOverRecord): void {
   const { run, source, operator } = record;
   const entries = [...source.reader.events({ run: source.run })];
@@ -235,7 +239,10 @@ export function recordTakeOver(journal: Journal, record: TakeOverRecord): void {
   journal.appendAll(bodies.map(({ type, data }): NewEvent => ({ type, run, actor, data: asEventData(data) })));
 }
 
-/** The state at the very beginning, to see what is to be said of each step; the journal gives it its true place and time. */
+/**
+ * Builds a provisional initial state to derive the step events from. The journal assigns the real sequence number and
+ * time.
+ */
 function createStateHere(
   { run, prepared }: TakeOverRecord,
   created: RunEventBody & { type: 'run.created' },
@@ -251,7 +258,7 @@ function createStateHere(
   );
 }
 
-/** Those that the bundle gives; an output too large to be read from it stays there. */
+/** Copies the outputs from the bundle. Outputs that are too large to read stay in the bundle. */
 function keepOutputs(journal: Journal, reader: JournalReader, named: readonly BlobReference[]): BlobReference[] {
   const distinct = new Map(named.map((blob) => [blob.sha256, blob]));
   return [...distinct.values()].flatMap((blob) => {

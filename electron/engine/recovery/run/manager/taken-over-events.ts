@@ -1,4 +1,4 @@
-/** The entries of another laptop's run, as the run that goes on with it keeps them: a line each, byte for byte. */
+/** Serialises the entries of a run taken over from another laptop, one per line, preserving their exact bytes. */
 import type { BlobReference } from '../../../../contract/run/events.ts';
 import { canonicalJson } from '../../../record/journal/canonical.ts';
 import { parseEntry } from '../../../record/journal/event.ts';
@@ -8,7 +8,7 @@ export function serializeEvents(events: Iterable<JournalEvent>): Buffer {
   return Buffer.from([...events].map((event) => `${canonicalJson({ ...event })}\n`).join(''));
 }
 
-/** @throws EngineError `not-found` when the blob is missing; a line that is no entry is a broken invariant */
+/** @throws EngineError `not-found` if the blob is missing. An invalid line is an internal error. */
 export function readTakenOverEvents(reader: Pick<JournalReader, 'blobs'>, { sha256 }: BlobReference): JournalEvent[] {
   return Buffer.from(reader.blobs.read(sha256))
     .toString('utf8')

@@ -1,15 +1,18 @@
-/** What is kept of a run in the index counts only while the blobs that it was made from are there, as without the index. */
+/**
+ * An index entry for a run is only valid while its source blobs exist, so that results are the same with or without the
+ * index.
+ */
 import { z } from 'zod';
 import type { JournalReader } from '../../../record/journal/journal.ts';
 import { attempt } from '../../../base/platform/attempt.ts';
 
 type Blobs = JournalReader['blobs'];
 
-/** Digest and size of each; null for one that was missing. */
+/** The digest and size of each blob. The size is null if the blob was missing. */
 export const UsedBlobs = z.array(z.tuple([z.string(), z.int().nullable()]));
 export type UsedBlobs = z.infer<typeof UsedBlobs>;
 
-/** The same blobs; each that is read is added to `used`. */
+/** Wraps the blob store and adds every blob that is read to `used`. */
 export function noteUsedBlobs(blobs: Blobs, used: UsedBlobs): Blobs {
   return {
     size: (sha256) => blobs.size(sha256),

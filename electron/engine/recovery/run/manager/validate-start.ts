@@ -1,4 +1,6 @@
-/** What stands in the way of a run's start. A live run names all of it at once, so that the second try succeeds. */
+/**
+ * Validates the start of a run. For a live run, all problems are reported at once, so that the second attempt succeeds.
+ */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { Person } from '../../../../contract/record.ts';
 import type { SignatureState } from '../../../../contract/runbook.ts';
@@ -26,8 +28,9 @@ export const WHY_NOT_READY: Readonly<Record<ReadinessState, string>> = {
 };
 
 /**
- * @returns the roles with too few people, with which a live run starts all the same
- * @throws EngineError with the code of the first obstacle: `usage` for operator or times, `waiting` for a missing reason
+ * @returns The understaffed roles with which a live run is starting anyway.
+ * @throws EngineError with the code of the first problem: `usage` for the operator or times, `waiting` for a missing
+ * reason.
  */
 export function validateStart(
   request: StartRequest,
@@ -82,7 +85,7 @@ function unsigned({ state, reason }: SignatureState): EngineError | null {
   );
 }
 
-/** No reason helps: its step would refuse it. */
+/** This error cannot be overridden, because the restore step would reject the backup anyway. */
 function lateCopy(offers: readonly CopyOffer[]): EngineError | null {
   const late = offers.find(({ obstacle }) => obstacle === 'too-late');
   if (late === undefined) return null;

@@ -1,9 +1,9 @@
-/** What a backup suffers from, by the words of the programs that read it: they end with an exit code and one line that says it. */
+/** Classifies a backup fault from the error messages of the tools that read the backup. */
 import type { BackupFault } from '../../../../contract/readiness.ts';
 import type { ObservedFault } from '../../../../contract/suspect.ts';
 import { programsStartedBy } from '../../../runbooks/format/commands.ts';
 
-/** In this order: a wrong key makes what it opens look damaged, and what is cut off fails its checksum too. */
+/** Order matters: a wrong key makes the data look corrupt, and a truncated file also fails its checksum. */
 const SAID: readonly (readonly [kind: BackupFault, words: RegExp])[] = [
   [
     'wrong-key',
@@ -21,7 +21,7 @@ const SAID: readonly (readonly [kind: BackupFault, words: RegExp])[] = [
   ['missing', /could not open input file .*no such file/iu],
 ];
 
-/** Programs that put data back or look at it: of them alone nothing found means that nothing came back. */
+/** Programs that restore or query data. Only for these does an empty result mean that nothing was restored. */
 const DATA_PROGRAMS: ReadonlySet<string> = new Set([
   'pg_restore',
   'psql',
@@ -35,13 +35,13 @@ const DATA_PROGRAMS: ReadonlySet<string> = new Set([
 ]);
 const NOTHING: ReadonlySet<string | undefined> = new Set(['0', '"0"', '""']);
 
-/** The end of what was printed: a restore that fails says why last. */
+/** Only the tail of the output is searched, because a failed restore prints its error last. */
 const TAIL = 64 * 1024;
 
 /**
- * @param texts what the step's programs printed, masked
- * @param reason why the step failed; only where its programs ended well is that about what they found
- * @param measured the value of the first assertion that failed
+ * @param texts The masked output of the step's commands.
+ * @param reason Why the step failed. It only describes the data if the commands exited successfully.
+ * @param measured The actual value of the first failed assertion.
  */
 export function diagnoseBackupFault(
   stages: readonly (readonly string[])[],

@@ -1,4 +1,4 @@
-/** What follows when a person changes a value of a run. Pure. */
+/** Pure rules for changing a parameter during a run. */
 import { isDeepStrictEqual } from 'node:util';
 import { accept, type CommandDecision, reject } from '../../../../contract/run/command-decision.ts';
 import type { RunEventBody, RunEventOf } from '../../../../contract/run/events.ts';
@@ -13,7 +13,7 @@ import { followHost, WORKS_ADDRESS } from '../../../runbooks/format/system/works
 
 export interface ValueChangeOrder {
   value: RunValue;
-  /** As its type has it. */
+  /** The new value, normalised for the parameter type. */
   now: string;
   reason: string;
   step: string | null;
@@ -66,7 +66,7 @@ export function changeValue(
   );
 }
 
-/** The address of the health check moves with the host that it names. */
+/** Updates the health check address if it refers to the changed host. */
 function followChange(runState: RunState, { scope, name }: RunValue, was: string, now: string) {
   const value = listRunValues(runState).find((one) => one.scope === scope && one.name === WORKS_ADDRESS);
   if (value === undefined) return [];
@@ -75,7 +75,7 @@ function followChange(runState: RunState, { scope, name }: RunValue, was: string
   return Object.values(moved).map((to) => ({ value, was: address, now: to }));
 }
 
-/** An application that was started on the old data would keep serving it, so it is stopped, started and checked again. */
+/** An application started on the old data would keep serving it, so restart it and repeat its health check. */
 function withRestart({ order }: RunState, restores: readonly StepState[]): StepState[] {
   const [first] = restores;
   if (first === undefined) return [];
@@ -87,12 +87,12 @@ function withRestart({ order }: RunState, restores: readonly StepState[]): StepS
   return order.filter((step) => [restores, stops, starts, checks].some((steps) => steps.includes(step)));
 }
 
-/** Of two ways that exclude each other, a run must not take both, or none. */
+/** A run must take exactly one of two mutually exclusive branches, so detect changes that would flip a condition. */
 function wouldGoOtherWay(runState: RunState, step: StepState, changed: Readonly<Record<string, string>> = {}): boolean {
   return !isDeepStrictEqual(evaluateCondition(runState, step), evaluateCondition(runState, step, changed));
 }
 
-/** Calls that have begun, from the outermost in. */
+/** Propagates the change to calls that have started, outermost first. */
 function passOn(
   runState: RunState,
   { scope, reach }: RunValue,
@@ -112,7 +112,10 @@ function passOn(
   });
 }
 
-/** The nearest approval that was given for this step too: a step of its own, that of its call, or the one that started its line. */
+/**
+ * Finds the nearest approval that also covered this step: a separate approval step, its call's approval, or the one
+ * that started its stage.
+ */
 function findCoveringApproval(runState: RunState, step: StepState): StepState | undefined {
   const { block, index, path, phase } = step.plan;
   if (block.kind === 'approve' || block.approve !== undefined || block.kind === 'notify') return undefined;

@@ -1,10 +1,10 @@
-/** Events that several parts of a run write in the same way. */
+/** Builders for events that several modules write. */
 import type { RunEventOf, ExecutionPurpose, RunEventBody } from '../../../../contract/run/events.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
 
 export type ResultData = RunEventOf<'step.result'>['data'];
 
-/** A success without output, assertions or duration. Callers add what they know. */
+/** Creates a successful result with no output, assertions or duration. Callers fill in the rest. */
 export function emptyResult({ plan }: StepState, attempt: number, purpose: ExecutionPurpose): ResultData {
   return {
     step: plan.path,
@@ -25,7 +25,7 @@ export function emptyResult({ plan }: StepState, attempt: number, purpose: Execu
   };
 }
 
-/** The reason is cut to fit into an event. */
+/** The reason is truncated to fit in an event. */
 export function faultEvent(reason: string): RunEventBody {
   return { type: 'run.fault', data: { reason: reason.slice(0, 2000) } };
 }

@@ -1,6 +1,6 @@
 /**
- * What people do to a run: pure. A command becomes the events that record it, or a rejection in plain words. The person who acts
- * has been identified before; secrets have gone to the secret store and never come here.
+ * Pure rules that turn a user command into events or a rejection message. The actor is already authenticated, and
+ * secrets have been moved to the secret store, so they never reach this module.
  */
 import type { PastedOutput } from '../../../../contract/run/events.ts';
 import {
@@ -29,9 +29,9 @@ import { type CommandDecision, accept, reject } from '../../../../contract/run/c
 import { type RunEventBody, type RunEventOf } from '../../../../contract/run/events.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 
-/** Who acts. `role` is the one in which an approval is given. */
+/** The user who issues a command. `role` is the role in which an approval is given. */
 export interface Actor {
-  id: string; // person's id, or `unattended`
+  id: string; // A person ID, or `unattended`.
   name: string;
 }
 
@@ -229,10 +229,10 @@ function confirm(step: StepState, command: Extract<ResolvedCommand, { do: 'confi
   });
 }
 
-/** An entry of the journal holds 16 KiB, with what stands around its data. */
+/** A journal entry is limited to 16 KiB, including its envelope. */
 const CONFIRMATION_BYTES = 12 * 1024;
 
-/** Some hundred files do not fit into one entry: then each is attached to the step in an entry of its own. */
+/** A few hundred attachments exceed the entry size limit. In that case, each file is attached in a separate entry. */
 function acceptConfirmation(data: RunEventOf<'step.confirmed'>['data']): CommandDecision {
   if (Buffer.byteLength(JSON.stringify(data)) <= CONFIRMATION_BYTES) return accept({ type: 'step.confirmed', data });
   const { step, evidence, by } = data;
@@ -308,7 +308,7 @@ function handOver(
     : reject(refusal.reason, refusal.hint);
 }
 
-/** Failed, unknown, deferred, or asked again at the end. */
+/** Returns true if the step failed, has an unknown outcome, was deferred or is offered again at the end. */
 function isOpenQuestion({ state, abandonedByGoto, waitingFor }: StepState): boolean {
   return (
     !abandonedByGoto &&
@@ -319,7 +319,7 @@ function isOpenQuestion({ state, abandonedByGoto, waitingFor }: StepState): bool
   );
 }
 
-/** Where Blackstart has found that it is safe, the record keeps what it saw. Otherwise nobody has given a reason. */
+/** If Blackstart found that a retry is safe, its findings become the reason. Otherwise the reason is empty. */
 function defaultRetryReason({ state, looked }: StepState): string {
   return state === 'unknown' && looked?.is_safe_to_retry === true ? `Blackstart looked: ${looked.words}` : '';
 }
@@ -404,7 +404,10 @@ function doneByHand(
   return accept({ type: 'step.done', data: { ...data, verify: true, pasted } });
 }
 
-/** Whether what must hold is judged after a person has done the step: not where nothing of the step may run. */
+/**
+ * Returns true if the assertions may run after the step was done manually. They do not if the step is not allowed to
+ * run anything.
+ */
 function mayVerify(runState: RunState, step: StepState): boolean {
   const { block, path } = step.plan;
   if (
@@ -427,7 +430,7 @@ function goTo(runState: RunState, step: StepState, to: string, reason: string, b
     : reject(problem);
 }
 
-/** Why a run cannot go on at `target`; null when it can. */
+/** Returns the reason why the run cannot jump to `target`, or null if it can. */
 function jumpProblem(runState: RunState, from: StepState, target: string): string | null {
   const to = runState.steps.get(target);
   if (to === undefined) return `This run has no step "${target}".`;

@@ -1,11 +1,11 @@
-/** How long a runbook is expected to take from its start to the service restored. Pure. */
+/** Estimates the time from the start of a runbook until service is restored. Has no side effects. */
 import { createRunState } from '../../../../contract/run/reduce-run.ts';
 import { planRun } from '../../../../contract/run/plan.ts';
 import type { RunSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { Mode } from '../../../../contract/vocabulary.ts';
 import { forecastLongestWay } from './longest-way.ts';
 
-/** Milliseconds over budgets and measured times, on the longest way; null when no step says how long it takes. */
+/** Returns the longest path in milliseconds, based on budgets and measured times, or null if no step has either. */
 export function estimateRecoveryMs(snapshot: RunSnapshot, mode: Mode): number | null {
   const { front, sha256 } = snapshot.root.runbook;
   const at = new Date(0).toISOString();

@@ -1,8 +1,8 @@
-/** Whether a run may go from one operator to another. Pure. */
+/** Pure rules for handing a run over to another operator. */
 import { type RunState, approvers } from '../../../../contract/run/state.ts';
 import { isFinalStepStatus } from '../../../../contract/run/final-status.ts';
 
-/** Why the run cannot go from one to the other; null when it can. */
+/** Returns the reason why the handover is not allowed, or null if it is. */
 export function handoverRefusal(
   runState: RunState,
   from: { id: string; name: string },

@@ -1,4 +1,4 @@
-/** Where a run with lines stops for the person who attends it, beside approvals and questions. Pure. */
+/** Pure rules that decide where a staged run pauses for the operator, apart from approvals and prompts. */
 import { goesByLines, isLineRunning } from '../../../../contract/run/line-pace.ts';
 import { attestationOf, runbookOf } from '../../../../contract/run/plan.ts';
 import { type RunState, type StepState, requireStep, valuesInScope } from '../../../../contract/run/state.ts';
@@ -8,7 +8,7 @@ import { downWithAlternate, modeRule } from './mode-rules.ts';
 import { fillForDisplay } from './template-variables.ts';
 import { stageOrderOf } from '../../../../contract/step.ts';
 
-/** Whether a step whose turn it is waits for a person's start. */
+/** Returns true if a ready step must wait for the operator to start it. */
 export function waitsInLine(runState: RunState, step: StepState): boolean {
   const { block } = step.plan;
   if (['decide', 'manual', 'approve', 'notify'].includes(block.kind)) return false;
@@ -16,12 +16,12 @@ export function waitsInLine(runState: RunState, step: StepState): boolean {
   if (block.point_of_no_return === true) return true;
   if (destructiveEffectOfStep(runState, step) !== null && (block.teardown === true || !wasJustApproved(runState, step)))
     return true;
-  // These start no program, and may lead to the first question of their line.
+  // These steps run no command and may lead to the first prompt of their stage.
   if (block.kind === 'call' || (block.kind === 'secret' && block.run === undefined)) return false;
   return !isLineRunning(runState, step);
 }
 
-/** The approver saw this very command: the approval was the last thing that the step waited for. */
+/** Returns true if the step's last dependency was an approval, in which case the approver saw this exact command. */
 function wasJustApproved(runState: RunState, { plan }: StepState): boolean {
   const needs = plan.needs.map((need) => requireStep(runState, need));
   const last = Math.max(...needs.map(({ finishedAt }) => finishedAt?.wall ?? Number.POSITIVE_INFINITY));
@@ -39,7 +39,10 @@ function wasJustApproved(runState: RunState, { plan }: StepState): boolean {
   );
 }
 
-/** What the linter says of the commands that the step starts in this run, as written and with their values; null for none. */
+/**
+ * Returns the linter's description of the step's destructive effect, or null if it has none. Commands are checked both
+ * as written and with their values substituted.
+ */
 export function destructiveEffectOfStep(runState: RunState, step: StepState): string | null {
   if (stageOrderOf(step.plan.block)?.replace === false) return null;
   const ofKind = modeRule(runState, step).do === 'run' ? destructiveEffectOfKind(step.plan.block) : null;
@@ -65,7 +68,7 @@ function commandsInThisRun(runState: RunState, step: StepState): (readonly strin
     written.filter(({ use }) => uses.includes(use)).map(({ argv }) => argv);
   const isAlternate = block.alternate?.run !== undefined && downWithAlternate(runState, step).length > 0;
   const main = rule.instead ?? (isAlternate ? usedAs('alternate') : usedAs('run', 'pipe'));
-  // A database client reads statements from its input as it does from an argument.
+  // Database clients execute statements from stdin as well as from arguments.
   const input = 'stdin' in block && block.stdin !== undefined && 'text' in block.stdin ? block.stdin.text : null;
   const named =
     block.kind === 'check'

@@ -1,4 +1,4 @@
-/** The forecast of a run with branches: of the ways that its open decisions still allow, the longest one. Pure. */
+/** Pure functions that forecast a branching run by taking the longest path that its open decisions allow. */
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
 import { isSettled } from '../../../../contract/run/final-status.ts';
 import { type Forecast, forecastRun } from '../../../../contract/run/forecast.ts';
@@ -7,10 +7,13 @@ import { type RunState, type StepState, siblingPath, stepAndCallers } from '../.
 import { isUnneededFallback } from './mode-rules.ts';
 import { evaluateCondition } from './template-variables.ts';
 
-/** Ways multiply with each decision. Beyond this, some decisions count with all their options: too late, never too early. */
+/**
+ * The number of paths multiplies with each decision. Above this limit, some decisions count all their options, which
+ * can only overestimate.
+ */
 const MOST_SPLITS = 64;
 
-/** An option that is assumed for an open decision. */
+/** An option assumed for an open decision. */
 interface Choice {
   decision: StepState;
   name: string;
@@ -21,14 +24,17 @@ interface Choice {
 interface Way {
   choices: readonly Choice[];
   forecast: Forecast;
-  /** The first decision on it for which nothing is assumed. */
+  /** The first decision on this path that has no assumed option. */
   next: StepState | undefined;
 }
 
-/** Whether a step is not needed. A decision that is open and not among the choices rules nothing out. */
+/** Returns true if a step will not be needed. An open decision that is not in `choices` rules nothing out. */
 export type RuleOut = (step: StepState, choices?: readonly Choice[]) => boolean;
 
-/** For one moment of a run: it remembers its answers, since conditions are slow to evaluate and many steps share one. */
+/**
+ * Only valid for the current run state. Results are memoised, because conditions are slow to evaluate and many steps
+ * share them.
+ */
 export function createRuleOut(runState: RunState): RuleOut {
   const answers = new Map<string, boolean>();
   return (step, choices = []) => {
@@ -48,7 +54,7 @@ export function createRuleOut(runState: RunState): RuleOut {
   };
 }
 
-/** A choice only takes steps away. So the longest way is split at its next decision until it has none left. */
+/** A choice can only remove steps, so repeatedly split the longest path at its next decision until it has none left. */
 export function forecastLongestWay(
   runState: RunState,
   now: ClockReading,
@@ -91,7 +97,7 @@ function jumpsOver({ decision, goto }: Choice, { plan: { index } }: StepState): 
   return goto !== undefined && decision.plan.index < index && index < goto.plan.index;
 }
 
-/** The target is about the service, so its return counts before the end of the run. */
+/** The RTO applies to service restoration, so compare that time first and the end of the run second. */
 function compareLength({ forecast: a }: Way, { forecast: b }: Way): number {
   return (a.restored ?? 0) - (b.restored ?? 0) || (a.finish ?? 0) - (b.finish ?? 0);
 }

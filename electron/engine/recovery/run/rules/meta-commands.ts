@@ -1,26 +1,26 @@
-/** Database clients read commands of their own beside SQL, and some of them start programs: a value may not bring one in. */
+/** Prevents parameter values from injecting database client meta-commands, some of which can start programs. */
 import { EngineError } from '../../../../contract/errors.ts';
 import { programsStartedBy } from '../../../runbooks/format/commands.ts';
 import { variablesIn } from '../../../runbooks/format/template.ts';
 
-/** How such a command begins in an argument of each client. */
+/** Patterns that match the start of a meta-command in an argument, keyed by client. */
 const BEGINS: Readonly<Record<string, RegExp>> = {
   psql: /^(?:-c|--command=)?\s*\\/u,
   sqlite3: /^(?:-cmd=?)?\s*\./u,
   mysql: /^(?:-e|--execute=)?\s*(?:\\|system\b)/iu,
   mariadb: /^(?:-e|--execute=)?\s*(?:\\|system\b)/iu,
 };
-/** psql copies a variable into the script as it stands, backslash commands included. */
+/** psql substitutes variables into the script verbatim, including backslash commands. */
 const VARIABLE = /^(?:-v|--set|--variable)/u;
 
 /**
- * @param written one command line with its templates
- * @param filled the same, with the values in their places
- * @throws EngineError `refused` when a value makes a client's own command of an argument
+ * @param written The command line with its templates.
+ * @param filled The same command line with values substituted.
+ * @throws EngineError `refused` if a value turns an argument into a meta-command.
  */
 export function refuseMetaCommands(written: readonly string[], filled: readonly string[]): void {
   if (!written.some((element) => element.includes('{{'))) return;
-  // Programs are compared one by one, so that a client behind ssh is seen too.
+  // Compare each nested program separately, so that a client invoked through ssh is also detected.
   const asWritten = programsStartedBy(written);
   for (const [index, { program, args }] of programsStartedBy(filled).entries()) {
     const begins = BEGINS[program];
@@ -38,7 +38,7 @@ export function refuseMetaCommands(written: readonly string[], filled: readonly 
   }
 }
 
-/** The same for the text that a client reads from its standard input, where such a command may stand in the middle of a line. */
+/** Applies the same check to a client's stdin, where a meta-command can appear in the middle of a line. */
 export function refuseMetaCommandsInStdin(
   text: string,
   values: Readonly<Record<string, string>>,

@@ -1,4 +1,4 @@
-/** What a mode makes of a step. */
+/** Determines how a step behaves in each run mode. */
 import { type RunState, type StepState, siblingPath } from '../../../../contract/run/state.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import { activeInjects } from '../../../../contract/tabletop/state.ts';
@@ -8,8 +8,8 @@ export type ModeRule =
   { do: 'run'; instead: readonly (readonly string[])[] | null } | { do: 'simulate' } | { do: 'skip' };
 
 /**
- * The rule of the runbook, else: a tabletop simulates, the other modes run. A branch is decided by people in every mode, and
- * a tabletop walks through a called runbook.
+ * Returns the runbook's rule for the mode. By default, a tabletop exercise simulates steps and the other modes run
+ * them. Decisions are always made by people, and a tabletop exercise steps through called runbooks.
  */
 export function modeRule(runState: RunState, { plan }: StepState): ModeRule {
   const rule =
@@ -20,12 +20,17 @@ export function modeRule(runState: RunState, { plan }: StepState): ModeRule {
   return rule === 'run' ? { do: 'run', instead: null } : { do: 'skip' };
 }
 
-/** Names that are down and for which the step has another way; empty when its own way is open. */
+/**
+ * Returns the services that are down and trigger the step's alternate. An empty list means that the step runs normally.
+ */
 export function downWithAlternate(runState: RunState, step: StepState): readonly string[] {
   return (step.plan.block.alternate?.when_dead ?? []).filter((name) => runState.dead.includes(name));
 }
 
-/** What the step needs to be up, by itself or by the check that it names, and is down; nothing when it goes another way. */
+/**
+ * Returns the services that the step or its check requires and that are down. The list is empty if the step uses an
+ * alternate.
+ */
 export function findDownRequirements(runState: RunState, step: StepState): readonly string[] {
   const { block, scope } = step.plan;
   const rule = modeRule(runState, step);
@@ -38,7 +43,7 @@ export function findDownRequirements(runState: RunState, step: StepState): reado
   return [...new Set([...(block.needs_alive ?? []), ...ofCheck])].filter((name) => runState.dead.includes(name));
 }
 
-/** Whether a step that stands in for another one is not needed, because that one's own way is open. */
+/** Returns true if this is a fallback step and its primary step can run normally. */
 export function isUnneededFallback(runState: RunState, { plan }: StepState): boolean {
   if (plan.standsInFor === null) return false;
   const primary = runState.steps.get(plan.standsInFor);
@@ -49,7 +54,7 @@ export function isUnneededFallback(runState: RunState, { plan }: StepState): boo
   );
 }
 
-/** What injects that came do to a simulated step: of several the newest. */
+/** Returns the outcome of a simulated step. If several fired injects affect it, the latest one wins. */
 export function findSimulatedOutcome(
   runState: RunState,
   { plan }: StepState,

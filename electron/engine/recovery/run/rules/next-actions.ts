@@ -1,7 +1,7 @@
 /**
- * What happens by itself: pure. From the state of a run follow events that need nobody (a `when` that is false, a gate that
- * now waits, a retry by rule, the end) and the effects that may start. The executor journals the one, starts the other, and
- * asks again until nothing is left.
+ * Pure rules for automatic progress. They derive from the run state the events that need no user input (a false `when`,
+ * a gate, an automatic retry, the end of the run) and the effects that can start. The executor journals the events,
+ * starts the effects and repeats until nothing is left.
  */
 import type { ExecutionPurpose, RunEventBody, RunEventOf } from '../../../../contract/run/events.ts';
 import {
@@ -31,7 +31,7 @@ import { injectAfterStep, injectBeforeStep } from '../../tabletop/step-injects.t
 
 export interface StepEvaluator {
   condition(step: StepState): ConditionResult;
-  /** Why a step may not run as it stands, whatever people say; null when it may. */
+  /** Returns the reason why the step must not run regardless of user input, or null if it may run. */
   refusal(step: StepState): string | null;
 }
 
@@ -47,7 +47,7 @@ export interface NextActions {
 
 const NOTHING: NextActions = { events: [], launch: [] };
 
-/** Whether a step is over in a way that lets others go on. */
+/** Returns true if the step has ended in a state that lets its dependents start. */
 export function unblocksDependents(step: StepState): boolean {
   return step.state === 'succeeded' || step.state === 'skipped' || step.state === 'overridden' || step.bypassed;
 }
@@ -64,7 +64,7 @@ export function findNextActions(runState: RunState, rules: StepEvaluator): NextA
   const steps = runState.order
     .map((step) => nextActionsOfStep(runState, step, rules))
     .filter((actions) => actions !== NOTHING);
-  // Parallel steps can ask for the same inject, which comes only once.
+  // Parallel steps can request the same inject, but it must fire only once.
   const announcing = steps.find(({ events }) => events[0]?.type === 'inject.fired');
   if (announcing !== undefined) return announcing;
   const merged: NextActions = {
@@ -74,7 +74,7 @@ export function findNextActions(runState: RunState, rules: StepEvaluator): NextA
   return merged.events.length > 0 || merged.launch.length > 0 ? merged : atRest(runState);
 }
 
-/** What is under way is being ended; then the rest is passed over and the teardown begins. */
+/** Waits for running effects to stop, then marks the remaining steps as not reached and starts the teardown. */
 function afterAbort(runState: RunState): NextActions {
   if (runState.order.some(({ effect }) => effect !== null)) return NOTHING;
   return markRestUnreached(runState, 'The run was aborted');
@@ -92,7 +92,7 @@ function markRestUnreached(runState: RunState, reason: string): NextActions {
   return tearDownOrFinish(runState, reason);
 }
 
-/** A teardown step waits for the end, in a rehearsal. */
+/** In a rehearsal, teardown steps are postponed until the end. */
 export function isTeardownStep(runState: RunState, { plan }: StepState): boolean {
   return runState.mode === 'rehearsal' && plan.block.teardown === true;
 }
@@ -120,7 +120,10 @@ function nextActionsOfStep(runState: RunState, step: StepState, rules: StepEvalu
   return isReady(runState, step) ? startOrSkip(runState, step, rules) : NOTHING;
 }
 
-/** Before a person is asked how an interrupted step ended. What ran on another laptop cannot be seen from here. */
+/**
+ * Returns true if an interrupted step should be inspected before the operator is asked. Steps that ran on another
+ * laptop cannot be inspected.
+ */
 export function needsLook({ pace, mode, aborted }: RunState, step: StepState): boolean {
   const isOpen = step.state === 'unknown' && !step.abandonedByGoto && step.looked === null;
   return (
@@ -133,7 +136,7 @@ export function needsLook({ pace, mode, aborted }: RunState, step: StepState): b
   );
 }
 
-/** Why the call that a step belongs to is over without having been made; null when it may still be made, or was. */
+/** Returns the reason why the step's parent call ended without running, or null if it ran or may still run. */
 function unmadeCall(runState: RunState, { plan }: StepState): string | null {
   const call = plan.parent === null ? null : requireStep(runState, plan.parent);
   if (call === null || call.called !== null || !isStepOver(call)) return null;
@@ -167,7 +170,9 @@ function retry(step: StepState): NextActions {
   return emit({ type: 'step.retrying', data: { step: step.plan.path, attempt: step.attempts + 1, delay_ms } });
 }
 
-/** A call is over when every step of the called runbook is; its teardown comes with that of the whole run. */
+/**
+ * A call ends when all steps of the called runbook have ended. Its teardown runs with the teardown of the whole run.
+ */
 function closeCall(runState: RunState, step: StepState): NextActions {
   const children = runState.order.filter(
     (child) => child.plan.parent === step.plan.path && !isTeardownStep(runState, child),
@@ -180,25 +185,25 @@ function closeCall(runState: RunState, step: StepState): NextActions {
 function isReady(runState: RunState, step: StepState): boolean {
   const { plan, jumpedTo } = step;
   const call = plan.parent === null ? null : requireStep(runState, plan.parent);
-  // By the time of the teardown the call may be over, in whatever way; what it began has to be cleared up.
+  // During teardown, a call that started must be cleaned up regardless of how it ended.
   if (call !== null && (runState.teardown ? call.called === null : call.state !== 'running')) return false;
   if (jumpedTo) return true;
   const needs = plan.needs.map((need) => requireStep(runState, need));
   if (!runState.teardown) return needs.every(unblocksDependents) && !awaitsRepeatedStep(runState, step);
-  // In the teardown what could not be done before does not hold up the rest.
+  // During teardown, earlier steps that did not complete must not block the remaining cleanup.
   return needs
     .filter((need) => isTeardownStep(runState, need))
     .every((need) => isStepOver(need) || (runState.aborted !== null && need.state === 'failed'));
 }
 
-/** A step whose turn it is. */
+/** Handles a step whose dependencies are satisfied. */
 function startOrSkip(runState: RunState, step: StepState, rules: StepEvaluator): NextActions {
   if (step.confirmed) return launch(step, 'verify');
   const skip = whySkipped(runState, step);
   if (skip !== null) return skipStep(step, skip.rule, skip.reason);
   if (step.plan.block.when !== undefined && !step.jumpedTo && !step.released) {
     const condition = rules.condition(step);
-    // What only one way of a decision makes was not made when nobody decided.
+    // If the decision was never made, its branch created nothing to clean up.
     if ('problem' in condition && runState.teardown && condition.undecided)
       return skipStep(step, 'when', `Not needed: nobody decided on ${step.plan.block.when}`);
     if ('problem' in condition)
@@ -253,7 +258,9 @@ function simulate(runState: RunState, step: StepState): NextActions {
     : emit({ type: 'step.simulated', data: { step: step.plan.path, ...simulated } });
 }
 
-/** Where people sit at the table, one of them has to approve; an inject that decides the step goes before. */
+/**
+ * In a tabletop exercise with participants, one of them must approve, unless an inject determines the step's outcome.
+ */
 function needsApprovalAtTable(runState: RunState, step: StepState): boolean {
   const wanted = approvalRequirement(step);
   return (
@@ -265,7 +272,7 @@ function needsApprovalAtTable(runState: RunState, step: StepState): boolean {
   );
 }
 
-/** Approval and point of no return; null when the way is free. */
+/** Waits for approval or for confirmation of a point of no return. Returns null if the step can proceed. */
 function gate(runState: RunState, step: StepState): NextActions | null {
   const wanted = approvalRequirement(step);
   if (wanted !== null && approvers(step).length < wanted.quorum) return waitFor(step, 'approval');
@@ -274,7 +281,7 @@ function gate(runState: RunState, step: StepState): NextActions | null {
   return startsByHand(runState, step) && !step.released ? waitFor(step, 'start') : null;
 }
 
-/** Without lines, programs wait for a person's start; what only senses or asks begins by itself. */
+/** In a run without stages, the operator starts each command. Checks and prompts start automatically. */
 function startsByHand(runState: RunState, step: StepState): boolean {
   const { block } = step.plan;
   if (runState.pace !== 'step' || isByHand(runState, step)) return false;
@@ -301,7 +308,7 @@ function begin(runState: RunState, step: StepState): NextActions {
     case 'call':
       return launch(step, 'call');
     case 'approve':
-      return NOTHING; // the quorum that opens its gate ends it
+      return NOTHING; // The step completes when the approval quorum is reached.
     case 'run':
     case 'secret':
     case 'wait':
@@ -309,12 +316,12 @@ function begin(runState: RunState, step: StepState): NextActions {
   }
 }
 
-/** Nothing runs by itself and nothing may start: either people are asked, or the end has come. */
+/** Called when nothing is running or can start. The run either waits for user input or ends. */
 function atRest(runState: RunState): NextActions {
-  // The tabletop of a scenario has no steps, and is not over before it has begun.
+  // A scenario exercise has no steps and must not finish immediately.
   if (runState.order.length === 0 && runState.exercise !== null) return NOTHING;
   const over = closeRemainingSteps(runState);
-  // An exercise is over when its facilitator says so: answers are still scored, objectives rated.
+  // Only the facilitator ends an exercise, because responses may still need scoring and objectives rating.
   return isExerciseRunning(runState.exercise) && over.events.some(({ type }) => type === 'run.finished')
     ? NOTHING
     : over;

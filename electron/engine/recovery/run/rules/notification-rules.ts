@@ -1,4 +1,4 @@
-/** Commands about notifications: whom they reached, and by which channel. */
+/** Rules for recording notifications: who was reached and through which channel. */
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
 import { viewChannels, skippedChannels } from '../../../../contract/run/audiences.ts';
 import type { Audience } from '../../../../contract/runbook.ts';
@@ -28,14 +28,14 @@ export function recordStepNotification(
   });
 }
 
-/** What stands before the channel that was used and is down is said with it. */
+/** Lists the higher-priority channels that were skipped because they are down. */
 function skippedChannelsField(runState: RunState, id: string, channel: string): { passed_over?: string[] } {
   const audience = audienceOf(runState, id);
   const over = audience === undefined ? [] : skippedChannels(viewChannels(runState, audience), channel);
   return over.length === 0 ? {} : { passed_over: over };
 }
 
-/** An audience of the run's runbook, or of one that it calls. */
+/** Finds an audience in the root runbook or any called runbook. */
 function audienceOf({ plan: { snapshot } }: RunState, id: string): Audience | undefined {
   return [snapshot.root, ...Object.values(snapshot.calls)]
     .flatMap(({ runbook }) => runbook.audiences)

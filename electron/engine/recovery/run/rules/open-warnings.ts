@@ -1,4 +1,7 @@
-/** Warnings about parameters that do not match the server. They stay on the run and in its report until the cause is fixed. Pure. */
+/**
+ * Lists warnings about parameters that do not match the server. They remain on the run and in its report until the
+ * cause is fixed.
+ */
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import { type RunState, valuesInScope } from '../../../../contract/run/state.ts';
 import { describeHostMismatch } from '../../../runbooks/format/system/works-address.ts';

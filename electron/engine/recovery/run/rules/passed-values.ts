@@ -1,4 +1,4 @@
-/** The values that a call hands to the runbook that it calls. Pure. */
+/** Pure functions that compute the parameters that a call passes to the called runbook. */
 import { runbookOf } from '../../../../contract/run/plan.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
 import {
@@ -14,14 +14,14 @@ function describeCall(runState: RunState, { plan: { scope, path, block } }: Step
   return { caller, block, called: runbookOf(runState.plan, path), mode: runState.mode };
 }
 
-/** As templates in the names of the caller. */
+/** Returns templates that refer to the caller's variables. */
 export function templatesForCall(runState: RunState, call: StepState): Record<string, string> {
   return passedTemplates(describeCall(runState, call));
 }
 
 export function valuesForCall(runState: RunState, call: StepState, names: TemplateVariables): Record<string, string> {
   const shared = sharedNames(describeCall(runState, call));
-  // At the table nothing was captured, and only people read the value.
+  // A tabletop exercise captures no output, and the value is only displayed.
   const fill = (text: string): string =>
     runState.mode === 'tabletop' ? fillForDisplay(text, names) : fillWithVariables(text, names, 'text');
   return Object.fromEntries([

@@ -1,12 +1,12 @@
-/** What follows when a resumed run has steps to do behind others that are over: the order of the runbook holds for them too. Pure. */
+/** Pure rules that preserve runbook order when a resumed run has pending steps that precede finished ones. */
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import { isStepOver } from '../../../../contract/run/final-status.ts';
 import { requireStep, type RunState, type StepState } from '../../../../contract/run/state.ts';
 
 /**
- * A call that is over is made again when one of its steps is done again or is new. A step that asks a person is put back until the steps
- * before it are done again.
- * @param steps those that may run now, without the teardown
+ * Reopens a finished call if one of its steps is new or must be repeated. A step that is waiting for user input is
+ * reset until the repeated steps before it have finished.
+ * @param steps The steps that may run now, excluding teardown steps.
  */
 export function reopenSteps(runState: RunState, steps: readonly StepState[]): RunEventBody[] {
   const calls = new Set(steps.flatMap((step) => closedCallOf(runState, step) ?? []));
@@ -34,14 +34,14 @@ function closedCallOf(runState: RunState, step: StepState): StepState | null {
   return repeated && ['succeeded', 'overridden', 'skipped'].includes(call.state) ? call : null;
 }
 
-/** Whether a step that is done again lies before it, however many finished steps lie between them. */
+/** Returns true if the step depends, directly or transitively, on a step that is being repeated. */
 export function awaitsRepeatedStep(runState: RunState, step: StepState): boolean {
   const isOpen = (one: StepState): boolean => one.repeated && !isStepOver(one);
   if (!runState.order.some(isOpen)) return false;
   const before = new Set<StepState>();
   for (let inner: StepState | null = step; inner !== null; inner = callOf(runState, inner))
     for (const need of inner.plan.needs) before.add(requireStep(runState, need));
-  // The set grows while it is read.
+  // Iterating over a Set also visits the entries added during the loop.
   for (const one of before) for (const need of one.plan.needs) before.add(requireStep(runState, need));
   return [...before].some(isOpen);
 }

@@ -1,6 +1,6 @@
 /**
- * What a rehearsal does again after it was left: steps whose work went with a scratch resource, or with the teardown that
- * cleaned up behind a failure. Which steps worked there is known from what they refer to. Pure.
+ * Pure rules that find the steps to repeat when a rehearsal resumes. Work is lost when a sandbox resource is recreated
+ * or when the teardown ran after a failure. The affected steps are identified by the variables that they reference.
  */
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
@@ -9,7 +9,7 @@ import { isTeardownStep } from './next-actions.ts';
 import { findFrozenRunbook } from './template-variables.ts';
 import { faultEvent } from './common-events.ts';
 
-/** @param renewed scratch resources that are there again, and empty */
+/** @param renewed The sandbox resources that were recreated empty. */
 export function repeatLostSteps(runState: RunState, renewed: readonly string[]): RunEventBody[] {
   if (renewed.length === 0 || runState.aborted !== null) return [];
   const lost = stepsIn(runState, renewed);
@@ -27,7 +27,10 @@ export function repeatLostSteps(runState: RunState, renewed: readonly string[]):
   ];
 }
 
-/** Called before the run is resumed, while the teardown can still be seen: what it took down is not known, so everything is done again. */
+/**
+ * Must be called before resuming, while the teardown state is still visible. What the teardown removed is unknown, so
+ * all work is repeated.
+ */
 export function repeatTornDownSteps(runState: RunState): RunEventBody[] {
   const took = runState.order.filter(
     (step) => isTeardownStep(runState, step) && step.attempts > 0 && !step.simulated && !onlyScratch(runState, step),
@@ -47,14 +50,17 @@ export function repeatTornDownSteps(runState: RunState): RunEventBody[] {
   ];
 }
 
-/** Whether a step did something that can be lost: a decision or an approval stays what it was. */
+/** Returns true if the step did work that can be lost. Decisions and approvals remain valid. */
 function isWork({ state, simulated, plan: { block } }: StepState): boolean {
   return (
     state === 'succeeded' && !simulated && (block.kind === 'run' || block.kind === 'call' || block.kind === 'manual')
   );
 }
 
-/** Names by scope whose value comes out of scratch resources, by itself, by a param, or by what a lost step captured. */
+/**
+ * Finds the affected steps by tracking, per scope, the variables that derive from sandbox resources directly, through a
+ * parameter or through a capture.
+ */
 function stepsIn(runState: RunState, renewed: readonly string[]): StepState[] {
   const known = new Map<string, Set<string>>();
   const namesIn = (scope: string): Set<string> => {
@@ -84,9 +90,9 @@ function stepsIn(runState: RunState, renewed: readonly string[]): StepState[] {
   });
 }
 
-/** What was under way when the run was interrupted: how it ended does not matter any more. */
+/** Returns true if the step was interrupted. It will be repeated, so its outcome no longer matters. */
 function wasCutOff({ state, abandonedByGoto, survivors, there }: StepState): boolean {
-  return state === 'unknown' && !abandonedByGoto && survivors.length === 0 && there === null; // of what another laptop did, a person decides
+  return state === 'unknown' && !abandonedByGoto && survivors.length === 0 && there === null; // The operator decides about steps that ran on another laptop.
 }
 
 function refers(text: string, names: ReadonlySet<string>, resources: readonly string[]): boolean {
@@ -95,7 +101,7 @@ function refers(text: string, names: ReadonlySet<string>, resources: readonly st
   );
 }
 
-/** A teardown step that works in scratch resources alone takes nothing else away. */
+/** A teardown step that only touches sandbox resources cannot have removed anything else. */
 function onlyScratch(runState: RunState, { plan }: StepState): boolean {
   const { open } = findFrozenRunbook(runState, plan.scope);
   return variablesIn(JSON.stringify(plan.block)).some((name) => name.startsWith('scratch.') || open.includes(name));

@@ -1,4 +1,4 @@
-/** Commands as the rules get them. */
+/** The command types that the run rules receive. */
 import type { RunCommand } from '../../../../contract/run.ts';
 import type { BlobReference, PastedOutput } from '../../../../contract/run/events.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
@@ -11,13 +11,16 @@ export interface ApprovalProof {
   name: string;
   roles: readonly string[];
   unattended: boolean;
-  /** Enrolled after the outage began, on a laptop where nobody was enrolled before. */
+  /** True if the approver was enrolled after the incident start, on a laptop that had no enrolled people before. */
   isLate: boolean;
   statement: BlobReference | null;
   signature: BlobReference | null;
 }
 
-/** Commands as the rules see them: files are blobs, approvers are proven, secrets are a length. */
+/**
+ * A command after preprocessing: files are stored as blobs, approvers are authenticated and secrets are reduced to
+ * their length.
+ */
 export type ResolvedCommand =
   | ChangedCommand
   | Exclude<
@@ -53,7 +56,7 @@ type ChangedCommand =
     }
   | { do: 'attest-time'; time: string; source: string; offset_ms: number };
 
-/** A step's state in a sentence. */
+/** Formats a step's state for use in a sentence. */
 export function describeState({ state, waitingFor }: StepState): string {
   if (state === 'not_executed') return 'not executed';
   return state === 'waiting' && waitingFor !== null ? `waiting for: ${waitingFor}` : state;

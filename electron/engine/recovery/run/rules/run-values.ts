@@ -1,4 +1,4 @@
-/** The values of a run, with the steps that use them and what speaks against changing them. Pure. */
+/** Pure functions that list a run's parameters, the steps that use them and whether they can be changed. */
 import type { Param } from '../../../../contract/front-matter.ts';
 import { pathInScope, runbookOf, type RunPlan } from '../../../../contract/run/plan.ts';
 import {
@@ -21,7 +21,7 @@ export interface RunValue {
   path: string;
   param: Param;
   isCopy: boolean;
-  /** By scope: its own name, and those of called runbooks that follow from it. */
+  /** The parameter's own name and the names derived from it in called runbooks, keyed by scope. */
   reach: ReadonlyMap<string, ReadonlySet<string>>;
   users: readonly string[];
 }
@@ -51,10 +51,10 @@ function followCalls(runState: RunState, scope: string, name: string): RunValue[
   return reach;
 }
 
-/** They follow from the plan alone, and a view is made for every event. */
+/** Cached because the result depends only on the plan and the view is rebuilt on every event. */
 const BY_PLAN = new WeakMap<RunPlan, RunValue[]>();
 
-/** A value that a called runbook gets from its caller is listed once, at the caller. */
+/** A parameter that is passed to a called runbook is listed only once, under the caller. */
 export function listRunValues(runState: RunState): RunValue[] {
   const known = BY_PLAN.get(runState.plan) ?? findRunValues(runState);
   BY_PLAN.set(runState.plan, known);
@@ -84,7 +84,7 @@ function findRunValues(runState: RunState): RunValue[] {
   });
 }
 
-/** Null when it can be changed now. */
+/** Returns the reason why the parameter cannot be changed now, or null if it can. */
 export function whyUnchangeable(runState: RunState, { param, reach, users }: RunValue): string | null {
   const { mode } = runState;
   if (mode !== 'live' && param[mode] !== undefined) return `The runbook sets this value for a ${mode}.`;
@@ -120,7 +120,7 @@ export function viewRunValues(runState: RunState): ValueView[] {
   });
 }
 
-/** Before its call begins, a called runbook has its defaults. */
+/** A called runbook uses its defaults until the call starts. */
 export function presentValue(runState: RunState, scope: string, name: string): string {
   return valuesInScope(runState, scope)[name] ?? findFrozenRunbook(runState, scope).params[name] ?? '';
 }

@@ -1,9 +1,12 @@
-/** Examples for the values that a tabletop never gets, since nothing runs. They are only shown, and always as examples. */
+/**
+ * Sample values for tabletop exercises, where nothing runs to produce real ones. They are display-only and always
+ * labelled as examples.
+ */
 import type { Param } from '../../../../contract/front-matter.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { Capture } from '../../../../contract/step.ts';
 
-/** A free text has no example: only its author knows what it looks like. */
+/** Free text has no sample, because only the runbook author knows its format. */
 const SAMPLES: Readonly<Record<Param['type'] | Capture['type'], string | null>> = {
   string: null,
   enum: null,
@@ -24,10 +27,10 @@ function sampleOfParam(param: Param): string | null {
   return SAMPLES[param.type];
 }
 
-/** Of a place that a recovery would pin at its start, by field. */
+/** Sample values for a target that a recovery would pin at the start, keyed by field. */
 const PLACE_SAMPLES = { context: 'new-cluster', address: 'https://cluster.example.org' };
 
-/** By the name that a template uses. */
+/** Returns the samples keyed by template variable name. */
 export function sampleValues({ front, steps, system }: Runbook): ReadonlyMap<string, string | null> {
   return new Map([
     ...Object.entries(front.params ?? {}).map(([name, param]) => [name, sampleOfParam(param)] as const),

@@ -24,7 +24,7 @@ export function listStaleCopies(runState: RunState): StaleCopy[] {
   });
 }
 
-/** @returns the restore point that the step used when it last succeeded, unless that was after the latest choice */
+/** Returns the restore point that the step used when it last succeeded, unless that was after the latest selection. */
 function findFormerCopy({ replacedCopies }: RunState, slot: string, step: StepState): ChosenCopy | undefined {
   const { path } = step.plan;
   const replaced = replacedCopies.filter(({ copy, done }) => copy.slot === slot && done.has(path));
@@ -32,7 +32,9 @@ function findFormerCopy({ replacedCopies }: RunState, slot: string, step: StepSt
   return replaced.find(({ done }) => done.get(path) === succeededAt)?.copy;
 }
 
-/** The restore points that count for the data loss. A step that is being repeated will restore the chosen one. */
+/**
+ * Returns the restore points that determine the data loss. A step that is being repeated will restore the selected one.
+ */
 export function listEffectiveCopies(runState: RunState): ChosenCopy[] {
   const kept = listStaleCopies(runState).filter(({ step }) => !['pending', 'waiting', 'running'].includes(step.state));
   return [...runState.chosenCopies.values()].map((copy) => kept.find(({ chosen }) => chosen === copy)?.held ?? copy);

@@ -1,4 +1,4 @@
-/** The names that a step's templates and conditions can use, and their values. */
+/** Resolves the variables available to a step's templates and conditions. */
 import { EngineError } from '../../../../contract/errors.ts';
 import { type RunState, type StepState, valuesInScope } from '../../../../contract/run/state.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
@@ -22,11 +22,14 @@ export interface BuiltInVariables {
   blackstart: string;
 }
 
-/** Values by name, with the names that came from a tool's output. */
+/** Variable values by name, and the names that were captured from tool output. */
 export interface TemplateVariables {
   values: Record<string, string>;
   captures: ReadonlySet<string>;
-  /** No further value will come, as in a tabletop: people read `‹name›` for a name without one, with its sample if it has one. */
+  /**
+   * Set if no more values will arrive, as in a tabletop exercise. An unset variable is displayed as `‹name›`, with its
+   * sample if it has one.
+   */
   samples?: ReadonlyMap<string, string | null>;
 }
 
@@ -36,7 +39,7 @@ export function findFrozenRunbook(runState: RunState, scope: string): RunbookSna
   return frozen;
 }
 
-/** @throws EngineError `refused` when a param still needs a scratch resource that is not there */
+/** @throws EngineError `refused` if a parameter depends on a sandbox resource that does not exist. */
 export function templateVariables(runState: RunState, scope: string, builtIns: BuiltInVariables): TemplateVariables {
   const frozen = findFrozenRunbook(runState, scope);
   const own = { ...builtIns, runbook_dir: frozen.folder, ...scratchNames(runState) };
@@ -55,7 +58,7 @@ export function templateVariables(runState: RunState, scope: string, builtIns: B
   return { values: { ...values, ...Object.fromEntries(pinned) }, captures };
 }
 
-/** A called runbook has the pin of its caller, unless its values lead to another cluster. */
+/** A called runbook inherits its caller's pin, unless its parameters point to a different cluster. */
 export function findPin(
   { pins }: RunState,
   { name, ask }: PinnedPlace,
@@ -65,7 +68,7 @@ export function findPin(
   return pins.find((pin) => pin.name === name && pin.asked === asked)?.values ?? null;
 }
 
-/** A param that waits for a scratch resource has no value yet; using it says so. */
+/** A parameter that depends on a pending sandbox resource stays unset, so using it reports an error. */
 function fillOpen(name: string, text: string | undefined, own: Readonly<Record<string, string>>): [string, string][] {
   if (text === undefined) return [];
   try {
@@ -75,12 +78,12 @@ function fillOpen(name: string, text: string | undefined, own: Readonly<Record<s
   }
 }
 
-/** Names of scratch resources that are gone, and params that were filled with them: to be shown, never to be used. */
+/** Returns the variables of removed sandbox resources and the parameters derived from them. For display only. */
 export function pastScratchVariables(runState: RunState, scope: string): Record<string, string> {
   return { ...scratchNames(runState, true), ...scratchParams(runState, scope, true) };
 }
 
-/** The params that were waiting for a scratch resource, as far as it is there. */
+/** Resolves the parameters that depend on sandbox resources, where those are available. */
 function scratchParams(runState: RunState, scope: string, isGoneToo: boolean): Record<string, string> {
   const own = scratchNames(runState, isGoneToo);
   const named = valuesInScope(runState, scope);
@@ -100,8 +103,8 @@ function scratchNames(runState: RunState, isGoneToo = false): Record<string, str
 }
 
 /**
- * @param extra values of `secret_file:NAME`
- * @throws EngineError `refused` when a name has no value or a value cannot go there
+ * @param extra Values for `secret_file:NAME`.
+ * @throws EngineError `refused` if a variable is unset or its value is not allowed in this position.
  */
 export function fillWithVariables(
   text: string,
@@ -118,7 +121,7 @@ export function fillWithVariables(
   return filled;
 }
 
-/** Human text: what has no value yet stays as it is written. */
+/** Renders a template for display. Placeholders without a value are left unchanged. */
 export function fillForDisplay(text: string, names: TemplateVariables): string {
   return withoutEmptyAddress(withColumnNames(text), names.values).replace(
     /\{\{\{\{|\{\{([a-z][a-z0-9_.-]*)([|a-z]*)\}\}/gu,
@@ -132,12 +135,15 @@ export function fillForDisplay(text: string, names: TemplateVariables): string {
   );
 }
 
-/** A command for people. */
+/** Renders a command for display. */
 export function showArgv(argv: readonly string[], names: TemplateVariables): string[] {
   return withoutEmptyOptions(argv, names.values).map((word) => fillForDisplay(word, names));
 }
 
-/** The value of a step's `when`, or why it has none; `undecided` when a decision was never taken. */
+/**
+ * The result of a step's `when`, or the reason it cannot be evaluated. `undecided` means that a decision was never
+ * made.
+ */
 export type ConditionResult = { value: boolean } | { problem: string; undecided: boolean };
 
 export function evaluateCondition(
@@ -166,7 +172,7 @@ export function evaluateCondition(
   }
 }
 
-/** No drill touches production by omission: the linter's rule, asked again when it counts. */
+/** Enforces the linter's rule at run time, so that a rehearsal cannot touch production because of a missing setting. */
 export function drillRefusal(runState: RunState, { plan }: StepState): string | null {
   if (runState.mode !== 'rehearsal') return null;
   const { steps, front } = runbookOf(runState.plan, plan.scope);

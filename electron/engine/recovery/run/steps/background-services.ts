@@ -1,4 +1,7 @@
-/** Background services of a run: a rehearsal stops them at its end, a live run leaves them to the people whose service they are. */
+/**
+ * Manages a run's background services. A rehearsal stops them when it ends; a live run leaves them running for their
+ * owners.
+ */
 import { type StepState, requireStep } from '../../../../contract/run/state.ts';
 import { findSurvivors, killSurvivors } from '../../../base/tool/find-survivors.ts';
 import type { RunContext, BackgroundService } from './run-context.ts';
@@ -8,7 +11,7 @@ import { messageOf } from '../../../../contract/errors.ts';
 
 const STOP_MS = 30_000;
 
-/** Asks each to stop as its step says, then ends what is left of it. */
+/** Runs each service's stop command, then kills any remaining processes. */
 export async function stopServices(
   context: RunContext,
   services: ReadonlyMap<string, BackgroundService>,
@@ -32,7 +35,7 @@ export async function stopServices(
   }
 }
 
-/** What a recovery brought back is not taken down with it, unless the runbook says that it only served the run. */
+/** A recovered service keeps running after the run, unless the runbook marks it as temporary. */
 function goesOn({ runState }: RunContext, { plan: { block } }: StepState): boolean {
   return (
     runState.mode === 'live' &&
@@ -84,7 +87,7 @@ async function askToStop(context: RunContext, step: StepState): Promise<string> 
   }
 }
 
-/** A service that outlived the process which started it: it is left running, and ended with the run. */
+/** Adopts a service that outlived the process that started it, so that it can be stopped with the run. */
 export function adoptService(context: RunContext, step: string): BackgroundService | null {
   const find = (): ReturnType<typeof findSurvivors> =>
     findSurvivors({ processes: [], marker: `${context.id}/${step}/` });

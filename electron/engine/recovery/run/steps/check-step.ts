@@ -1,4 +1,4 @@
-/** A `check` step: a readiness probe in the middle of a run. */
+/** Executes a `check` step, which runs a readiness probe during a run. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Probe } from '../../../../contract/check.ts';
@@ -67,7 +67,7 @@ export function faultOf({ outcome, evidence, summary }: ProbeResult): { fault?: 
   return outcome !== 'fail' || fault === undefined ? {} : { fault: { kind: fault, words: summary.slice(0, 500) } };
 }
 
-/** What the queries of a backup's proof captured, read as the types that they say. */
+/** Parses the values captured by restore test queries according to their declared types. */
 function capturesOf(probe: Probe, { evidence }: ProbeResult): Record<string, string> {
   if (probe.kind !== 'backup') return {};
   const { captures } = factsOf(evidence);
@@ -81,7 +81,7 @@ function capturesOf(probe: Probe, { evidence }: ProbeResult): Record<string, str
   );
 }
 
-/** The whole evidence is the step's output: a sentence is enough for the screen, not for an auditor. */
+/** Stores the full evidence as the step's output, because auditors need more than the on-screen summary. */
 function evidenceOf(context: RunContext, { evidence }: ProbeResult): { sha256: string; size: number } | null {
   if (Object.keys(evidence).length === 0) return null;
   const { sha256, size } = context.journal.blobs.put(
@@ -113,7 +113,7 @@ function namedProbe(context: RunContext, { plan: { block, scope } }: StepState):
   return probeOf(check.block);
 }
 
-/** Every `secret: NAME` and every `{{secret_file:NAME}}` in a probe. */
+/** Collects every `secret: NAME` and `{{secret_file:NAME}}` in a probe. */
 function secretNames(value: unknown): string[] {
   if (typeof value === 'string') return secretFilesIn(value);
   if (Array.isArray(value)) return value.flatMap(secretNames);
@@ -127,7 +127,7 @@ function secretNames(value: unknown): string[] {
   ];
 }
 
-/** `credentials` of an object store may name a secret, or a profile or file, which is none of ours. */
+/** An object store's `credentials` can name a secret, a profile or a file. Only secrets are returned. */
 function credentialSecret(context: RunContext, step: StepState, probe: Probe): string[] {
   if ((probe.kind !== 'backup' && probe.kind !== 's3-object') || probe.credentials === undefined) return [];
   const name = probe.credentials.replace(/^secret:/u, '');

@@ -1,4 +1,4 @@
-/** What must hold after a step, what has to come true before it goes on, and what is taken from its output. */
+/** Evaluates a step's assertions, wait conditions and output captures. */
 import {
   type Assertion,
   type AssertionResult,
@@ -22,30 +22,33 @@ import { runHelper } from './run-helper.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { ConnectionLost, HostKeyNeeded } from './ssh-problems.ts';
 
-/** With what the programs of assertions and polls are run. */
+/** The environment for the commands that assertions and polls run. */
 export interface ExecutionEnvironment {
   env: Readonly<Record<string, string>>;
   cwd: string;
-  /** Paths by `secret_file:NAME`. */
+  /** Secret file paths, keyed by `secret_file:NAME`. */
   files: Readonly<Record<string, string>>;
   attempt: number;
   signal: AbortSignal;
 }
 
 const SILENCE: CapturedText = { text: '', truncated: false };
-/** Captures go into an event, so they are short; a large output is a file. */
+/** Captures are stored in an event, so they must be small. Large output belongs in a file. */
 const CAPTURE_BYTES = 4_000;
-/** The same for what could not be judged. */
+/** Limits for the list of unevaluated assertions, which is also stored in an event. */
 const OPEN_ITEMS = 10;
 const OPEN_CHARACTERS = 200;
-/** One poll may not use up the whole time that a condition has. */
+/** A single poll must not consume the condition's entire timeout. */
 const HELPER_MS = 10 * 60_000;
 
 export function failedAssertions(results: readonly AssertionResult[]): AssertionResult[] {
   return results.filter(({ ok }) => !ok);
 }
 
-/** What must hold, parted: a step that a person did has no output of its own to judge, and `open` says so in words. */
+/**
+ * Splits the assertions into those that can be evaluated and descriptions of the rest (`open`). A step that was done
+ * manually has no output to check.
+ */
 export function separateAssertions(
   context: RunContext,
   step: StepState,
@@ -65,7 +68,7 @@ export function separateAssertions(
   };
 }
 
-/** @param given.stdout of the step's own program; null where it has none */
+/** @param given.stdout The output of the step's command, or null if it has none. */
 export async function evaluateAssertions(
   context: RunContext,
   step: StepState,
@@ -77,7 +80,7 @@ export async function evaluateAssertions(
   return judgeAssertions(
     assertions.map((assertion) => filled(assertion, names, given.files)),
     contextOf(context, step, given, ({ ssh, reason }) => {
-      // That a check did not come to its end says nothing against the work, which must not be repeated by rule.
+      // An interrupted check does not mean that the work failed, so it must not trigger an automatic retry.
       if (ssh?.kind === 'lost') throw new ConnectionLost(`While the result was checked: ${reason ?? ''}`);
     }),
   );
@@ -120,14 +123,14 @@ function contextOf(
   };
 }
 
-/** Whether what is under way can begin again without doing anything twice. */
+/** Returns true if the current effect is read-only and therefore safe to restart. */
 function hasOnlyLooked({ effect, plan: { block } }: StepState): boolean {
   return effect?.purpose === 'verify' || block.kind === 'wait' || block.kind === 'check';
 }
 
 export interface PollResult {
   ok: boolean;
-  /** The last look. */
+  /** The results of the last poll. */
   results: AssertionResult[];
   reason: string;
 }
@@ -135,7 +138,7 @@ export interface PollResult {
 const QUIET_MS = 4000;
 const MOST_SHOWN = 5;
 
-/** Whoever waits learns what the looks find, once they have failed for a while and whenever that changes. */
+/** Publishes the poll result once polling has failed for a while, and again whenever the result changes. */
 function tellingLooks(
   context: RunContext,
   { plan }: StepState,
@@ -154,8 +157,8 @@ function tellingLooks(
 }
 
 /**
- * Looks every so often until the condition holds or the time is up.
- * @param early says when looking on is pointless, and why
+ * Polls until the condition is met or the timeout expires.
+ * @param early Returns a reason to stop polling early.
  */
 export async function pollUntil(
   context: RunContext,

@@ -1,4 +1,4 @@
-/** Executes one effect of a step from its intent to its result. What throws here fails the step with the reason. */
+/** Executes one effect of a step, from intent to result. Any exception fails the step with the error message. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { AssertionResult, WaitUntil } from '../../../../contract/assertion.ts';
 import { runbookOf } from '../../../../contract/run/plan.ts';
@@ -72,7 +72,7 @@ async function executeByKind(context: RunContext, execution: StepExecution): Pro
   }
 }
 
-/** Its params are filled in the caller's names and frozen; the steps of the called runbook follow. */
+/** Resolves the call's parameters in the caller's scope and freezes them. The steps of the called runbook run next. */
 async function executeCallStep(context: RunContext, { step }: StepExecution): Promise<void> {
   const { block, path, scope } = step.plan;
   if (block.kind !== 'call') throw new Error(`${path} calls nothing`);
@@ -89,7 +89,7 @@ async function executeCallStep(context: RunContext, { step }: StepExecution): Pr
   await context.record(() => [{ type: 'step.called', data: { step: path, params: { ...defaults, ...given } } }]);
 }
 
-/** `wait`: time passes, or a condition comes true. */
+/** Executes a `wait` step, which waits for a fixed duration or a condition. */
 async function executeWaitStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { step, signal } = execution;
   const { block } = step.plan;
@@ -117,7 +117,7 @@ async function executeWaitStep(context: RunContext, execution: StepExecution): P
   ]);
 }
 
-/** Files of secrets live as long as the looking does. */
+/** Secret files exist only while polling. */
 async function pollWithSecrets(
   context: RunContext,
   { step, signal }: StepExecution,
@@ -138,7 +138,7 @@ async function pollWithSecrets(
   }
 }
 
-/** What must hold after a person did their part, in the environment of the step. */
+/** Evaluates the assertions in the step's environment after the step was done manually. */
 async function verifyStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { step, signal } = execution;
   const { block } = step.plan;
@@ -162,7 +162,7 @@ async function verifyStep(context: RunContext, execution: StepExecution): Promis
   ]);
 }
 
-/** Takes a step back with the program that it names. */
+/** Runs the step's `undo` command. */
 async function undoStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { step, signal } = execution;
   const { block, path, scope } = step.plan;

@@ -1,4 +1,7 @@
-/** After a crash Blackstart looks first: whether the program has ended, how far it came, and whether what must hold holds. */
+/**
+ * Inspects a step interrupted by a crash: whether its command has exited, how far it got and whether its assertions
+ * pass.
+ */
 import { describeError } from '../../../../contract/errors.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
 import { actionsOf, stageOrderOf } from '../../../../contract/step.ts';
@@ -27,11 +30,11 @@ export async function lookAtInterrupted(context: RunContext, execution: StepExec
     holds: null,
     words: `Its checks could not run: ${describeError(thrown)}`,
   }));
-  // A person may have decided meanwhile.
+  // The operator may have resolved the step in the meantime.
   if (step.state !== 'unknown' || signal.aborted) return;
   const isRemote = commandLinesOf(step.plan.block).some(({ argv }) => goesToSshPlace(argv));
   const ended = isRemote ? 'Nothing of it runs on this laptop any more.' : 'The program has ended.';
-  // Without a list of processes, nobody knows whether it has ended. The reason of the step says so.
+  // Without a process table, we cannot tell whether the command has exited. The step's reason already explains this.
   const words = context
     .redactor()
     .text(HAS_PROCESS_TABLE ? `${ended} ${found.words}` : found.words)
@@ -55,7 +58,7 @@ async function look(context: RunContext, { step, signal }: StepExecution): Promi
   return { holds: true, words: `${results.length === 1 ? 'Its check passes' : 'Its checks pass'}: ${passed}.${rest}` };
 }
 
-/** The last action of a restore swaps the copy in, so until then nothing that is in use has changed. */
+/** The last action of a restore swaps in the restored data, so live data is unchanged until then. */
 function howFar(context: RunContext, step: StepState): Look {
   const names = context.templateVariables(step.plan.scope);
   const [next, ...later] = rowStepsOf(step, names).filter((row) => !row.isDone && !isLeftOut(row, names));

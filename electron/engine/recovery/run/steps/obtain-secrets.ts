@@ -1,4 +1,4 @@
-/** Secrets that a step needs: from the sources that the runbook names, in order; only a person can give what is left. */
+/** Fetches a step's secrets from the runbook's sources, in order. The operator must supply any that remain. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { SecretSource, SecretSpec } from '../../../../contract/front-matter.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
@@ -10,10 +10,10 @@ import type { RunContext } from './run-context.ts';
 import { fillWithVariables, findFrozenRunbook } from '../rules/template-variables.ts';
 import { findStepSecrets, selectPrograms } from './programs.ts';
 
-/** Source of a secret that a person typed. */
+/** The source name for a secret entered by the user. */
 export const TYPED_BY_PERSON = 'prompt';
 
-/** A secret that the front matter does not describe can only be asked for. */
+/** A secret that is not declared in the front matter can only be supplied at a prompt. */
 const PROMPT_ONLY: SecretSpec = { sources: ['prompt'] };
 
 export function findSecretSpec(context: RunContext, { plan }: StepState, name: string): SecretSpec {
@@ -21,10 +21,10 @@ export function findSecretSpec(context: RunContext, { plan }: StepState, name: s
 }
 
 /**
- * Gets the secrets from their sources.
- * @param options.recordSource whether to journal what came from a source; a `secret` step does that itself
- * @returns true when only a person can give one of them: the step then waits for it
- * @throws EngineError `bad` for a value with another fingerprint, `refused` for one that is too short
+ * Fetches the secrets from their sources.
+ * @param options.recordSource Whether to journal the source of each secret. A `secret` step does this itself.
+ * @returns True if a secret must be entered manually, in which case the step waits for it.
+ * @throws EngineError `bad` for a fingerprint mismatch, `refused` if a value is too short.
  */
 export async function isSecretMissing(
   context: RunContext,
@@ -50,7 +50,7 @@ export async function isSecretMissing(
   return false;
 }
 
-/** Null when only a person can give it. */
+/** Returns null if the secret must be entered manually. */
 export async function fetchFromSources(
   context: RunContext,
   step: StepState,
@@ -70,7 +70,7 @@ export async function fetchFromSources(
   return obtained.kind === 'missing' ? null : obtained.secret;
 }
 
-/** A drill stops at a bad share, so that it is found out; a recovery goes on with the good ones. */
+/** An exercise stops at an invalid share to expose the problem. A live recovery continues with the valid shares. */
 function escrowRequestOf(context: RunContext, step: StepState): Omit<EscrowKeyRequest, 'secret'> {
   return {
     for: `run ${context.id}, step ${step.plan.path}`,
@@ -80,8 +80,8 @@ function escrowRequestOf(context: RunContext, step: StepState): Omit<EscrowKeyRe
 }
 
 /**
- * The key of a secret's escrow, from the files of shares that a person names.
- * @throws EngineError `refused` for a secret that has no escrow; as `EscrowAccess` for the shares
+ * Reconstructs an escrowed secret from the share files that the user specifies.
+ * @throws EngineError `refused` if the secret is not escrowed. Share errors are thrown by `EscrowAccess`.
  */
 export async function obtainFromShares(
   context: RunContext,
@@ -121,7 +121,7 @@ function filledSpec(context: RunContext, step: StepState, spec: SecretSpec): Sec
   };
 }
 
-/** Takes a value over as a person or a program gave it. EngineError as `isSecretMissing`. */
+/** Stores a secret supplied by the user or by a command. Throws like `isSecretMissing`. */
 export function storeGivenSecret(
   context: RunContext,
   step: StepState,

@@ -1,4 +1,6 @@
-/** A run holds on to its clusters: another current context, or a kubeconfig that was edited, never sends a command elsewhere. */
+/**
+ * Pins a run's clusters, so that switching the current context or editing the kubeconfig cannot redirect its commands.
+ */
 import { writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
@@ -14,7 +16,7 @@ import { HostKeyNeeded } from './ssh-problems.ts';
 
 const ASK_MS = 60_000;
 
-/** At the start of a run. A cluster that cannot be pinned now is tried again by its first step, which then says why. */
+/** A cluster that cannot be pinned at the start is retried by the first step that uses it, which reports any error. */
 export async function pinAtStart(context: RunContext): Promise<void> {
   if (context.runState.mode === 'tabletop') return;
   const places = runbookOf(context.runState.plan, '').system?.pins ?? [];
@@ -24,7 +26,7 @@ export async function pinAtStart(context: RunContext): Promise<void> {
     });
 }
 
-/** @throws EngineError when a cluster of the step cannot be found, or is another one than it was */
+/** @throws EngineError if a cluster used by the step is not found or differs from the pinned one. */
 export async function holdPlaces(context: RunContext, { step: { plan }, signal }: StepExecution): Promise<void> {
   const places = runbookOf(context.runState.plan, plan.scope).system?.pins ?? [];
   const text = places.length === 0 || context.runState.mode === 'tabletop' ? '' : JSON.stringify(plan.block);
@@ -52,7 +54,7 @@ async function pinPlace(context: RunContext, place: PinnedPlace, scope: string, 
     throw new EngineError('not-found', `The cluster of the place ${name} cannot be found: ${lastErrorLine(outcome)}.`, {
       hint: 'Look at its context and its kubeconfig in the system file, then try again.',
     });
-  // The laptop that takes a run over has a kubeconfig of its own, which must lead to the same cluster.
+  // After a takeover, this laptop's kubeconfig must point to the same cluster.
   const inherited =
     runState.created.taken_over === undefined ? undefined : runState.pins.find((pin) => pin.name === name);
   const known = (before ?? inherited?.values)?.['address'];
@@ -60,7 +62,8 @@ async function pinPlace(context: RunContext, place: PinnedPlace, scope: string, 
     throw new EngineError('refused', `The place ${name} was ${known}, and its context now leads to ${address}.`, {
       hint: 'Put the kubeconfig back as it was, or start a new run.',
     });
-  // Of several kubeconfigs, the first that names a current context decides. So a script gets the pinned one, and no key is copied.
+  // The first kubeconfig that sets a current context wins. Prepending this file gives scripts the pinned context
+  // without copying any credentials.
   const choice = join(context.runDir, `${name}.${current.replace(/[^\w.-]/gu, '_').slice(-80)}.context`);
   writeFileSync(choice, `apiVersion: v1\nkind: Config\ncurrent-context: ${JSON.stringify(current)}\n`, { mode: 0o600 });
   const own =

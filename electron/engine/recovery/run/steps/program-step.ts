@@ -1,4 +1,4 @@
-/** Runs the programs of a `run` step, and of a `secret` step that has one: intent, effect, judgement, result. */
+/** Runs the commands of a `run` or `secret` step: journals the intent, executes, verifies and journals the result. */
 import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import type { AssertionResult } from '../../../../contract/assertion.ts';
@@ -29,7 +29,10 @@ import {
 import type { ResultData } from '../rules/common-events.ts';
 import { exclusiveName, throwSshProblem } from './ssh-problems.ts';
 
-/** Everything that a program is started with. Made before the intent, so that a mistake in it is no attempt. */
+/**
+ * Everything needed to spawn a command. It is built before the intent is journaled, so that an error here does not
+ * count as an attempt.
+ */
 export interface PreparedProgram {
   stages: string[][];
   shown: string[][];
@@ -41,7 +44,7 @@ export interface PreparedProgram {
 }
 const TTY = { columns: 120, rows: 32 };
 
-/** @throws EngineError when the step's texts cannot be filled; nothing has been tried then */
+/** @throws EngineError if the step's templates cannot be rendered. Nothing has run at that point. */
 export function prepareProgram(context: RunContext, { step }: StepExecution): PreparedProgram {
   const { block } = step.plan;
   if (block.kind !== 'run' && block.kind !== 'secret') throw new Error(`${step.plan.path} has no program`);
@@ -69,8 +72,8 @@ export function prepareProgram(context: RunContext, { step }: StepExecution): Pr
 }
 
 /**
- * A copy that still lives, or null. The marker finds it whatever became of its parent; a step that was never intended
- * cannot have one, as every start is journaled before it happens.
+ * Returns a halt event if an earlier attempt is still running, or null. The marker also finds orphaned processes. A
+ * step without attempts cannot have any, because every start is journaled first.
  */
 export function findRunningCopy(context: RunContext, step: string): RunEventOf<'step.halted'> | null {
   if (requireStep(context.runState, step).attempts === 0) return null;
@@ -94,7 +97,7 @@ interface Intent {
   stages?: string[][];
 }
 
-/** Durable when it resolves; only then may the effect begin. */
+/** Resolves when the intent is durable. The effect must not start before then. */
 export function recordIntent(context: RunContext, { step, signal }: StepExecution, intent: Intent): Promise<void> {
   return context.record(() => [createIntentEvent(context, step, intent)], signal);
 }
@@ -120,7 +123,7 @@ function createIntentEvent(context: RunContext, step: StepState, given: Intent):
 
 const hashed = new Map<string, string>();
 
-/** Path and digest of a tool; the digest is kept for as long as size and time of the file stay the same. */
+/** Resolves a tool's path and digest. The digest is cached until the file's size or modification time changes. */
 function identify(
   name: string,
   env: Readonly<Record<string, string>>,
@@ -137,15 +140,16 @@ function identify(
   return { program: found.path, sha256 };
 }
 
-/** One try at a step's programs: its intent is durable. */
+/** One attempt to run a step's commands. Its intent is already durable. */
 export interface Attempt {
   number: number;
   prepared: PreparedProgram;
 }
 
 /**
- * Begins an attempt: nothing of an earlier one lives, everything it needs is there, and its intent is durable.
- * @returns null when a living copy stands in the way, which is recorded then; the caller removes `prepared.files`
+ * Checks that no earlier attempt is still running, prepares the command and journals the intent. The caller must remove
+ * `prepared.files`.
+ * @returns Null if an earlier attempt is still running, which is journaled instead.
  */
 export async function beginAttempt(context: RunContext, execution: StepExecution): Promise<Attempt | null> {
   const copy = findRunningCopy(context, execution.step.plan.path);
@@ -164,7 +168,7 @@ export async function beginAttempt(context: RunContext, execution: StepExecution
   }
 }
 
-/** Runs the step's programs once; appends intent and result. */
+/** Runs the step's commands once and journals the intent and the result. */
 export async function executeProgramStep(context: RunContext, execution: StepExecution): Promise<void> {
   const attempt = await beginAttempt(context, execution);
   if (attempt === null) return;
@@ -181,13 +185,13 @@ export async function executeProgramStep(context: RunContext, execution: StepExe
 
 export interface ProgramOptions {
   sink?: OutputSink;
-  /** Bytes that the step has printed before this program. */
+  /** Number of bytes that the step printed before this command. */
   offset?: number;
   timeoutMs?: number;
   signal?: AbortSignal;
   letGo?: AbortSignal;
   redactor?: Redactor;
-  /** Those who watch do not get its output. */
+  /** If true, the output is not streamed to watchers. */
   isUnpublished?: boolean;
 }
 
@@ -200,7 +204,7 @@ export async function runPreparedProgram(
   const { block, path } = step.plan;
   const sink = choices.sink ?? storeOutput(context, path);
   const silence = watchSilence(context, step);
-  const unrecorded = new AbortController(); // what the journal cannot be told of must not go on
+  const unrecorded = new AbortController(); // Stop the command if journaling fails.
   const refuse = (thrown: unknown): void => {
     context.fault(thrown);
     unrecorded.abort(thrown);
@@ -249,7 +253,7 @@ export async function runPreparedProgram(
   }
 }
 
-/** `wait_until`, then `verify`, then `capture`, on what the programs printed. */
+/** Applies `wait_until`, `verify` and `capture`, in that order, to the command output. */
 export async function judgeProgram(
   context: RunContext,
   execution: StepExecution,

@@ -1,4 +1,4 @@
-/** The programs of a step, resolved: argv, environment, folder and input, once as they run and once as they are shown. */
+/** Resolves a step's argv, environment, working directory and stdin, both for execution and for display. */
 import { existsSync, mkdirSync } from 'node:fs';
 import { isAbsolute, join, resolve } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
@@ -17,7 +17,10 @@ import { type TemplateVariables, fillWithVariables, findFrozenRunbook } from '..
 import type { RunContext } from './run-context.ts';
 import { rowsOf } from '../../../runbooks/format/table-rows.ts';
 
-/** The programs as written: the step's own, or those that its mode or an unavailable dependency put in their place. */
+/**
+ * The commands with their templates: either the step's own, or the replacements for the mode or an unavailable
+ * dependency.
+ */
 export interface SelectedPrograms {
   stages: readonly (readonly string[])[];
   alternate: boolean;
@@ -34,7 +37,7 @@ export function selectPrograms(runState: RunState, step: StepState): SelectedPro
 
 type Programmed = StepOf<'run'> | StepOf<'secret'>;
 
-/** Names of secrets that a step's programs, assertions and polls are given. */
+/** Returns the names of the secrets used by a step's commands, assertions and polls. */
 export function findStepSecrets(block: StepBlock, stages: readonly (readonly string[])[]): string[] {
   const ofActions =
     actionsOf(block).length === 0
@@ -54,7 +57,7 @@ export function findStepSecrets(block: StepBlock, stages: readonly (readonly str
   ];
 }
 
-/** Names of secrets that a step's assertions are given: they run in its environment. */
+/** Returns the names of the secrets available to a step's assertions, which run in the step's environment. */
 export function findAssertionSecrets(block: StepBlock): string[] {
   const env = 'env' in block ? Object.values(block.env ?? {}) : [];
   const verify = (block.verify ?? []).flatMap((item) => ('run' in item ? item.run : []));
@@ -66,7 +69,7 @@ function filesNamedIn(texts: readonly string[]): string[] {
   return texts.flatMap(variablesIn).flatMap((name) => secretNameIn(name) ?? []);
 }
 
-/** What stands for a secret wherever a command is shown or recorded. */
+/** Returns the placeholder that replaces a secret in displayed and journaled commands. */
 export function secretPlaceholder(name: string, secrets: Pick<SecretStore, 'get'>): string {
   const handle = secrets.get(name);
   return handle === null ? `‹secret ${name}›` : `‹secret ${name}, ${handle.length} bytes›`;
@@ -80,7 +83,7 @@ export function fillStages(
   return stages.map((argv) => fillArgv(argv, names, secretFiles));
 }
 
-/** Commands as the record and the screen have them: filled as they will run, with secrets named and masked. */
+/** Renders commands for the audit log and the screen, with values substituted and secrets masked. */
 export function showStages(context: RunContext, { plan }: StepState, stages: SelectedPrograms['stages']): string[][] {
   const files = secretFilePlaceholders(findStepSecrets(plan.block, stages), context.secrets);
   return fillStages(stages, context.templateVariables(plan.scope), files).map((argv) =>
@@ -88,7 +91,7 @@ export function showStages(context: RunContext, { plan }: StepState, stages: Sel
   );
 }
 
-/** @throws EngineError `refused` when a value cannot stand where the runbook puts it */
+/** @throws EngineError `refused` if a value is not allowed in the position where the runbook uses it. */
 export function fillArgv(
   written: readonly string[],
   names: TemplateVariables,
@@ -100,7 +103,7 @@ export function fillArgv(
   return filled;
 }
 
-/** `secret_file:NAME` → what is shown instead of a path that lives as long as the step. */
+/** Maps `secret_file:NAME` to the placeholder displayed instead of the temporary path. */
 export function secretFilePlaceholders(
   wanted: readonly string[],
   secrets: Pick<SecretStore, 'get'>,
@@ -108,7 +111,7 @@ export function secretFilePlaceholders(
   return Object.fromEntries(wanted.map((name) => [`secret_file:${name}`, secretPlaceholder(name, secrets)]));
 }
 
-/** @throws EngineError `refused` for an escrowed key in the environment */
+/** @throws EngineError `refused` if an escrowed key would be placed in the environment. */
 export function fillEnv(
   block: Programmed,
   names: TemplateVariables,
@@ -157,7 +160,7 @@ export function fillStdin(
   return { bytes: Buffer.from(requireSecret(stdin.secret, secrets).bytes()) };
 }
 
-/** The folder that programs run in: the run's own unless the step says another; relative to the runbook. */
+/** Returns the working directory: the step's `cwd` relative to the runbook, or the run folder by default. */
 export function fillCwd(runState: RunState, step: StepState, names: TemplateVariables, runDir: string): string {
   const { block } = step.plan;
   const cwd = 'cwd' in block ? block.cwd : undefined;
@@ -170,19 +173,20 @@ export function resolveIn(folder: string, path: string): string {
   return isAbsolute(path) ? path : resolve(folder, path);
 }
 
-/** `DATA/runs/RUN`, for this user alone. */
+/** Creates `DATA/runs/RUN`, accessible only to the current user. */
 export function createRunDir(dataDir: string, run: string): string {
   const path = join(dataDir, 'runs', run);
   mkdirSync(path, { recursive: true, mode: 0o700 });
   return path;
 }
 
-/** A text file of the runbook, for templates of messages. */
+/** Reads a message template file relative to the runbook. */
 export function readTemplateFile(folder: string, path: string): string {
   try {
     const bytes = readBytesWithLimit(resolveIn(folder, path), { largest: SIZE_LIMITS.message });
     const decoded = decodeText(bytes);
-    // The linter names an old encoding; on the day, a few wrong letters in a draft are better than no run.
+    // The linter reports legacy encodings. During an incident, a few garbled characters in a draft must not block the
+    // run.
     return decoded.ok ? decoded.text : bytes.toString('utf8');
   } catch (thrown) {
     if (thrown instanceof TooLargeError) throw thrown;

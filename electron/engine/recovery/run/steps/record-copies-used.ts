@@ -1,4 +1,7 @@
-/** A runbook that spells its restore out does not say which copy came back. At the end of a live run, this does. */
+/**
+ * Records the restore points used at the end of a live run. Runbooks with their own restore commands do not record this
+ * themselves.
+ */
 import { statSync } from 'node:fs';
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import { stageOrderOf } from '../../../../contract/step.ts';

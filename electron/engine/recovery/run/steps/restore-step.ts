@@ -1,4 +1,7 @@
-/** What a `restore` step has beyond its stock commands: the staged copy, and the record of what came back. */
+/**
+ * Implements the parts of a `restore` step that are not standard commands: staging the backup and journaling what was
+ * restored.
+ */
 import { createHash, randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { EngineError } from '../../../../contract/errors.ts';
@@ -22,7 +25,10 @@ import { faultOf, probeContextOf } from './check-step.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { measureLoss, namesOwnRpo } from './step-result.ts';
 
-/** Plain data lives for one attempt, however that ends. @param work gets the folder, or nothing for a step that stages nothing */
+/**
+ * Plaintext data is removed after each attempt, regardless of the outcome.
+ * @param work Receives the staging folder, or an empty string if the step stages nothing.
+ */
 export async function withStagingFolder(
   context: RunContext,
   step: StepState,
@@ -91,7 +97,10 @@ function fillOrder(context: RunContext, { plan }: StepState, written: StageOrder
   });
 }
 
-/** Every attempt loads under the same name, so it can remove what the last one left. None ever uses a kept name again. */
+/**
+ * All attempts load under the same name, so each can clean up after the previous one. The name for the retained old
+ * data is never reused.
+ */
 function namesOfAttempt(
   context: RunContext,
   { plan }: StepState,
@@ -99,12 +108,12 @@ function namesOfAttempt(
 ): Partial<Record<StageFact, string>> {
   const ofRun = createHash('sha256').update(`${context.id}/${plan.path}`).digest('hex').slice(0, 8);
   const now = new Date(context.clock.now()).toISOString().slice(0, 19).replace(/[-:]/gu, '').replace('T', '_');
-  // A name of a database has at most 63 bytes.
+  // Database names are limited to 63 bytes.
   const start = into === 'postgres' || into === 'mysql' ? `${target.replace(/\W/gu, '_').slice(0, 32)}_` : '';
   return { new: `${start}new_${ofRun}`, kept: `${start}before_${now}_${randomBytes(2).toString('hex')}` };
 }
 
-/** The outcome with the server's complaint in place of all that the client printed. */
+/** Replaces the client's output in the outcome with just the server's error message. */
 export function withoutRows(outcome: ToolOutcome, server: NonNullable<StepAction['hides_rows']>): ToolOutcome {
   const { complaint } = { postgres: POSTGRES_CLIENT, mysql: MARIADB_CLIENT, mongodb: { complaint: mongoComplaint } }[
     server
@@ -116,7 +125,10 @@ export function withoutRows(outcome: ToolOutcome, server: NonNullable<StepAction
   return { ...outcome, stdout: { text: summary, truncated: false }, stderr: { text: stderr, truncated: false } };
 }
 
-/** Of a step that has succeeded: which copy is in place, and how much data is lost. None for another kind of step. */
+/**
+ * Returns the events that record the restored backup and the data loss after a successful restore. Returns none for
+ * other kinds of steps.
+ */
 export function restoreEvents({ runState }: RunContext, { plan }: StepState): RunEventBody[] {
   const order = stageOrderOf(plan.block);
   if (order === undefined) return [];

@@ -1,4 +1,4 @@
-/** What the parts of a running run share: its state, the way into the journal, and what effects need. */
+/** The context shared by the modules of an active run: its state, journal access and the dependencies of effects. */
 import type { RunEventBody } from '../../../../contract/run/events.ts';
 import type { RunState, StepState } from '../../../../contract/run/state.ts';
 import type { ClockReading } from '../../../../contract/run/clock-reading.ts';
@@ -23,39 +23,39 @@ export interface RunContext {
   readonly secrets: SecretStore;
   readonly processEnv: Readonly<Record<string, string | undefined>>;
   readonly keychain: Keychain;
-  /** Keys out of escrow; null where there is no register. */
+  /** Access to escrowed keys, or null if there is no escrow register. */
   readonly escrow: EscrowAccess | null;
-  /** Secrets changed: what masks them is made again. */
+  /** Invalidates the redactor after the secrets have changed. */
   secretsChanged(): void;
-  /** Durable when it returns; the state has taken the events in. */
+  /** When this returns, the events are durable and applied to the state. */
   append(events: readonly RunEventBody[], actor?: string): void;
   /**
-   * Durable when it resolves: a disk that refuses is asked again until it takes the events, which are made again each time. It
-   * rejects when the run is left meanwhile, or when `signal` aborts: of an intent that was never recorded nothing is tried.
+   * Resolves when the events are durable. After a disk error, the events are rebuilt and the write is retried. Rejects
+   * if the run is suspended or `signal` aborts, so an effect never starts without a journaled intent.
    */
   record(events: () => readonly RunEventBody[], signal?: AbortSignal): Promise<void>;
   /**
-   * For what only tells where an effect is, after its intent is durable: it becomes durable within milliseconds, or with the
-   * next event. `refused` is called when the disk does not take it.
+   * Queues a progress event for an effect whose intent is already durable. It is flushed within milliseconds or with
+   * the next event. `refused` is called if the write fails.
    */
   enqueueEvent(event: RunEventBody, refused: (thrown: unknown) => void): void;
-  /** Live output of a step, masked, for those who watch. */
+  /** Streams a step's masked output to watchers. */
   publishOutput(step: string, offset: number, bytes: Uint8Array): void;
   templateVariables(scope: string): TemplateVariables;
-  /** Environment of tools of a scope, before a step's own `env`. */
+  /** Returns the base environment for tools in a scope, without the step's own `env`. */
   toolEnvironment(scope: string): Record<string, string>;
-  /** Masks every secret that this run holds. */
+  /** Returns a redactor that masks every secret held by this run. */
   redactor(): Redactor;
   now(): ClockReading;
-  /** Something of ours failed outside any command: it is reported and, where possible, recorded. */
+  /** Reports an internal error that occurred outside a command, and journals it if possible. */
   fault(thrown: unknown): void;
-  /** Where keystrokes for a step on a terminal go; null when it has ended. */
+  /** Sets the keystroke handler for a step's terminal. Pass null when the terminal closes. */
   setTerminalInput(step: string, type: ((text: string) => void) | null): void;
-  /** Keeps a background service of a step until the end of the run. */
+  /** Tracks a step's background service until the run ends. */
   registerService(step: string, service: BackgroundService): void;
 }
 
-/** One effect of a step while it lasts. */
+/** An effect of a step that is in progress. */
 export interface StepExecution {
   readonly step: StepState;
   readonly signal: AbortSignal;
@@ -65,10 +65,10 @@ export function processMarker(run: string, step: string, attempt: number): strin
   return `${run}/${step}/${attempt}`;
 }
 
-/** A program that goes on beside the run. */
+/** A process that runs in the background during the run. */
 export interface BackgroundService {
-  /** Ends it with everything it started; resolves when it has ended. */
+  /** Stops the service and its child processes. Resolves when they have exited. */
   stop(): Promise<void>;
-  /** It goes on when this process ends. */
+  /** Lets the service keep running after this process exits. */
   detach(): Promise<void>;
 }

@@ -1,4 +1,4 @@
-/** Runs a program that is not a step's own work: a poll, an assertion's program, a stop command. Its output is not kept. */
+/** Runs an auxiliary command, such as a poll, an assertion or a stop command. Its output is not stored. */
 import { toDiskError } from '../../../base/files/durable-file.ts';
 import type { OutputSink, StoredOutput, ToolOutcome } from '../../../base/tool/tool.ts';
 import type { RunContext } from './run-context.ts';
@@ -31,13 +31,12 @@ export function discardOutput(): OutputSink {
   };
 }
 
-/** SHA-256 of nothing. */
+/** SHA-256 of empty input. */
 export const EMPTY_SHA256 = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
 
 /**
- * Keeps what a step's program prints, in a blob that is opened at the first byte: many programs say nothing, and nothing is
- * the same blob every time. A disk that cannot keep it does not end the program: what it did stands, and the record says
- * that its output is missing.
+ * Stores a command's output in a blob. The blob is opened lazily, because many commands print nothing and can share the
+ * empty blob. A disk error does not stop the command; the audit log notes that the output is missing.
  */
 export function storeOutput(host: Pick<RunContext, 'journal' | 'record' | 'fault'>, step: string): OutputSink {
   let sink: OutputSink | null = null;
@@ -47,7 +46,7 @@ export function storeOutput(host: Pick<RunContext, 'journal' | 'record' | 'fault
     const reason = `What step ${step} printed could not be kept: ${why}`.slice(0, 2000);
     let nothing: StoredOutput = { sha256: EMPTY_SHA256, size: 0 };
     await host.record(() => {
-      nothing = host.journal.blobs.put(new Uint8Array()); // the result names it, so it has to be there
+      nothing = host.journal.blobs.put(new Uint8Array()); // The result references this blob, so it must exist.
       return [{ type: 'run.fault', data: { reason } }];
     });
     return nothing;

@@ -1,9 +1,9 @@
-/** The secrets that a step's programs read from files, for as long as the step lasts. */
+/** Writes secrets to temporary files that exist only while the step runs. */
 import { writeSecretFile, type SecretFile } from '../../../record/credentials/secret-file.ts';
 import type { RunContext } from './run-context.ts';
 
 export interface SecretFiles {
-  /** Paths by `secret_file:NAME`. */
+  /** File paths, keyed by `secret_file:NAME`. */
   paths: Record<string, string>;
   remove(): void;
 }

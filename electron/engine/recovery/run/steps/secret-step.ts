@@ -1,4 +1,7 @@
-/** A `secret` step: a value comes into a memory handle, from its sources, from a program's output, or from a person. */
+/**
+ * Executes a `secret` step, which loads a value into an in-memory handle from its sources, a command's output or user
+ * input.
+ */
 import { EngineError } from '../../../../contract/errors.ts';
 import { createRedactor } from '../../../base/secrets/create-redactor.ts';
 import { secretFingerprint } from '../../../base/secrets/fingerprint.ts';
@@ -34,12 +37,12 @@ export async function executeSecretStep(context: RunContext, execution: StepExec
   ]);
 }
 
-/** Only of generated keys: of a password, a fingerprint would be an oracle. */
+/** Only generated keys get a fingerprint. For a password, it would allow offline guessing. */
 function fingerprintOf(context: RunContext, { step }: StepExecution, handle: SecretHandle): string | null {
   return findSecretSpec(context, step, handle.name).fingerprint === undefined ? null : secretFingerprint(handle);
 }
 
-/** What the program prints goes into the handle and nowhere else: it is neither shown nor stored. */
+/** The command's output goes only into the handle. It is never displayed or stored. */
 async function fromProgram(context: RunContext, execution: StepExecution, name: string): Promise<void> {
   const { step, signal } = execution;
   const { path } = step.plan;
@@ -53,7 +56,7 @@ async function fromProgram(context: RunContext, execution: StepExecution, name: 
     });
     throwSshProblem(outcome);
     const problem = outcome.ok ? storePrintedSecret(context, execution, name, outcome.stdout) : null;
-    const { said: _said, ...ended } = createResult(outcome, step, attempt.number, 'work'); // what such a program prints may be the secret
+    const { said: _said, ...ended } = createResult(outcome, step, attempt.number, 'work'); // The output may contain the secret.
     const result = { ...ended, output: null };
     if (!outcome.ok || problem !== null || signal.aborted) {
       return await context.record(() => [
@@ -84,7 +87,7 @@ async function fromProgram(context: RunContext, execution: StepExecution, name: 
   }
 }
 
-/** Why the output is no secret; null when it is kept. */
+/** Stores the output as a secret. Returns the reason if it is rejected, or null. */
 function storePrintedSecret(
   context: RunContext,
   { step }: StepExecution,

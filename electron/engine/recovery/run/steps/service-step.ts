@@ -1,4 +1,6 @@
-/** A `run` step with `background`: the program goes on beside the run; the step is over when what must hold holds. */
+/**
+ * Executes a `run` step with `background`. The process keeps running, and the step completes when its assertions pass.
+ */
 import type { AssertionResult } from '../../../../contract/assertion.ts';
 import type { ToolOutcome } from '../../../base/tool/tool.ts';
 import type { StepExecution, RunContext } from './run-context.ts';
@@ -57,7 +59,10 @@ export async function executeServiceStep(context: RunContext, execution: StepExe
 
 interface StartedService {
   outcome: Promise<ToolOutcome>;
-  /** Why the program ended before its time; null while it goes on, or when it ended well (it put itself into the background). */
+  /**
+   * Returns the reason why the process exited early, or null if it is still running or exited successfully by
+   * daemonising.
+   */
   early(): string | null;
 }
 
@@ -77,7 +82,10 @@ function startService(
   return { outcome, early: () => early };
 }
 
-/** Its condition, then its assertions; at the least it must not have ended when it was started. */
+/**
+ * Waits for the step's condition, then evaluates its assertions. At a minimum, the process must not have failed on
+ * startup.
+ */
 async function waitUntilUp(
   context: RunContext,
   execution: StepExecution,
@@ -103,7 +111,7 @@ async function waitUntilUp(
   };
 }
 
-/** A program that cannot start says so within this time; a service with more to prove has a `wait_until`. */
+/** A process that cannot start fails within this time. Services that need a stronger check use `wait_until`. */
 const SETTLE_MS = 250;
 
 async function recordUnexpectedEnd(
@@ -112,7 +120,7 @@ async function recordUnexpectedEnd(
   outcome: ToolOutcome,
   asked: AbortSignal,
 ): Promise<void> {
-  if (asked.aborted || outcome.ok) return; // ended or let go by us, or it put itself into the background
+  if (asked.aborted || outcome.ok) return; // It was stopped or detached on request, or it daemonised.
   if (step.service === 'running')
     await context.record(() => [
       { type: 'step.service', data: { step: step.plan.path, state: 'died', detail: outcome.reason ?? 'it ended' } },

@@ -1,4 +1,4 @@
-/** What becomes of a step when a host shows a key that nobody has accepted, or when its connection is lost. */
+/** Handles unknown SSH host keys and lost connections during a step. */
 import { EngineError } from '../../../../contract/errors.ts';
 import { describeHostKey, type HostKey } from '../../../../contract/host-key.ts';
 import type { BlobReference, RunEventBody } from '../../../../contract/run/events.ts';
@@ -12,7 +12,7 @@ import { fillArgv, selectPrograms } from './programs.ts';
 import type { RunContext, StepExecution } from './run-context.ts';
 import { runHelper } from './run-helper.ts';
 
-/** The step waits for a person, and then begins again. So it is only thrown where nothing would be done twice. */
+/** The step waits for the operator and then restarts, so only throw this when a restart cannot repeat any work. */
 export class HostKeyNeeded extends EngineError {
   readonly key: HostKey;
   constructor(key: HostKey) {
@@ -22,7 +22,7 @@ export class HostKeyNeeded extends EngineError {
 }
 
 export class ConnectionLost extends EngineError {
-  /** What the step has printed until then. */
+  /** The step's output up to the disconnect. */
   output: BlobReference | undefined;
   constructor(reason: string, output?: BlobReference) {
     super('bad', reason);
@@ -30,13 +30,16 @@ export class ConnectionLost extends EngineError {
   }
 }
 
-/** Of a step's own program. @throws HostKeyNeeded, ConnectionLost */
+/**
+ * Checks the outcome of a step's main command for SSH errors.
+ * @throws HostKeyNeeded, ConnectionLost
+ */
 export function throwSshProblem({ ssh, reason, output }: ToolOutcome): void {
   if (ssh?.kind === 'host-key') throw new HostKeyNeeded(ssh.key);
   if (ssh?.kind === 'lost') throw new ConnectionLost(reason ?? '', output.size === 0 ? undefined : output);
 }
 
-/** Null for anything else that was thrown. */
+/** Converts an SSH error to an event. Returns null for any other error. */
 export function createSshEvent(context: RunContext, path: string, thrown: unknown): RunEventBody | null {
   if (thrown instanceof HostKeyNeeded)
     return { type: 'step.waiting', data: { step: path, for: 'host-key', host_key: thrown.key } };
@@ -50,15 +53,15 @@ export function createSshEvent(context: RunContext, path: string, thrown: unknow
   };
 }
 
-/** The same for every attempt of a step, also in another run and from another laptop. */
+/** Returns a name that is stable across all attempts of a step, including those in other runs and on other laptops. */
 export function exclusiveName({ runState }: RunContext, { plan }: StepExecution['step']): string {
   const { system, id } = runbookOf(runState.plan, plan.scope).front;
   return `${system}/${id}/${plan.block.id}`;
 }
 
 /**
- * Before a step's work: the keys of the hosts that only its checks go to are asked for now, since the work cannot wait for
- * a person halfway. A host that does not answer is passed over: the step may be the one that creates it.
+ * Checks up front the keys of hosts that only the step's assertions connect to, because the step cannot pause for a
+ * prompt halfway through. Unreachable hosts are skipped, since the step may be what creates them.
  * @throws HostKeyNeeded
  */
 export async function requireKeysOfChecks(context: RunContext, { step, signal }: StepExecution): Promise<void> {
@@ -85,7 +88,7 @@ export async function requireKeysOfChecks(context: RunContext, { step, signal }:
   }
 }
 
-/** The address may be what the step itself captures. */
+/** The address may be captured by the step itself, so it may not be available yet. */
 function fillIfKnown(context: RunContext, scope: string, argv: readonly string[]): string[] | null {
   try {
     return fillArgv(argv, context.templateVariables(scope), {});

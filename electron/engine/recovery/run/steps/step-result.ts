@@ -1,4 +1,4 @@
-/** The events with which a step ends: its result, its attachments, what it measured. */
+/** Builds the final events of a step: its result, attachments and measurements. */
 import { readFileSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { AssertionResult } from '../../../../contract/assertion.ts';
@@ -16,12 +16,12 @@ import { fillWithVariables } from '../rules/template-variables.ts';
 import { resolveIn } from './programs.ts';
 import { type ResultData, emptyResult } from '../rules/common-events.ts';
 
-/** Tools larger than this are not hashed at every start; the kit pins them. */
+/** Tools above this size are not hashed on every start. The recovery kit pins them instead. */
 export const HASH_BYTES = 64 * 1024 * 1024;
-/** Texts up to this stand in the event itself; longer ones go to a blob, as an event has 16 KiB. */
+/** Text up to this size is stored inline. Longer text goes into a blob, because events are limited to 16 KiB. */
 export const INLINE_BYTES = 4_000;
 
-/** Exit codes as a shell says them: a signal is 128 + its number. */
+/** Returns shell-style exit codes, where a signal is reported as 128 plus its number. */
 export function exitCodes(outcome: ToolOutcome): number[] {
   return outcome.stages.flatMap(({ exitCode, signal }) => {
     if (exitCode !== null) return [exitCode];
@@ -49,10 +49,10 @@ export function createResult(
   };
 }
 
-/** Characters of a program's last lines that stand in its result; the whole of its output is in the blob. */
+/** Maximum number of trailing output characters in the result. The full output is stored in the blob. */
 const LAST_WORDS = 1000;
 
-/** Why a program failed is what it printed last: errors before anything else that it said. */
+/** Returns the last lines of output, which usually explain a failure. stderr is preferred over stdout. */
 export function lastOutputLines({ stderr, stdout }: Pick<ToolOutcome, 'stderr' | 'stdout'>): Pick<ResultData, 'said'> {
   const texts = [stderr, stdout].map(({ text }) => plainText(text.slice(-4 * LAST_WORDS)).trim());
   const said = texts
@@ -87,7 +87,7 @@ export function describeFailures(results: readonly AssertionResult[]): string | 
   return `${text.slice(0, 600)}${more.length === 0 ? '' : ` (and ${more.length} more)`}`;
 }
 
-/** The files that a step names as evidence; one that is not there is reported, since somebody will look for it. */
+/** Attaches the step's evidence files. A missing file is reported, because a reviewer will expect it. */
 function attachments(context: RunContext, step: StepState): RunEventBody[] {
   const { block, path, scope } = step.plan;
   return (block.attach ?? []).map((written): RunEventBody => {
@@ -107,7 +107,9 @@ function attachments(context: RunContext, step: StepState): RunEventBody[] {
   });
 }
 
-/** The capture that a scope's RPO is measured from: none where a calling runbook names its own. */
+/**
+ * Returns the capture from which a scope's data loss is measured, or undefined if a calling runbook defines its own.
+ */
 function rpoFrom(runState: RunState, scope: string): string | undefined {
   for (let at = scope; at !== '';) {
     at = requireStep(runState, at).plan.scope;
@@ -116,18 +118,18 @@ function rpoFrom(runState: RunState, scope: string): string | undefined {
   return runbookOf(runState.plan, scope).front.targets?.rpo_from;
 }
 
-/** Whether the runbook of this scope, or one that calls it, says itself from what the RPO is measured. */
+/** Returns true if this scope's runbook or one of its callers sets `rpo_from`. */
 export function namesOwnRpo(runState: RunState, scope: string): boolean {
   if (runbookOf(runState.plan, scope).front.targets?.rpo_from !== undefined) return true;
   return scope !== '' && namesOwnRpo(runState, requireStep(runState, scope).plan.scope);
 }
 
-/** From the newest recovered row to the outage. */
+/** Measures the data loss, from the latest recovered row to the incident start. */
 export function measureLoss(runState: RunState, newestMs: number): { newest_at: string; achieved_ms: number } {
   return { newest_at: new Date(newestMs).toISOString(), achieved_ms: Math.max(0, outageStart(runState) - newestMs) };
 }
 
-/** The result, and what it measures: the newest recovered row against the outage. */
+/** Returns the result event and, if the step captured the latest recovered row, the data loss measurement. */
 export function createFinalEvents(context: RunContext, { step }: StepExecution, data: ResultData): RunEventBody[] {
   const from = rpoFrom(context.runState, step.plan.scope);
   const newest = from === undefined ? undefined : data.captures[from];
@@ -145,7 +147,7 @@ export function createFinalEvents(context: RunContext, { step }: StepExecution, 
   ];
 }
 
-/** The result of an effect that ran no program of its own: a probe, a condition, assertions alone. */
+/** Builds the result of an effect without a command of its own, such as a probe, a wait condition or assertions. */
 export function createJudgedResult(
   context: RunContext,
   { step, signal }: StepExecution,

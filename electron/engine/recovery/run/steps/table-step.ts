@@ -1,4 +1,7 @@
-/** A step with `for_each` or with several actions: its rows run in order, and another attempt goes on with the first row that is not done. */
+/**
+ * Executes a step with `for_each` or multiple actions. Rows run in order, and a retry resumes at the first unfinished
+ * row.
+ */
 import type { AssertionResult } from '../../../../contract/assertion.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
 import { type StepAction, stageOrderOf } from '../../../../contract/step.ts';
@@ -26,7 +29,7 @@ const CLEAN_UP = 'Remove the incomplete data';
 const CLEAN_UP_MS = 60_000;
 
 export interface RowStep {
-  /** What the record calls the row; `name` is the same with its values filled in. */
+  /** The row's identifier in the journal. `name` is the same text with values substituted. */
   key: string;
   name: string;
   isDone: boolean;
@@ -44,7 +47,7 @@ export function rowStepsOf(step: StepState, names: TemplateVariables): RowStep[]
   }));
 }
 
-/** Not while the value of its condition is unknown. */
+/** A row is not skipped while its condition variable is unset. */
 export function isLeftOut({ action }: RowStep, { values }: TemplateVariables): boolean {
   const condition = action?.only_if;
   return condition !== undefined && (values[condition.name] ?? condition.is) !== condition.is;
@@ -57,7 +60,7 @@ export function underRowName(name: string, results: readonly AssertionResult[]):
   }));
 }
 
-/** The output of all rows, one after the other. */
+/** The concatenated output of all rows. */
 interface TableOutput {
   sink: OutputSink;
   size: number;
@@ -71,11 +74,12 @@ export async function executeTableStep(context: RunContext, execution: StepExecu
 
 async function executeRows(context: RunContext, execution: StepExecution, folder: string): Promise<void> {
   const { step, signal } = execution;
-  // What a restore staged is gone, and nobody knows what has happened at its place since.
+  // A restore always starts over, because its staged data is gone and the target may have changed.
   const rowsDone = stageOrderOf(step.plan.block) === undefined ? step.rowsDone : [];
   const rows = rowStepsOf({ ...step, rowsDone }, context.templateVariables(step.plan.scope));
   const open = rows.filter(({ isDone }) => !isDone);
-  // A mistake in the last row of a table shows before the first has changed anything. An action may need what an earlier one finds.
+  // Prepare all table rows up front, so that an error in the last row surfaces before anything changes. Actions are
+  // prepared one at a time, because they may depend on earlier results.
   const isTable = tableOf(step.plan.block).length > 0;
   const [first] = (isTable ? open : open.slice(0, 1)).map((row) => {
     const prepared = prepareProgram(context, { ...execution, step: row.step });
@@ -125,11 +129,14 @@ interface TableAttempt {
   attempt: number;
   output: TableOutput;
   results: AssertionResult[];
-  /** Of a step that stages a backup. */
+  /** The staging folder, if the step stages a backup. */
   folder: string;
 }
 
-/** It also runs after the step was stopped, so it has its own time limit. @returns a sentence on what was removed or is left */
+/**
+ * Cleanup also runs after the step was stopped, so it has its own timeout.
+ * @returns A sentence that describes what was removed or left behind.
+ */
 async function cleanUp(context: RunContext, row: RowStep, table: TableAttempt): Promise<string | null> {
   const { plan } = row.step;
   const { run, left } = row.action?.on_failure ?? {};
@@ -201,7 +208,7 @@ async function runRow(
     return judgeProgram(context, execution, tried, outcome);
   }
   const sink: OutputSink = {
-    ...discardOutput(), // the end of a row does not close the output of the step
+    ...discardOutput(), // Keep the step's output open when a row ends.
     ready: () => output.sink.ready(),
     write: (bytes) => {
       output.size += bytes.length;

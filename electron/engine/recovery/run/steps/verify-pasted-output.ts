@@ -1,4 +1,4 @@
-/** What a step's program printed on another machine, pasted by a person: judged as if it had run here. */
+/** Verifies output that the operator pasted from another machine, as if the command had run locally. */
 import type { AssertionResult } from '../../../../contract/assertion.ts';
 import type { PastedOutput } from '../../../../contract/run/events.ts';
 import { normalizeLines } from '../../../base/files/decode-text.ts';
@@ -9,7 +9,10 @@ import { verifyWithoutOutput } from './verify-without-output.ts';
 import { captureValues, failedAssertions, type CapturedValues } from './evaluate-assertions.ts';
 import { describeFailures, createFinalEvents, storeAssertions, createJudgedResult } from './step-result.ts';
 
-/** What was pasted counts as standard output, without the line ends and no-break spaces that another system or a chat put in. The exit status first, then what must hold, then what is captured. */
+/**
+ * Treats the pasted text as stdout, after normalising line endings and non-breaking spaces added by other systems or
+ * chat tools. Checks the exit code first, then the assertions, then the captures.
+ */
 export async function verifyPastedOutput(
   context: RunContext,
   execution: StepExecution,

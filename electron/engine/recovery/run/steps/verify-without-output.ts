@@ -1,4 +1,4 @@
-/** What must hold after a step that has no output of its own: a check, a wait, a person's part. */
+/** Evaluates the assertions of a step that has no output of its own, such as a check, a wait or a manual step. */
 import type { Assertion, AssertionResult } from '../../../../contract/assertion.ts';
 import type { StepState } from '../../../../contract/run/state.ts';
 import type { CapturedText } from '../../../base/tool/tool.ts';
@@ -7,7 +7,10 @@ import type { RunContext } from './run-context.ts';
 import { evaluateAssertions } from './evaluate-assertions.ts';
 import { fillCwd, fillEnv, findAssertionSecrets } from './programs.ts';
 
-/** Judged in the environment of the step, on what its program printed elsewhere where that was pasted. Its secrets are available: the caller has asked for them. */
+/**
+ * Assertions run in the step's environment, against pasted output if there is any. The caller must have fetched the
+ * secrets.
+ */
 export async function verifyWithoutOutput(
   context: RunContext,
   step: StepState,
@@ -19,7 +22,7 @@ export async function verifyWithoutOutput(
   try {
     const { block, scope } = step.plan;
     const names = context.templateVariables(scope);
-    // a step without programs has the environment and the folder of the run
+    // A step without commands uses the run's environment and working directory.
     const stepEnv =
       block.kind === 'run' || block.kind === 'secret' ? fillEnv(block, names, files.paths, context.secrets) : {};
     const env = { ...context.toolEnvironment(scope), ...stepEnv };

@@ -1,4 +1,4 @@
-/** The quiet alarm: journals that a tool has said nothing for too long, once a silence. */
+/** Journals a warning when a tool produces no output for too long, once per period of silence. */
 import type { StepState } from '../../../../contract/run/state.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
 import type { RunContext } from './run-context.ts';

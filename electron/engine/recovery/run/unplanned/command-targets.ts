@@ -1,4 +1,7 @@
-/** Where an unplanned command can run, and the program that takes its text there. The text goes in as input, never as an argument. */
+/**
+ * Lists the targets for ad-hoc commands and the client used for each. The command text is always passed on stdin, never
+ * as an argument.
+ */
 import { quoteValue } from '../../../../contract/quoting.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { CommandTarget } from '../../../../contract/run/unplanned.ts';
@@ -8,7 +11,7 @@ import { PlaceMistake, type ResolvedPlace } from '../../../runbooks/format/syste
 import { describePlace, reach, Scene, THIS_LAPTOP } from '../../../runbooks/format/system/scene.ts';
 
 export interface ReachableTarget extends CommandTarget {
-  /** With templates, like its title. */
+  /** May contain templates, as may the title. */
   argv: string[];
   quoting: '|sh' | '|sql' | '|mysql';
 }
@@ -17,7 +20,10 @@ export const ON_SERVER = ':server';
 const SHELL = ['sh', '-s'];
 const INTERACTIVE_SHELL = ['sh', '-c', 'command -v bash >/dev/null && exec bash; exec sh'];
 
-/** This laptop is last. @param hasTerminal for a person who types into the program */
+/**
+ * Returns the targets, with this laptop last.
+ * @param hasTerminal True for an interactive session.
+ */
 export function listCommandTargets({ system }: Runbook, hasTerminal = false): ReachableTarget[] {
   const scene = new Scene(system?.definition ?? null, 'live');
   const places = Object.keys(system?.definition.places ?? {}).map((name) => scene.place(name));
@@ -30,7 +36,7 @@ function targetsAt(place: ResolvedPlace, hasTerminal: boolean): ReachableTarget[
   const { name, behaviour, definition } = place;
   const title = describePlace(place);
   const reached = (argv: string[]): string[] => asWords(reach(place, { argv, env: {}, readsInput: true, hasTerminal }));
-  // The database tools of MongoDB have no interactive client.
+  // The MongoDB database tools do not include an interactive client.
   if (kindOf(definition) === 'mongodb') return [];
   try {
     if (behaviour.session === undefined)
@@ -56,13 +62,16 @@ function targetsAt(place: ResolvedPlace, hasTerminal: boolean): ReachableTarget[
       },
     ];
   } catch (thrown) {
-    // No step can reach such a place either.
+    // Skip the invalid target. Steps cannot reach it either.
     if (thrown instanceof PlaceMistake) return [];
     throw thrown;
   }
 }
 
-/** The shell reads all of it before it starts, so a program in it cannot swallow the rest. It ends at the first error. */
+/**
+ * Builds stdin. The shell parses the whole script before running it, so a command cannot consume the rest. The script
+ * stops at the first error.
+ */
 export function inputFor({ language, quoting }: ReachableTarget, text: string, password: string | undefined): string {
   const literal = `'${quoteValue(password ?? '', quoting)}'`;
   if (language === 'sql')

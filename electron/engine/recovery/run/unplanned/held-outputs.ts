@@ -1,8 +1,11 @@
-/** What unplanned commands printed. It may show a secret, so it stays in memory until the operator chooses to keep it. */
+/**
+ * Buffers the output of ad-hoc commands. It may contain secrets, so it stays in memory until the operator chooses to
+ * store it.
+ */
 import { createHash } from 'node:crypto';
 import type { OutputSink } from '../../../base/tool/tool.ts';
 
-/** The most that is held of one output, and of all earlier ones together. Beyond that, only their ends stay. */
+/** The buffer limit for one output, and for all earlier outputs combined. Above it, only the tail is kept. */
 const HELD_BYTES = 1024 * 1024;
 const END_BYTES = 16 * 1024;
 
@@ -19,7 +22,7 @@ class HeldOutput implements OutputSink {
     return this.#bytes.subarray(-END_BYTES);
   }
 
-  /** The end is copied, because a view of it would keep all the rest in memory. */
+  /** Copies the tail, because a subarray would keep the whole buffer in memory. */
   cutToEnd(): void {
     if (this.#bytes.length > END_BYTES) this.#bytes = Buffer.from(this.end);
   }
@@ -40,7 +43,7 @@ class HeldOutput implements OutputSink {
   }
 }
 
-/** By the number of the command. */
+/** Buffered outputs, keyed by command number. */
 export class HeldOutputs {
   readonly #outputs = new Map<number, HeldOutput>();
 

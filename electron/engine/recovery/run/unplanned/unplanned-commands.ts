@@ -1,4 +1,7 @@
-/** Commands and terminals of the operator of a live run. Each is in the record before it starts; of its output, only the digest is. */
+/**
+ * Runs ad-hoc commands and terminals for the operator of a live run. Each is journaled before it starts. Only the
+ * digest of its output is journaled.
+ */
 import { describeError, EngineError } from '../../../../contract/errors.ts';
 import type { RunCommand } from '../../../../contract/run.ts';
 import type { RunEventOf } from '../../../../contract/run/events.ts';
@@ -24,13 +27,13 @@ type Order = Extract<RunCommand, { do: 'command' }>;
 
 const refused = (message: string, hint: string): EngineError => new EngineError('refused', message, { hint });
 
-/** Closing a terminal is no failure, unless something of it may still run. */
+/** Closing a terminal is not a failure, unless some of its processes may still be running. */
 function findProblem({ ok, how, reason, survivors, ssh }: ToolOutcome, { terminal }: Order): string | null {
   const isClosed = terminal !== undefined && how === 'killed' && survivors.length === 0 && ssh === undefined;
   return ok || isClosed ? null : (reason ?? 'It failed.');
 }
 
-/** One at a time. */
+/** Only one command or terminal can run at a time. */
 export class UnplannedCommands {
   readonly #context: RunContext;
   readonly #outputs = new HeldOutputs();
@@ -40,7 +43,7 @@ export class UnplannedCommands {
     this.#context = context;
   }
 
-  /** Resolves when none runs. */
+  /** Resolves when no command is running. */
   async ended(): Promise<void> {
     await this.#running?.done;
   }
@@ -49,12 +52,15 @@ export class UnplannedCommands {
     this.#running?.stop.abort();
   }
 
-  /** A command is waited for, but a terminal would never end by itself. */
+  /** Commands are allowed to finish, but a terminal never exits on its own and must be closed. */
   closeTerminal(): void {
     if (this.#running?.terminal != null) this.stop();
   }
 
-  /** The record names who opened a terminal, so nobody else types into it. @throws EngineError `refused` */
+  /**
+   * The audit log attributes a terminal to the operator who opened it, so only they may type into it.
+   * @throws EngineError `refused`
+   */
   requireOwnTerminal(name: string, actor: Actor): void {
     const terminal = this.#running?.terminal;
     if (terminal?.name === name && terminal.of !== actor.id)
@@ -66,7 +72,10 @@ export class UnplannedCommands {
     return held === undefined ? null : plainText(held.end.toString('utf8'));
   }
 
-  /** Resolves once it has started. @throws EngineError `refused` */
+  /**
+   * Resolves once the command has started.
+   * @throws EngineError `refused`
+   */
   async start(order: Order, actor: Actor): Promise<void> {
     const context = this.#context;
     const { runState } = context;
@@ -132,7 +141,7 @@ export class UnplannedCommands {
     return target;
   }
 
-  /** On this laptop a command has the variables of the step at hand, which may say where its server is. */
+  /** A local command inherits the current step's environment, which may identify the server. */
   async #fetchSecrets({ id, argv }: ReachableTarget, step: StepState): Promise<string[]> {
     const names = [
       ...argv.flatMap(secretFilesIn),
@@ -153,7 +162,7 @@ export class UnplannedCommands {
     context.secretsChanged();
   }
 
-  /** A command reads its text. A terminal gets its keys and shows its output in the same way as a step with `tty`. */
+  /** A command receives its text on stdin. A terminal handles input and output like a step with `tty`. */
   #connect({ text, password, terminal }: Order, target: ReachableTarget, number: number): Partial<ToolRequest> {
     if (terminal === undefined)
       return { names: ['The command'], stdin: { bytes: Buffer.from(inputFor(target, text, password)) } };

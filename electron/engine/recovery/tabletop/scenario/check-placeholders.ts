@@ -1,10 +1,10 @@
-/** Mistakes in the facts that a scenario names. */
+/** Validates the placeholders in a scenario. */
 import { FactName } from '../../../../contract/scenario/facts.ts';
 import { listPlaceholders, PLACEHOLDER } from '../../../../contract/scenario/fill-text.ts';
 import { closestWord } from '../../../base/files/lint-finding.ts';
 import { type Line, refuseLine, type Section } from './markdown-sections.ts';
 
-/** A placeholder may be wrapped over two lines. */
+/** A placeholder may span two lines. */
 function checkLines(lines: readonly Line[]): void {
   const text = lines.map((line) => line.text).join('\n');
   const lineAt = (offset: number): Line => ({
@@ -27,7 +27,7 @@ function checkLines(lines: readonly Line[]): void {
     throw refuseLine(lineAt(stray), 'The braces of a fact are not complete.', 'Write a fact as "{{system}}".');
 }
 
-/** @throws EngineError `refused` with the line */
+/** @throws EngineError `refused`, with the line number. */
 export function checkPlaceholders({ heading, lines }: Section): void {
   checkLines([heading, ...lines]);
   const bare = listPlaceholders(heading.text).find(({ otherwise }) => otherwise === undefined);

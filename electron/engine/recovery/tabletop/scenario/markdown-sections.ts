@@ -1,4 +1,6 @@
-/** The little of Markdown that a scenario uses: headings, paragraphs, lists and comments. Lines keep their numbers. */
+/**
+ * Parses the Markdown subset that scenarios use: headings, paragraphs, lists and comments. Line numbers are preserved.
+ */
 import { EngineError } from '../../../../contract/errors.ts';
 
 export interface Line {
@@ -22,7 +24,7 @@ function withoutComments(text: string): string {
   return text.replace(/^[ \t]*<!--[\s\S]*?-->/gmu, (comment) => comment.replace(/[^\n]/gu, ''));
 }
 
-/** @throws EngineError `refused` for text before the first heading */
+/** @throws EngineError `refused` if there is text before the first heading. */
 export function splitSections(text: string): Section[] {
   const sections: Section[] = [];
   for (const [index, written] of withoutComments(text).split('\n').entries()) {
@@ -44,10 +46,10 @@ export function splitSections(text: string): Section[] {
   return sections;
 }
 
-/** A backslash at the start of a line makes the rest plain text. */
+/** A leading backslash makes the rest of the line literal text. */
 const unescapeLine = (text: string): string => text.replace(/^\\/u, '');
 
-/** Lines that were only wrapped are joined. Paragraphs and the items of a list stay apart. */
+/** Joins wrapped lines but keeps paragraphs and list items separate. */
 export function readParagraphs(lines: readonly Line[]): string {
   return lines
     .map(({ text }, index) => {
@@ -59,7 +61,7 @@ export function readParagraphs(lines: readonly Line[]): string {
     .trim();
 }
 
-/** @throws EngineError `refused` for text that belongs to no item, and for more than `most` items */
+/** @throws EngineError `refused` for text outside a list item, or for more than `most` items. */
 export function readList({ heading, lines }: Section, most: number): Line[] {
   const items: Line[] = [];
   for (const [index, line] of lines.entries()) {
@@ -75,12 +77,12 @@ export function readList({ heading, lines }: Section, most: number): Line[] {
   return items;
 }
 
-/** A line such as `For: IT`, also with its name in bold. */
+/** Matches a line such as `For: IT`. The field name may be bold. */
 export function matchField(text: string, name: string): string | undefined {
   return new RegExp(`^\\**${name}\\**:\\**\\s*(.*)$`, 'iu').exec(text)?.[1];
 }
 
-/** Takes the first line of this name out of a section. @returns its value */
+/** Removes the first field with this name from the section and returns its value. */
 export function takeField(section: Section, name: string): Line | undefined {
   for (const [index, line] of section.lines.entries()) {
     const text = matchField(line.text, name);

@@ -1,4 +1,4 @@
-/** Reads the Markdown of a scenario. docs/exercises.md describes the format. */
+/** Parses a scenario's Markdown. The format is described in docs/exercises.md. */
 import type { InjectExpectation } from '../../../../contract/runbook.ts';
 import { Id } from '../../../../contract/scalars.ts';
 import { fillText, PLACEHOLDER } from '../../../../contract/scenario/fill-text.ts';
@@ -32,10 +32,10 @@ export const BY_HAND = 'By hand';
 const MINUTE_MS = 60_000;
 const MOST_MINUTES = 24 * 60;
 const MOST_INJECTS = 50;
-/** Characters before the facts are put in; the plan has room for more. */
+/** Character limits before placeholders are expanded. The plan's own limits are higher. */
 const LONGEST = { title: 150, text: 3000, item: 500, who: 100 };
 
-/** `the-backups-are-gone` of a title, with a number where that is taken. */
+/** Turns a title into a slug such as `the-backups-are-gone`, adding a number if it is taken. */
 export function createFreeId(title: string, fallback: string, taken: readonly string[]): string {
   const words = title.replace(PLACEHOLDER, ' ').normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
   const slug = (words.match(/[a-z0-9]+/gu) ?? []).join('-').replace(/^[\d-]+/u, '');
@@ -62,7 +62,7 @@ function readItems(section: Section | undefined, most: number): Line[] {
   return items;
 }
 
-/** The first word decides, so "Note" and "Expected" are enough. */
+/** Only the first word is compared, so "Note" and "Expected" also match. */
 function findPartName<Name extends PartName>({ heading }: Section, names: readonly Name[]): Name | undefined {
   const firstWord = (text: string) => /^\p{L}*/u.exec(text.toLowerCase())?.[0].replace(/s$/u, '');
   return names.find((name) => firstWord(HEADINGS[name]) === firstWord(heading.text));
@@ -80,7 +80,10 @@ function collectParts<Name extends PartName>(sections: readonly Section[], names
   return parts;
 }
 
-/** `Call the insurer (within 10 min, 20 points)`. Other words in brackets belong to the action. */
+/**
+ * Parses an item such as `Call the insurer (within 10 min, 20 points)`. Any other text in parentheses is part of the
+ * action.
+ */
 function readExpectation(item: Line): InjectExpectation {
   const [, action, time, points] =
     /^(.+?) \((?=within |\d)(?:within ([^,()]+))?(?:(?:, )?(\d+) points?)?\)$/u.exec(item.text) ?? [];
@@ -94,7 +97,7 @@ function readExpectation(item: Line): InjectExpectation {
   };
 }
 
-/** Null when the heading is not that of an inject. */
+/** Returns null if this is not an inject heading. */
 function readInjectHeading({ heading }: Section): { at_ms: number | null; title: string } | null {
   const [, time = '', title = ''] = /^(.+?):(?:\s+(.*))?$/u.exec(heading.text) ?? [];
   if (time.toLowerCase() === BY_HAND.toLowerCase()) return { at_ms: null, title };
@@ -158,7 +161,7 @@ function refuseBadCharacters(text: string): void {
   throw refuseLine(line, `The text contains ${describeCharacter(bad)}.`, 'Delete the character.');
 }
 
-/** Each inject with the `###` sections below it, and all other sections. */
+/** Groups each inject with its `###` subsections and returns the other sections separately. */
 function groupSections(sections: readonly Section[]) {
   const injects: { section: Section; below: Section[] }[] = [];
   const others: Section[] = [];
@@ -179,7 +182,7 @@ function groupSections(sections: readonly Section[]) {
   return { injects, others };
 }
 
-/** @throws EngineError `refused` with the line and the fix */
+/** @throws EngineError `refused`, with the line number and a fix. */
 export function parseScenario(text: string): Scenario {
   refuseBadCharacters(text);
   const sections = splitSections(text);

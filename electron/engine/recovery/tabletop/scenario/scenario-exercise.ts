@@ -1,4 +1,4 @@
-/** What a run is made of when a scenario is held: a runbook without steps that has the injects, and the plan. */
+/** Converts a scenario into the inputs for a run: a plan, and a runbook that has injects but no steps. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import { fillScenario, listUsedFacts } from '../../../../contract/scenario/fill-scenario.ts';
@@ -18,7 +18,7 @@ export interface ExerciseHead {
   facilitator?: string | undefined;
 }
 
-/** A scenario is about the whole organisation, not about one of its systems. */
+/** A scenario covers the whole organisation rather than a single system. */
 const SYSTEM = 'organisation';
 
 const RULES = [
@@ -28,7 +28,7 @@ const RULES = [
   'In a real emergency the exercise is over at once.',
 ];
 
-/** @throws EngineError `refused` when the texts with their facts are too long for the record */
+/** @throws EngineError `refused` if the expanded text is too long for the journal. */
 export function createScenarioExercise(
   { id, path, sha256, scenario }: ScenarioFile,
   { facts, systems }: Pick<CompanyView, 'facts' | 'systems'>,
@@ -77,7 +77,7 @@ export function toPaperSource({ plan, runbook }: ScenarioExercise, people: Paper
   return { plan, story: runbook.front.scenario, injects: runbook.injects, people, stages: [] };
 }
 
-/** The plan of an answers file changes that of a scenario only where it says something. */
+/** Fields set in the answers file override those in the scenario's plan. */
 export function withScenarioPlan(known: ExercisePlan | null, given: ExercisePlan): ExercisePlan {
   if (known?.scenario === undefined) return given;
   return {

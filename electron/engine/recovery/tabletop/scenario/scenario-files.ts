@@ -1,4 +1,7 @@
-/** The scenarios of a laptop: the ready ones beside the shipped runbooks, and one's own in the data folder. */
+/**
+ * Manages scenario files. Built-in scenarios are stored with the built-in runbooks, and user scenarios in the data
+ * folder.
+ */
 import { hash } from 'node:crypto';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -11,7 +14,7 @@ import { findInstallation } from '../../../base/tool/installation.ts';
 import { createFreeId, parseScenario } from './parse-scenario.ts';
 import { writeScenario } from './write-scenario.ts';
 
-/** In the order in which they are offered. */
+/** Built-in scenario IDs, in display order. */
 const READY_IDS = ['ransomware', 'region-lost', 'administrator-gone', 'supplier-down'];
 const LARGEST_FILE = 256 * 1024;
 
@@ -57,7 +60,7 @@ function locateScenario(dataDir: string, id: string): Located {
   });
 }
 
-/** @param file null for a text that is in no file, whose lines nobody sees */
+/** @param file Null if the text does not come from a file, in which case line numbers mean nothing to the user. */
 function parseScenarioOf(text: string, file: string | null): Scenario {
   try {
     return parseScenario(text);
@@ -68,18 +71,18 @@ function parseScenarioOf(text: string, file: string | null): Scenario {
   }
 }
 
-/** @throws EngineError `not-found`, or `refused` with line and fix */
+/** @throws EngineError `not-found`, or `refused` with the line number and a fix. */
 export function readScenarioFile(path: string, id = idOfFile(path)): ScenarioFile {
   const { bytes, text } = readTextFile(path, { largest: LARGEST_FILE });
   return { id, path, text, sha256: hash('sha256', bytes), scenario: parseScenarioOf(text, path) };
 }
 
-/** @throws EngineError as `readScenarioFile` */
+/** @throws EngineError like `readScenarioFile`. */
 export function findScenario(dataDir: string, id: string): ScenarioFile {
   return readScenarioFile(locateScenario(dataDir, id).path, id);
 }
 
-/** An invalid one is listed with its error. */
+/** Invalid scenarios are listed with their error. */
 export function listScenarios(dataDir: string): ScenarioEntry[] {
   return locateScenarios(dataDir).map((located) => {
     try {
@@ -102,7 +105,7 @@ function keepText(dataDir: string, id: string, text: string): void {
 
 const listIds = (dataDir: string): string[] => locateScenarios(dataDir).map(({ id }) => id);
 
-/** A ready one is not changed: the saved one stands in for it. @returns its id */
+/** Saves a scenario and returns its ID. A built-in scenario is never modified; the saved version overrides it. */
 export function saveScenario(dataDir: string, known: string | null, scenario: Scenario): string {
   const text = writeScenario(scenario);
   parseScenarioOf(text, null);
@@ -111,7 +114,7 @@ export function saveScenario(dataDir: string, known: string | null, scenario: Sc
   return id;
 }
 
-/** Copies a file to this laptop. It replaces nothing. @returns its id */
+/** Copies a scenario file into the data folder without overwriting anything, and returns its ID. */
 export function importScenario(dataDir: string, path: string): string {
   const { text, scenario } = readScenarioFile(path);
   const same = listScenarios(dataDir).find((one) => JSON.stringify(one.scenario) === JSON.stringify(scenario));
@@ -121,7 +124,7 @@ export function importScenario(dataDir: string, path: string): string {
   return id;
 }
 
-/** Of an edited one, the ready one is back afterwards. */
+/** Deleting an edited built-in scenario restores the original. */
 export function removeScenario(dataDir: string, id: string): void {
   const { source, path } = locateScenario(dataDir, id);
   if (source === 'ready')

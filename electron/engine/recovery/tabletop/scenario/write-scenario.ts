@@ -1,4 +1,4 @@
-/** The Markdown of a scenario, which `parseScenario` reads back. Whatever was typed into a text stays text. */
+/** Serialises a scenario to Markdown that `parseScenario` can read back. User text is escaped. */
 import { expectationsOf, type InjectExpectation } from '../../../../contract/runbook.ts';
 import type { Scenario } from '../../../../contract/scenario/scenario.ts';
 import { type ExerciseInject, parseExerciseTime } from '../../../../contract/tabletop/plan.ts';
@@ -12,7 +12,7 @@ function escapeLine(line: string): string {
   return isField || /^(?:#|\\|<!--|---|\*\*\*)/u.test(line) ? `\\${line}` : line;
 }
 
-/** A line that somebody broke becomes a paragraph, since Markdown would join it with the one before. */
+/** A manual line break becomes a paragraph break, because Markdown would otherwise join the lines. */
 function writeText(text = ''): string[] {
   const lines = text.split('\n').map((line) => line.trim());
   const written = lines.map((line, index) => {

@@ -1,4 +1,4 @@
-/** What happened in a tabletop, in order of time. */
+/** Builds the timeline of a tabletop exercise. */
 import type { ReportedExercise } from '../../../../contract/report.ts';
 import { capitalize, formatUtcTime, toSentence } from '../../../../contract/wording.ts';
 import { statusMark, type ReportBlock, type ReportCell } from '../../../base/document/block.ts';
@@ -8,14 +8,14 @@ type Inject = ReportedExercise['injects'][number];
 
 interface Entry {
   h_ms: number;
-  /** Null where the record has only the exercise clock. */
+  /** Null if the journal has only the exercise clock time. */
   at: string | null;
   kind: string;
   text: string;
   who?: string;
 }
 
-/** Those that came, as they came; then the others, as they were planned. */
+/** Sorts fired injects in firing order, followed by the rest in scheduled order. */
 export function inOrderOfTime<T extends Pick<Inject, 'fired' | 'due_ms'>>(injects: readonly T[]): T[] {
   const last = Number.MAX_SAFE_INTEGER;
   return injects.toSorted(
@@ -25,7 +25,7 @@ export function inOrderOfTime<T extends Pick<Inject, 'fired' | 'due_ms'>>(inject
 
 export function courseBlocks(report: TabletopReport): ReportBlock[] {
   const { exercise } = report;
-  // The sort is stable: within one moment, an inject stands before its answers, and the end stands last.
+  // The sort is stable, so at equal times an inject precedes its responses and the end comes last.
   const entries = [
     ...clockEntries(exercise),
     ...stepEntries(report),
@@ -55,7 +55,7 @@ export function courseBlocks(report: TabletopReport): ReportBlock[] {
   ];
 }
 
-/** With an answers file the clock only jumps, which says nothing. */
+/** With an answers file, the clock only jumps, and those jumps are not worth reporting. */
 function clockEntries({ changes }: ReportedExercise): Entry[] {
   const words: Readonly<Record<string, string>> = {
     start: 'The exercise began.',
@@ -132,7 +132,7 @@ function endEntries({ ended }: ReportedExercise): Entry[] {
   return [{ h_ms: ended.h_ms, at: ended.at, kind, text: toSentence(ended.reason) }];
 }
 
-/** None where nothing was expected. */
+/** Returns no blocks if there were no expected actions. */
 export function expectedActionBlocks({ exercise }: TabletopReport): ReportBlock[] {
   const injects = inOrderOfTime(exercise.injects);
   const rows = injects

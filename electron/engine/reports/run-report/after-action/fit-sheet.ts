@@ -1,31 +1,34 @@
-/** Chooses how many rows of each list fit on page one. No browser measures a signed file, so heights are estimated from characters. */
+/**
+ * Calculates how many rows of each list fit on page one. Signed files are rendered without a browser, so heights are
+ * estimated from character counts.
+ */
 
 export interface SheetList {
   /** The height of each row, in lines. */
   rows: readonly number[];
-  /** A list of weight 2 may be twice as tall as one of weight 1 before it loses a row. */
+  /** A list with weight 2 can be twice as tall as one with weight 1 before it loses a row. */
   weight: number;
-  /** Lists of one band stand side by side. */
+  /** Lists in the same band are laid out side by side. */
   band: string;
 }
 
-/** What the padding and the rule of a row add to its lines. */
+/** Extra row height for padding and the border, in lines. */
 const ROW_PADDING = 0.32;
-/** The line that says how many rows were left out. */
+/** Height of the note that counts the omitted rows, in lines. */
 const MORE_LINE = 1.3;
 
-/** @param cells the characters of each cell, with those that fit on one of its lines */
+/** @param cells For each cell, its text length and the number of characters per line. */
 export function rowHeight(...cells: (readonly [number, number])[]): number {
   return Math.max(1, ...cells.map(([length, width]) => Math.ceil(length / width))) + ROW_PADDING;
 }
 
-/** On one line, and no longer than `most` characters. */
+/** Collapses whitespace and truncates the text to `most` characters. */
 export function shorten(text: string, most: number): string {
   const line = text.replace(/\s+/gu, ' ').trim();
   return line.length <= most ? line : `${line.slice(0, most - 1).replace(/\s\S{0,20}$|\p{Cs}$/u, '')}…`;
 }
 
-/** @returns how many rows of each list are shown; at least one of each that has any */
+/** Returns the number of rows to show for each list. A non-empty list always shows at least one. */
 export function fitRows(lists: readonly SheetList[], lines: number): Map<SheetList, number> {
   const shown = new Map(lists.map((list) => [list, Math.min(list.rows.length, Math.ceil(lines))]));
   const countOf = (list: SheetList): number => shown.get(list) ?? 0;

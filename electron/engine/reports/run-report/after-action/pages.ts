@@ -1,4 +1,6 @@
-/** The after-action report as pages. Page one is for the auditor who reads no other, and is cut to fit on one sheet. */
+/**
+ * Lays out the after-action report. Page one is a standalone summary for auditors and is truncated to fit on one sheet.
+ */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { renderPart, renderStatus } from '../../../base/document/render-part.ts';
@@ -34,17 +36,19 @@ export const AFTER_ACTION_CSS = `
 @media screen and (max-width:640px){.after-action .two{grid-template-columns:1fr}}
 `;
 
-/** Lines of text that A4 has for the story and the lists, besides headings and seal. */
+/** Lines available on A4 for the scenario and the lists, excluding headings and the signature block. */
 const LINES = 33;
-/** Characters that surely fit on a line across the sheet. */
+/** A conservative estimate of characters per full-width line. */
 const WIDTH = 108;
 const LONGEST_STORY = 420;
 const LINES_OF_CELL = 3;
 const LONGEST_NAME = 40;
-/** Up to so many people have a row each, beside the decisions; more follow each other in lines across the sheet. */
+/**
+ * Up to this many attendees get one row each, next to the decisions. Larger groups are listed inline across the page.
+ */
 const FEW_PEOPLE = 8;
 
-/** `width`: its share of the sheet's width, in percent. */
+/** `width` is a percentage of the page width. */
 interface Column {
   width: number;
   class?: string;
@@ -57,14 +61,14 @@ interface PageList extends SheetList {
   remark: string;
   none: string;
   elements: Element[];
-  /** Of each row, how many entries it holds. */
+  /** The number of entries in each row. */
   sizes: number[];
-  /** No text of it was shortened. */
+  /** True if no text was truncated. */
   isWhole: boolean;
   columns: readonly Column[];
 }
 
-/** A later part would only repeat these, if page one shows all of them. */
+/** These sections are omitted from later pages if page one shows them in full. */
 const REPEATED = ['objectives', 'decisions', 'strengths', 'gaps'];
 
 export function afterActionPages(report: TabletopReport): Element[] {
@@ -213,7 +217,7 @@ function pageLists(report: TabletopReport): PageList[] {
   ];
 }
 
-/** Who was not there throughout stands first, so that it is never among those that are only counted. */
+/** Lists people with partial or no attendance first, so that truncation never hides them. */
 function attendanceList(all: readonly Attendee[], isMany: boolean): PageList {
   const width = isMany ? 100 : 48;
   const labelOf = ({ role, remark }: Attendee): string =>

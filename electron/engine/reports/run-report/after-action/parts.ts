@@ -1,4 +1,4 @@
-/** The after-action report in full, as parts, and as Markdown. */
+/** Builds the full after-action report as sections and as Markdown. */
 import { REPORT_FACT_FIELDS, REPORT_FACT_NAMES, type ReportFactName } from '../../../../contract/report-facts.ts';
 import { capitalize } from '../../../../contract/wording.ts';
 import {
@@ -51,7 +51,7 @@ export function afterActionMarkdown(report: TabletopReport): string {
   return sheetMarkdown({ title, heading: title, banner: null, sub, verdict: verdictOf(report), parts });
 }
 
-/** What page one has in short. */
+/** Returns the full versions of the sections summarised on page one. */
 export function findingParts(report: TabletopReport): ReportPart[] {
   const objectives = objectivesOf(report).map(({ mark, text, reason }) => [mark, text, reason]);
   const decisions = notesOf(report, 'decision').map((note) => [formatMinute(note.h_ms), note.text, authorOf(note)]);
@@ -94,7 +94,7 @@ export function evidenceParts(report: TabletopReport): ReportPart[] {
   ];
 }
 
-/** None without blocks. */
+/** Returns no section if there are no blocks. */
 function part(title: string, blocks: readonly ReportBlock[]): ReportPart[] {
   return blocks.length === 0 ? [] : [{ id: title.toLowerCase().replaceAll(' ', '-'), title, blocks }];
 }
@@ -132,7 +132,7 @@ function scenario(report: TabletopReport): ReportBlock {
   );
 }
 
-/** What somebody added afterwards, unless it stands in a part of its own. */
+/** Returns the row for a detail added after the run, unless it has its own section. */
 function addedFact(report: TabletopReport, name: ReportFactName): [string, ReportCell][] {
   const field = REPORT_FACT_FIELDS[name];
   const said = report.said[field];

@@ -1,4 +1,4 @@
-/** What the after-action report of a tabletop says, before it has a format. */
+/** Derives the format-independent content of a tabletop exercise's after-action report. */
 import type { Report, ReportedExercise } from '../../../../contract/report.ts';
 import type { ReportActionItem } from '../../../../contract/report-facts.ts';
 import { formatExerciseTime, type Rating, RATING_WORDS } from '../../../../contract/tabletop/plan.ts';
@@ -21,14 +21,17 @@ export function afterActionTitle({ exercise }: TabletopReport): string {
   return `After-action report: ${exercise.plan.title}`;
 }
 
-/** Not from `results`: a revision that an earlier version froze is drawn here too, when one more person signs it. */
+/**
+ * Does not use `results`, because revisions frozen by earlier versions are rendered here again when another person
+ * signs them.
+ */
 export function verdictOf({ exercise, identity }: TabletopReport): ReportSheet['verdict'] & { hasGaps: boolean } {
   const { outcome, summary } = judgeExercise(exercise, identity.state === 'aborted');
   const hasGaps = outcome === 'passed-with-gaps';
   return { met: isPassed(outcome), answer: OUTCOME_WORDS[outcome], sentence: summary, hasGaps };
 }
 
-/** `Nordkai · 2026-10-06, 09:00 to 10:04 UTC · 64 min on the exercise clock`. */
+/** Returns a line such as `Nordkai · 2026-10-06, 09:00 to 10:04 UTC · 64 min on the exercise clock`. */
 export function describeOccasion({ exercise: { plan, clock, ended }, activation }: TabletopReport): string {
   const [from, to] = [clock.started_at ?? activation.declared_at, ended?.at ?? activation.finished_at];
   const time = (at: string): string => formatUtcTime(at).slice(0, 5);
@@ -46,7 +49,7 @@ export function describeOccasion({ exercise: { plan, clock, ended }, activation 
     .join(' · ');
 }
 
-/** `8 min`, for a reader who does not know `H+0:08`. */
+/** Formats a time as `8 min`, for readers unfamiliar with the `H+0:08` notation. */
 export function formatMinute(h_ms: number): string {
   return h_ms < 10 * 3_600_000 ? `${Math.floor(h_ms / 60_000)} min` : formatExerciseTime(h_ms, 'never');
 }
@@ -78,7 +81,7 @@ export function notesOf({ exercise }: TabletopReport, kind: ExerciseNoteView['ki
   return exercise.notes.filter((note) => note.kind === kind).toSorted((a, b) => a.h_ms - b.h_ms);
 }
 
-/** A note from an answers file that names nobody has no author. */
+/** Returns an empty string for an unattributed note from an answers file. */
 export function authorOf({ who }: ExerciseNoteView): string {
   return who === 'unattended' ? '' : who;
 }
@@ -87,7 +90,7 @@ function hasOwner({ owner }: ExerciseNoteView): boolean {
   return (owner ?? '').trim() !== '';
 }
 
-/** What fell short and is no action item: lessons without an owner, and expected actions that were not met. */
+/** Returns the gaps that are not action items: lessons without an owner and expected actions that were not met. */
 export function gapsOf(report: TabletopReport): string[] {
   const lessons = notesOf(report, 'lesson').filter((note) => !hasOwner(note));
   const expected = report.exercise.injects.flatMap(({ state, expectations }) =>
@@ -101,7 +104,7 @@ export function gapsOf(report: TabletopReport): string[] {
   return [...lessons.map(({ text }) => `${text} (no owner)`), ...shortfalls];
 }
 
-/** A revision that an earlier version froze has no plan of its own, only the lessons. */
+/** Revisions frozen by earlier versions have no improvement plan, so fall back to their lessons. */
 export function improvementsOf(report: TabletopReport): ReportActionItem[] {
   const unknown = { id: '', description: null, severity: null, root_cause: null, action: null, retest: null };
   return (
@@ -116,12 +119,12 @@ export interface Attendee {
   name: string;
   role: string;
   organisation: string | null;
-  /** Empty for somebody who was there throughout. */
+  /** Empty if the person attended the whole exercise. */
   remark: string;
   tookPart: boolean;
 }
 
-/** Everybody whom the record names: participants, facilitator, observers, witnesses. Each name once. */
+/** Lists all participants, the facilitator, observers and witnesses, without duplicates. */
 export function attendanceOf({ exercise, people }: TabletopReport): Attendee[] {
   const others = [
     ...(exercise.plan.facilitator ? [{ name: exercise.plan.facilitator, role: 'facilitator' }] : []),
