@@ -1,4 +1,4 @@
-/** Looks into the proven backups and the kit. Nothing of their content is kept. */
+/** Lists the contents of verified backups and of the recovery kit. File contents are never stored. */
 import { createHash, type Hash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -34,7 +34,7 @@ export interface CoverEvidence {
   backups: KnownBackup[];
   checks: KnownCheck[];
   kit: KitFile[];
-  /** `path` is that of the backup; the kit has none. */
+  /** `path` is the backup path, or null for the kit. */
   listings: { holder: string; path: string | null; madeMs: number; members: Members }[];
   images: { holder: string; tags: string[]; digest: string | undefined }[];
   local: Map<string, LocalContent | null>;
@@ -45,7 +45,7 @@ export interface EvidenceHost {
   options: DataFolderOptions;
   signal: AbortSignal;
   progress(text: string): void;
-  /** Proves the newest copy of that backup again. Without it, only archives that open without a key are looked into. */
+  /** Runs a new restore test on the latest backup. If omitted, only archives that need no key are listed. */
   restore?: ((earlier: BackupProof, look: RestoredQuestions['whileRestored']) => Promise<BackupProof>) | undefined;
 }
 
@@ -138,7 +138,7 @@ async function listArchive(
   );
 }
 
-/** Brings `backup` up to date with the new proof. */
+/** Updates `backup` in place with the result of the new restore test. */
 async function listByRestoring(
   backup: KnownBackup,
   sizes: ReadonlySet<number>,

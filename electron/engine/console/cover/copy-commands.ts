@@ -1,10 +1,10 @@
-/** What the usual backup programs read and write, by their arguments. */
+/** Infers the sources and destinations of common backup commands from their arguments. */
 import { posix } from 'node:path';
 import type { StartedProgram } from '../../runbooks/format/commands.ts';
 import { readArguments } from './read-arguments.ts';
 
 export interface Dump {
-  /** Null: all of the server. */
+  /** Null means all databases on the server. */
   databases: string[] | null;
   host: string | undefined;
   port: string;
@@ -32,7 +32,7 @@ export function readDump({ program, args }: StartedProgram): Dump | null {
     };
   }
   if (program === 'mysqldump' || program === 'mariadb-dump') {
-    // A word after -p is a database for the program, but people write their password there.
+    // The client treats the argument after -p as a database name, but users often put their password there.
     const { operands, option } = readArguments(
       args,
       '-h -P -u -p -r -S -w --password --host --port --user --result-file --socket --ignore-table',

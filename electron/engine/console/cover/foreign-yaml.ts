@@ -1,4 +1,6 @@
-/** YAML of other programs: any shape is accepted, and no message quotes the file, because it may hold secrets. */
+/**
+ * Parses third-party YAML. Any structure is accepted, and errors never quote the file because it may contain secrets.
+ */
 import { type Document, isCollection, isPair, isScalar, parseAllDocuments, visit, type YAMLError } from 'yaml';
 import { EngineError } from '../../../contract/errors.ts';
 import { formatSizeLimit, SIZE_LIMITS } from '../../../contract/limits.ts';
@@ -8,7 +10,7 @@ import { readTextFile, TooLargeError } from '../../base/files/read-text-file.ts'
 import { attempt, errorCode } from '../../base/platform/attempt.ts';
 import { normalizeSpaces } from '../../base/files/plain-characters.ts';
 
-/** @returns its text, or why it cannot be read */
+/** Returns the file contents, or the reason why the file cannot be read. */
 export function readDeploymentFile(path: string): { text: string } | { fault: string } {
   try {
     return readTextFile(path, { largest: SIZE_LIMITS.document, pipes: /^\/(?:dev|proc)\//u.test(path) });
@@ -40,7 +42,9 @@ const TOO_DEEP = { documents: [], fault: `it is ${NESTED_TOO_DEEPLY}` };
 
 const withNoBreakSpace = (line: number): string => `line ${line} has a no-break space. Replace it with a plain space`;
 
-/** An indentation of no-break spaces can be valid YAML: they become part of the key, and the service would be missed. */
+/**
+ * Indenting with no-break spaces can still be valid YAML. They become part of the key, so the service would be missed.
+ */
 function findNoBreakSpace(text: string, documents: readonly Document[]): string | null {
   if (normalizeSpaces(text) === text) return null;
   const starts: number[] = [];
@@ -54,7 +58,7 @@ function findNoBreakSpace(text: string, documents: readonly Document[]): string 
   return starts.length === 0 ? null : withNoBreakSpace(text.slice(0, starts[0]).split('\n').length);
 }
 
-/** The parser may notice a wrong space one line before or after it. */
+/** The parser may report bad whitespace one line too early or too late. */
 function describeSyntaxError(text: string, { linePos }: YAMLError): string {
   const reported = linePos?.[0].line ?? 1;
   const lines = text.split('\n', reported + 1);
@@ -70,17 +74,17 @@ function describeSyntaxError(text: string, { linePos }: YAMLError): string {
 export function parseDocuments(text: string): { documents: unknown[]; fault: string | null } {
   const parsed = attempt(() => parseAllDocuments(text, { merge: true, uniqueKeys: false, logLevel: 'silent' }));
   const errors = (parsed ?? []).flatMap((document) => document.errors);
-  // The parser throws only when it runs out of stack.
+  // The parser only throws on stack overflow.
   if (parsed === null || errors.some(({ code }) => code === 'RESOURCE_EXHAUSTION')) return TOO_DEEP;
   if (parsed.some(({ contents }) => isNestedTooDeeply(contents, childrenOf))) return TOO_DEEP;
   const fault =
     findNoBreakSpace(text, parsed) ?? (errors[0] === undefined ? null : describeSyntaxError(text, errors[0]));
   if (fault !== null) return { documents: [], fault };
   const documents = attempt(() => parsed.map(valueOf));
-  // An alias inside its own anchor makes a value without an end.
+  // An alias inside its own anchor creates a circular reference.
   if (documents === null || attempt(() => JSON.stringify(documents)) === null)
     return { documents: [], fault: 'its aliases cannot be resolved' };
-  // Aliases can make it deeper than it is written.
+  // Expanding aliases can increase the nesting depth.
   return documents.some((document) => isNestedTooDeeply(document)) ? TOO_DEEP : { documents, fault: null };
 }
 
@@ -95,7 +99,7 @@ export function textAt(value: unknown, ...path: string[]): string | undefined {
     : undefined;
 }
 
-/** A single value counts as a list of one. */
+/** Treats a single value as a one-element list. */
 export function listAt(value: unknown, ...path: string[]): unknown[] {
   return [valueAt(value, ...path) ?? []].flat();
 }

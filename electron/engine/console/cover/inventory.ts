@@ -1,4 +1,4 @@
-/** What the files of a deployment name, before anything is judged. */
+/** The assets that a deployment's files refer to. Coverage is evaluated separately. */
 import { isAbsolute, relative, sep } from 'node:path';
 import type { CoverFile, CoverKind, Loss } from '../../../contract/cover.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -8,25 +8,25 @@ import { attempt } from '../../base/platform/attempt.ts';
 export interface Asset {
   kind: CoverKind;
   name: string;
-  /** The file or folder that holds it. */
+  /** The file or folder that contains the asset. */
   path?: string | undefined;
-  /** For a person who has to find it: "Its value is in .env." */
+  /** Helps the user locate the asset, for example "Defined in .env." */
   hint?: string | undefined;
-  /** Where a system file knows it better than kind and name tell. */
+  /** Overrides the impact inferred from kind and name. Set from a system file. */
   loss?: Loss;
-  /** Of a volume: the id of the database whose files it holds. */
+  /** For a volume, the id of the database whose files it contains. */
   dataOf?: string | undefined;
-  /** Its member in a backup by Velero. */
+  /** The asset's path inside a Velero backup. */
   veleroMember?: string | undefined;
-  /** `containers`: each name by which a command reaches it. */
+  /** `containers` lists every name that a command can use to reach the database. */
   database?: { family: string; name?: string | undefined; containers?: string[] };
 }
 
-/** A scheduled command that copies something. In `target`, `*` stands for a date. */
+/** A scheduled backup command. In `target`, `*` is a placeholder for a date. */
 export interface CopyJob {
   where: string;
   target: string | null;
-  /** The file that it writes inside a container, from where a later command may fetch it. */
+  /** The output file inside a container, which a later command may copy to the host. */
   inContainer?: string | undefined;
   source: { path: string } | { database: string; isPartial: boolean };
 }
@@ -36,12 +36,12 @@ export type ListedAsset = Asset & { id: string; usedBy: string[] };
 export class Inventory {
   readonly assets = new Map<string, ListedAsset>();
   readonly jobs: CopyJob[] = [];
-  /** Those of the system files that were read, and what they say about the items. */
+  /** The runbooks and coverage declarations from the system files that were read. */
   readonly runbooks: Runbook[] = [];
   readonly statements: CoverFile = {};
   readonly unread = new Set<string>();
   readonly notes = new Set<string>();
-  /** The folder that names are relative to. */
+  /** The folder that asset names are relative to. */
   readonly base: string;
   readonly #deployedAt: string;
 
@@ -50,7 +50,7 @@ export class Inventory {
     this.#deployedAt = deployedAt.replace(/\/+$/u, '');
   }
 
-  /** What was said first about an asset stays. @returns its id */
+  /** Adds an asset and returns its id. If the asset already exists, the first definition wins. */
   add(asset: Asset, user?: string): string {
     const id = `${asset.kind}:${asset.name}`;
     const known = this.assets.get(id) ?? { ...asset, id, usedBy: [] };
@@ -79,7 +79,7 @@ export function isWithin(path: string, folder: string): boolean {
   return way.split(sep)[0] !== '..' && !isAbsolute(way);
 }
 
-/** Every new server has these. */
+/** These paths exist on any new server, so they need no backup. */
 const SYSTEM_PATH =
   /^\/(?:dev|proc|sys|(?:usr\/)?lib\/modules|(?:var\/)?run\/(?:dbus|udev)|etc\/(?:localtime|timezone))(?:\/|$)|\.sock$/u;
 

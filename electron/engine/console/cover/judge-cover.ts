@@ -1,4 +1,4 @@
-/** What covers each item. A name that is merely similar never does. Pure. */
+/** Determines which backup covers each item. A similar name alone is never a match. No side effects. */
 import { resolve } from 'node:path';
 import { CoverKind, Loss, type Coverage, type CoverFile, type CoverItem } from '../../../contract/cover.ts';
 import { capitalize } from '../../../contract/wording.ts';
@@ -16,7 +16,7 @@ const covered = (reason: string): Verdict => ({ state: 'covered', reason: capita
 const unproven = (reason: string): Verdict => ({ state: 'unproven', reason: capitalize(reason) });
 const declared = (what: string): Verdict => ({ state: 'declared', reason: `You say that it is in ${what}.` });
 
-/** What `date` prints: so `shop-*.sql` is not `shop-staging-20260101.sql`. */
+/** Matches only `date` output, so `shop-*.sql` does not match `shop-staging-20260101.sql`. */
 const DATE = String.raw`(?:[\d_:.+TZh-]|(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]*)+`;
 
 export function judgeCover(inventory: Inventory, evidence: CoverEvidence, said: CoverFile): Coverage {
@@ -84,7 +84,7 @@ function byContent(
 ): Verdict | null {
   if (kind === 'image') {
     const [, pinned] = name.split('@sha256:');
-    // An OCI layout may name only the tag, such as "latest", which is no name of an image.
+    // An OCI layout may record only a tag such as "latest", which does not identify an image.
     const image = images.find(({ tags, digest }) =>
       pinned === undefined
         ? tags.some((tag) => tag.includes(':') && fullImageName(tag) === fullImageName(name))
@@ -110,7 +110,7 @@ function fullImageName(name: string): string {
   return /:[^/]+$/u.test(short) ? short : `${short}:latest`;
 }
 
-/** A dump does not say which server it is from. The job that wrote it does. */
+/** A dump does not record its source server, so match it through the job that wrote it. */
 function byJobs(asset: ListedAsset, inventory: Inventory, { backups, listings }: CoverEvidence): Verdict | null {
   const verdicts = inventory.jobs.flatMap(({ where, source, target }) => {
     if (
@@ -189,7 +189,7 @@ function canHold({ engine }: KnownBackup, { kind, database }: ListedAsset): bool
   if (engine === '') return true;
   const family = familyOf(engine);
   if (database === undefined) return family === null || kind === 'volume' || family === 'SQLite';
-  // Kinds that Blackstart cannot restore, such as Redis, are backed up as files.
+  // Database types that Blackstart cannot restore, such as Redis, are backed up as files.
   return database.family === '' || family === familyOf(database.family.toLowerCase());
 }
 

@@ -1,8 +1,8 @@
-/** What the loss of an item would cost, as far as its kind and its name tell. In doubt it costs more. Pure. */
+/** Estimates the impact of losing an item from its kind and name, erring on the high side. No side effects. */
 import type { Loss } from '../../../contract/cover.ts';
 import type { ListedAsset } from './inventory.ts';
 
-/** Data that was encrypted or signed with these cannot be read with a new one. */
+/** These keys cannot be regenerated, because existing data was encrypted or signed with them. */
 const KEY_NAME =
   /CRYPT|CIPHER|FERNET|PASSPHRASE|RESTIC|BORG|UNSEAL|SALT|PEPPER|(?:APP|MASTER|SECRET|DATA|SIGNING)[_.-]?KEY/iu;
 const REBUILT_NAME = /(?:^|[/_.-])(?:caches?|tmp|temp|logs?|node_modules|thumbnails|thumbs)$/iu;

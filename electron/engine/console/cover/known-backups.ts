@@ -1,4 +1,4 @@
-/** The backups and checks that this laptop has results for. Those of the examples cover nothing. */
+/** The backups and checks that have results on this laptop. Built-in examples never count towards coverage. */
 import { matchesGlob } from 'node:path';
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { CheckResult } from '../../../contract/readiness.ts';
@@ -11,20 +11,20 @@ import { allIdsOfCheck } from '../../../contract/current-check-id.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 
-/** A monthly backup is the rarest that still covers a running system. */
+/** A running system must be backed up at least monthly to count as covered. */
 const OLDEST_DAYS = 35;
 
 export interface KnownBackup {
   name: string;
-  /** Each way in which a person may name it. */
+  /** All names by which the user can refer to this backup. */
   aliases: string[];
-  /** Empty for a backup of a system file, whose check recognises it anew each time. */
+  /** Empty for a backup defined in a system file, because its check detects the format on every run. */
   engine: string;
-  /** Of the copy, or of its repository. */
+  /** Path of the backup file or its repository. */
   path: string;
   madeAt: string;
   provenAt: string;
-  /** Why it does not count; completes "The backup NAME …". */
+  /** Why the backup does not count towards coverage. Completes the sentence "Backup NAME …". */
   fault: string | null;
   hasFailed: boolean;
   proof?: BackupProof;
@@ -32,7 +32,10 @@ export interface KnownBackup {
 
 export type KnownCheck = CheckResult & { name: string; aliases: string[]; engine: string | null; isGood: boolean };
 
-/** @param beside the runbooks of the system files that were read; they go before added ones of the same id */
+/**
+ * @param beside Runbooks from the system files that were read. They take precedence over added runbooks with the same
+ * id.
+ */
 export function listKnownChecks(folder: DataFolderReader, beside: readonly Runbook[]): KnownCheck[] {
   const added = ownRunbooksIn(folder.library.list());
   const runbooks = [...beside, ...added.filter(({ front }) => !beside.some((one) => one.front.id === front.id))];
@@ -64,7 +67,7 @@ export function listKnownBackups(
   for (const proof of proofs) {
     const key = `${proof.backup.pattern}\n${proof.backup.source.stanza ?? ''}`;
     const before = latest.get(key);
-    // An older copy that restores does not make up for a newest one that does not.
+    // A successful test of an older backup must not hide a failure of the latest one.
     if (
       before === undefined ||
       proof.choice.by === 'newest' ||
@@ -89,7 +92,7 @@ export function listKnownBackups(
   });
 }
 
-/** A proof and a runbook's check can be about the same backup, each with another night's copy. */
+/** A restore test and a runbook check can refer to different restore points of the same backup series. */
 function isCopyOf(copy: KnownBackup, { path, proof }: KnownBackup): boolean {
   return (
     copy.path === path ||
@@ -99,7 +102,7 @@ function isCopyOf(copy: KnownBackup, { path, proof }: KnownBackup): boolean {
 
 function faultOf(outcome: string, level: unknown, engine: string | null): string | null {
   if (outcome === 'fail') return 'failed its last test';
-  // The objects of Velero are read and compared, but applied to no cluster.
+  // Velero objects are read and compared, but never applied to a cluster.
   return (outcome === 'pass' || outcome === 'warn') && (isRestoredLevel(level) || engine === 'velero')
     ? null
     : 'was not restored here';

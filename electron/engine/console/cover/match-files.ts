@@ -1,4 +1,4 @@
-/** Whether a backup has a file or a folder: by its content where it can be read here, else by its whole path. */
+/** Finds a file or folder in a backup, by content if it is readable locally and otherwise by full path. */
 import { statSync } from 'node:fs';
 import { relative, sep } from 'node:path';
 import { pluralize } from '../../../contract/wording.ts';
@@ -6,26 +6,26 @@ import { listFiles } from '../../base/files/file-access.ts';
 import { hashFile } from '../../base/files/hash-file.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 
-/** By path, without a leading slash. Only those that could be a wanted file have a digest. */
+/** Keyed by path without a leading slash. Only candidate matches have a digest. */
 export type Members = ReadonlyMap<string, { size: number; sha256?: string }>;
 
 export interface LocalContent {
   isFolder: boolean;
-  /** `tail`: the path below the folder, with a leading slash; empty for a single file. */
+  /** `tail` is the path relative to the folder, with a leading slash. It is empty for a single file. */
   files: { tail: string; mtimeMs: number }[];
-  /** By these a folder is found in a backup that has it under another path. */
+  /** Sample files that identify the folder when the backup stores it under a different path. */
   samples: { tail: string; size: number; sha256: string }[];
 }
 
 export interface FileMatch {
   isWhole: boolean;
-  /** Completes "The backup …". */
+  /** Completes the sentence "Backup NAME …". */
   words: string;
 }
 
 const SAMPLES = 5;
 
-/** Null when it is not on this machine, or cannot be read. */
+/** Returns null if the path does not exist on this machine or is not readable. */
 export async function readLocalContent(path: string): Promise<LocalContent | null> {
   const state = attempt(() => statSync(path));
   if (state === null || path === sep || !(state.isFile() || state.isDirectory())) return null;
@@ -37,7 +37,7 @@ export async function readLocalContent(path: string): Promise<LocalContent | nul
     tail: isFolder ? `/${relative(path, file.path).split(sep).join('/')}` : '',
   }));
   const samples: LocalContent['samples'] = [];
-  // The oldest are the least likely to have changed since the backup.
+  // The oldest files are the least likely to have changed since the backup.
   for (const file of files
     .filter(({ size }) => size > 0)
     .sort((a, b) => a.mtimeMs - b.mtimeMs)
@@ -82,7 +82,7 @@ export function matchFiles(
   if (absent === undefined) return null;
   const older = absent.filter(({ mtimeMs }) => mtimeMs <= madeMs).length;
   const held = `${files.length - absent.length} of its ${pluralize(files.length, 'file', 'files')}`;
-  // One stock file that two folders share does not make them the same folder.
+  // Unrelated folders can share a boilerplate file, so one match is not enough.
   if (older > 0 || absent.length * 2 >= files.length) return { isWhole: false, words: `has only ${held}` };
   return { isWhole: true, words: `has ${held}${absent.length === 0 ? '' : '; the others are newer'}` };
 }

@@ -1,11 +1,11 @@
-/** The options and operands of a program's arguments. */
+/** Splits command-line arguments into options and operands. */
 
 export interface Arguments {
   operands: string[];
   option(...names: string[]): string | undefined;
 }
 
-/** @param valued the options that take a value, with blanks between them */
+/** @param valued Space-separated list of the options that take a value. */
 export function readArguments(args: readonly string[], valued: string): Arguments {
   const takesValue = new Set(valued.split(' '));
   const options = new Map<string, string>();

@@ -1,4 +1,4 @@
-/** The items of one Compose project: its files with their overrides, includes and extended services. */
+/** Collects the assets of one Compose project, following overrides, includes and extended services. */
 import { basename, dirname, join, resolve } from 'node:path';
 import { parseEnv } from 'node:util';
 import { entriesAt, listAt, parseDocuments, textAt, tryReadDeploymentFile, valueAt } from './foreign-yaml.ts';
@@ -13,7 +13,7 @@ import {
   variablesIn,
 } from './recognise.ts';
 
-/** A piece of YAML with the file that it stands in. */
+/** A YAML fragment and the file it came from. */
 export interface ComposePart {
   file: string;
   value: unknown;
@@ -27,7 +27,7 @@ interface Mount {
 
 const MOST_EXTENDS = 8;
 
-/** @param prefix tells the names of this project from those of others */
+/** @param prefix Prepended to asset names to keep them unique across projects. */
 export function readCompose(inventory: Inventory, folder: string, files: readonly ComposePart[], prefix: string): void {
   new ComposeProject(inventory, folder, prefix).read(files);
 }
@@ -161,7 +161,10 @@ class ComposeProject {
     }
   }
 
-  /** Null for a service that is no database, also for one that only dumps another or reads its files. */
+  /**
+   * Returns null if the service is not a database. That includes helpers that only dump another database or read its
+   * files.
+   */
   #databaseFamily(service: string, parts: readonly ComposePart[], mounts: ReadonlyMap<string, Mount>): string | null {
     const others = [...this.#services]
       .filter(([name, own]) => name !== service && databaseFamily(this.#last(own, 'image') ?? '', []) !== null)
@@ -184,7 +187,7 @@ class ComposeProject {
     return family === null || isDatabaseHelper(family, command, hasData) ? null : family;
   }
 
-  /** `localhost:PORT`, as a job on the host reaches it. */
+  /** Returns the published port as `localhost:PORT`, the address that a job on the host would use. */
   #publishedAs(port: unknown): string[] {
     const published = textAt(port, 'published') ?? /(\d+):\d+(?:\/tcp)?$/u.exec(this.#expand(textAt(port) ?? ''))?.[1];
     return published === undefined ? [] : [`localhost:${published}`];
@@ -215,7 +218,7 @@ class ComposeProject {
       const sources = whole === undefined ? variablesIn(text).filter(({ name }) => isSecretVariable(name)) : [whole];
       if (sources.length === 0) this.#addSecret(`${user}/${key}`, file, user);
       for (const { name, hasDefault } of sources) {
-        // In a password such as pa$word, what looks like a variable is part of the value.
+        // In a password such as pa$word, the apparent variable is part of the value.
         const shown =
           this.#variables.has(name) || name === key || text.includes(`\${${name}`)
             ? this.#prefix + name
@@ -243,7 +246,7 @@ class ComposeProject {
     }
   }
 
-  /** By its target, because an override replaces the mount with the same one. */
+  /** Mounts are keyed by target, because an override replaces the mount with the same target. */
   #mount(file: string, mount: unknown): [string, Mount][] {
     if (typeof mount !== 'string') {
       const source = this.#expand(textAt(mount, 'source') ?? '');
@@ -283,7 +286,7 @@ class ComposeProject {
     return expandVariables(text, new Map([['PWD', this.#folder], ...this.#variables]));
   }
 
-  /** The home folder and unknown variables are those of the server, so they stay as they are. */
+  /** `~` and unknown variables refer to the server's environment, so they are not expanded. */
   #path(file: string, written: string): string {
     const path = this.#expand(written);
     return /^(?:[~$]|[A-Z]:)/u.test(path) ? path : resolve(dirname(file), path);

@@ -1,4 +1,7 @@
-/** What the jobs of a crontab copy, and what they need themselves. No command is ever quoted: it may hold a password. */
+/**
+ * Finds what crontab jobs back up and what they depend on. Commands are never quoted, because they may contain
+ * passwords.
+ */
 import { posix } from 'node:path';
 import {
   ASSIGNMENT,
@@ -21,14 +24,14 @@ const SYSTEM_PROGRAM = /^\/(?:usr\/|snap\/)?(?:s?bin|lib|libexec|share)\//u;
 const DATE = /^(?:\$\(|`)\s*(?:[\w/]*\/)?date\b/u;
 const DECLARES = /^(?:export|local|readonly)$/u;
 const LOCAL_HOSTS = ['localhost', '127.0.0.1'];
-/** The variables from which the official images take the name of their database. */
+/** The variables that set the database name in the official images. */
 const OWN_DATABASE = /^\$\{?(?:POSTGRES_DB|MYSQL_DATABASE|MARIADB_DATABASE|MONGO_INITDB_DATABASE)\}?$/u;
 const MOST_NESTING = 4;
 
 interface Shell {
   inventory: Inventory;
   file: string;
-  /** `./crontab:3` */
+  /** File and line number, for example `./crontab:3`. */
   where: string;
   variables: Map<string, string>;
   folder: string;
@@ -63,7 +66,7 @@ export function readCrontab(inventory: Inventory, file: string, text: string): v
   }
 }
 
-/** Both work in a terminal, so a copy that somebody made by hand can hide them. */
+/** Both mistakes work in an interactive shell, so a successful manual backup can mask them. */
 function jobFault(job: string): string | null {
   if (/(?<!\\)%/u.test(job)) return String.raw`cron ends a command at the first %. Write \%.`;
   return job.endsWith('\\') ? 'cron does not join lines. Write the command on one line.' : null;
@@ -86,17 +89,17 @@ function pathIn({ folder }: Shell, written: string): string {
   return (/^[/~$]/u.test(written) ? written : posix.join(folder, written)).replace(/(?<=.)\/+\*?$/u, '');
 }
 
-/** An address can hold a password, so only local paths are kept. */
+/** Only local paths are kept, because a remote URL can contain a password. */
 function localPath(shell: Shell, written: string | null | undefined): string | null {
   return written === undefined || written === null || /^$|[:@]|^\/dev\//u.test(written) ? null : pathIn(shell, written);
 }
 
 function readScript(shell: Shell, script: string, outerOutput: string | null): void {
-  // The output of `date` becomes `*`, so that a dated name is a pattern.
+  // Replace `date` output with `*`, which turns a dated file name into a pattern.
   const expand: Expand = ({ type, text }) =>
     type !== 'CommandExpansion' ? expandVariables(text, shell.variables) : DATE.test(text) ? '*' : '$…';
   for (const command of readShell(script, expand)) {
-    // A guess must not count as a backup job.
+    // A command that could not be parsed reliably must not count as a backup job.
     if (command.found === 'guessed')
       shell.inventory.notes.add(`${shell.where} has text that is not valid shell. What it copies is not known.`);
     if (command.found !== 'written') continue;
@@ -140,7 +143,7 @@ function readLocalProgram(shell: Shell, started: StartedProgram, output: string 
   const copy = readFileCopy(started);
   if (copy === null) return;
   const byDefault = program === 'restic' ? shell.variables.get('RESTIC_REPOSITORY') : output;
-  // After an option that is not known here, a word may be its value and not a path.
+  // The argument after an unrecognised option may be that option's value rather than a path.
   const sources = copy.sources.filter(
     (word) => !/^--[\w-]*(?:pass|secret|token|key)[\w-]*$/u.test(args[args.indexOf(word) - 1] ?? ''),
   );
@@ -153,7 +156,7 @@ function readLocalProgram(shell: Shell, started: StartedProgram, output: string 
   }
 }
 
-/** `docker cp` brings to the host what a dump of the same job has written inside a container. */
+/** Follows a `docker cp` that copies a dump from the same job out of its container. */
 function followFetch(shell: Shell, args: readonly string[]): void {
   const [from = '', to = ''] = args.filter((word) => !word.startsWith('-'));
   const file = from.slice(from.indexOf(':') + 1);
@@ -200,7 +203,7 @@ function followScript(shell: Shell, { program, args }: StartedProgram, word: str
     readScript({ ...shell, file, depth: depth + 1 }, text, null);
 }
 
-/** As `Asset.database.containers` has it. */
+/** Returns the container name in the format of `Asset.database.containers`. */
 function containerOf(shell: Shell, programs: readonly StartedProgram[]): string | undefined {
   const docker = programs.find(
     ({ program, args, inside }) =>
@@ -229,14 +232,14 @@ function addDump(
 ): void {
   const { inventory, where } = shell;
   const isLocal = inside.every(isLocalWrapper);
-  // A file that a container writes is not at that path on the host.
+  // A path inside a container is not the same path on the host.
   const target = localPath(shell, dump.target === undefined ? output : isLocal ? dump.target : null);
   const family = familyOf(program) ?? '';
   const server = otherHost(dump) ?? container ?? (isLocal ? family : where);
   const running = findServer(inventory, dump, container, isLocal);
   for (const name of dump.databases ?? [null]) {
     const isPlain = /^[\w.-]+$/u.test(name ?? 'all');
-    // Another database of that server is an item of its own. A name that is not known is none.
+    // Each additional database on the server is a separate item, unless its name cannot be resolved.
     const known = !isPlain || name === null || name === running?.database?.name ? running : undefined;
     const database =
       known?.id ??
@@ -254,7 +257,7 @@ function addDump(
   }
 }
 
-/** The service of the deployment that a dump reads: the container that it runs in, one that it names, or one whose port it calls. */
+/** Finds the service that a dump reads from, by the container it runs in, the host name or the port. */
 function findServer(
   { assets }: Inventory,
   { host, port }: Dump,

@@ -1,4 +1,4 @@
-/** Finds the files of a deployment, tells their kinds by content, and lists what they name. */
+/** Finds a deployment's files, detects their types from their content, and lists the assets they refer to. */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -19,7 +19,7 @@ import {
 } from './read-system-file.ts';
 
 export interface DeploymentOptions {
-  /** Where the folder of the first file is on the server. */
+  /** The path on the server that corresponds to the first file's folder. */
   deployedAt?: string | undefined;
   namespace?: string | undefined;
 }
@@ -32,7 +32,7 @@ interface SortedFiles {
 
 const KINDS = 'a Compose file, a Kubernetes manifest, a crontab or a system file';
 
-/** @throws EngineError `not-found` for a path that is not there, `refused` when nothing can be read */
+/** @throws EngineError `not-found` if a path does not exist, or `refused` if nothing can be read. */
 export function readDeployment(paths: readonly string[], { deployedAt, namespace }: DeploymentOptions): Inventory {
   const absent = paths.find((path) => !existsSync(path));
   if (absent !== undefined)
@@ -42,7 +42,7 @@ export function readDeployment(paths: readonly string[], { deployedAt, namespace
   const { systems, faults } = findSystems(paths, base);
   const projects = systems.flatMap(composeFoldersOf);
   const named = paths.filter((path) => !isSystemFileName(path));
-  // A checkout stands for the folder that the system names, if it names only one.
+  // If the system file has exactly one remote Compose project, assume that the checkout is deployed there.
   const [project, second] = projects.filter(({ isHere }) => !isHere);
   const inventory = new Inventory(
     base,
@@ -65,7 +65,7 @@ export function readDeployment(paths: readonly string[], { deployedAt, namespace
       folder === inventory.base ? '' : `${inventory.nameOf(folder).replace(/^\.\//u, '')}/`,
     );
   readKubernetes(inventory, sorted.objects, namespace);
-  // Last, because their jobs refer to the containers of the others.
+  // Read crontabs last, because their jobs refer to containers defined in the other files.
   for (const { file, text } of sorted.crontabs) readCrontab(inventory, file, text);
   for (const system of systems) addSystem(inventory, system);
   if (inventory.assets.size === 0)
@@ -75,7 +75,9 @@ export function readDeployment(paths: readonly string[], { deployedAt, namespace
   return inventory;
 }
 
-/** Those that are named; else those in the folders that are named, and beside the first file. */
+/**
+ * Uses the system files that were passed explicitly. Otherwise searches the given folders and the first file's folder.
+ */
 function findSystems(paths: readonly string[], base: string) {
   const named = paths.filter(isSystemFileName);
   const files =
@@ -90,7 +92,7 @@ function findSystems(paths: readonly string[], base: string) {
   return { systems, faults };
 }
 
-/** Where no Compose file was given, those of the system's projects on this laptop are read. */
+/** If no Compose file was passed, falls back to the system's Compose projects on this laptop. */
 function composeFilesOf(
   projects: ReturnType<typeof composeFoldersOf>,
   given: readonly string[],
@@ -114,7 +116,7 @@ function withOverride(file: string): string[] {
   ];
 }
 
-/** Shorter names first: compose.yaml comes before the files that override it. */
+/** Sorts shorter names first, so that compose.yaml precedes its override files. */
 function filesIn(folder: string, inventory: Inventory): string[] {
   const entries = attempt(() => readdirSync(folder, { withFileTypes: true }));
   if (entries === null) inventory.unread.add(`${inventory.nameOf(folder)}: the folder cannot be read.`);
@@ -130,7 +132,7 @@ function filesIn(folder: string, inventory: Inventory): string[] {
     });
 }
 
-/** @returns why it was not read; null also for a file in a folder that is about something else */
+/** Returns the reason why the file was not read, or null. Unrelated files found in a folder also return null. */
 function sortFile(file: string, sorted: SortedFiles, isNamed: boolean): string | null {
   const read = readDeploymentFile(file);
   if ('fault' in read) return read.fault;

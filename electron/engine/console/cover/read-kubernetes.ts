@@ -1,4 +1,4 @@
-/** The items that Kubernetes objects define or refer to. Of a Secret only the name and the type are used. */
+/** Collects the assets that Kubernetes objects define or reference. Only the name and type of a Secret are used. */
 import { dirname, resolve } from 'node:path';
 import { entriesAt, listAt, textAt, valueAt } from './foreign-yaml.ts';
 import type { Asset, Inventory } from './inventory.ts';
@@ -18,7 +18,7 @@ interface Scope extends KubernetesObject {
   services: ReadonlySet<string>;
 }
 
-/** Resources of operators, by kind and group. */
+/** Custom resources of database operators, matched by kind and API group. */
 const OPERATED: readonly (readonly [RegExp, string])[] = [
   [/^(?:Cluster postgresql\.cnpg\.io|postgresql acid\.zalan\.do|PostgresCluster |PerconaPGCluster )/u, 'PostgreSQL'],
   [/^(?:MariaDB|InnoDBCluster|PerconaXtraDBCluster) /u, 'MySQL'],
@@ -52,7 +52,7 @@ export function readKubernetes(
     const namespace = textAt(value, 'metadata', 'namespace') ?? defaultNamespace;
     return { inventory, file, value, kind, name, namespace, user: `${kind}/${name}`, services };
   });
-  // Definitions first: they know more of an item than a reference to it.
+  // Read definitions first, because they have more detail than references.
   for (const scope of scopes) readDefinition(scope);
   for (const scope of scopes)
     if (scope.kind !== 'CustomResourceDefinition') readReferences(scope, valueAt(scope.value, 'spec'), '');
@@ -133,7 +133,7 @@ function readKustomization(scope: Scope): void {
     inventory.unread.add(`${inventory.nameOf(file)} changes or adds objects. Give the output of "kubectl kustomize".`);
 }
 
-/** At any depth, so that the pods and secrets of every kind of workload are found. */
+/** Searches recursively to find the pods and secrets of any workload kind. */
 function readReferences(scope: Scope, node: unknown, parent: string): void {
   if (Array.isArray(valueAt(node, 'containers'))) readPod(scope, node);
   const name = textAt(node, 'name');
@@ -148,7 +148,7 @@ function readPod(scope: Scope, pod: unknown): void {
   const { inventory, user } = scope;
   const containers = listAt(pod, 'containers');
   for (const container of [...containers, ...listAt(pod, 'initContainers')]) readContainer(scope, container);
-  // Jobs and init containers use the image of a database for its client programs.
+  // Jobs and init containers use a database image only for its client tools.
   const dataVolumes = new Map(scope.kind.endsWith('Job') ? [] : containers.flatMap((one) => readDatabase(scope, one)));
   for (const volume of listAt(pod, 'volumes')) {
     const name = textAt(volume, 'name') ?? '';
@@ -191,7 +191,7 @@ function readContainer(scope: Scope, container: unknown): void {
   }
 }
 
-/** @returns the volumes that hold nothing but its data, each with the id of the database */
+/** Returns the volumes that contain only database files, each paired with the database id. */
 function readDatabase(scope: Scope, container: unknown): [string, string][] {
   const mounts = listAt(container, 'volumeMounts');
   const pathOf = (mount: unknown): string => textAt(mount, 'mountPath') ?? '';

@@ -1,4 +1,4 @@
-/** What a system file adds to a deployment: the places that hold data, the keys of its backups, and which backup restores what. */
+/** Adds a system file's data targets and backup keys to the inventory, and maps each target to its backup. */
 import { readdirSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join, posix, resolve } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -15,7 +15,7 @@ import type { Inventory, ListedAsset } from './inventory.ts';
 
 export interface CoveredSystem extends System {
   folder: string;
-  /** Those beside its file. */
+  /** The runbooks in the same folder as the system file. */
   runbooks: Runbook[];
 }
 
@@ -25,7 +25,7 @@ export function filesBeside(folder: string): string[] {
   return (attempt(() => readdirSync(folder)) ?? []).sort().map((name) => join(folder, name));
 }
 
-/** @returns the system, or why it cannot be read; null for a file of another program that has this name */
+/** Returns the system or an error message. Returns null if the file has this name but belongs to another program. */
 export function readSystemFile(file: string): CoveredSystem | string | null {
   const read = readDeploymentFile(file);
   if ('fault' in read) return read.fault;
@@ -52,7 +52,10 @@ function parentOf({ definition }: CoveredSystem, place: Place): Place {
   return definition.places?.[parentNameOf(place) ?? ''] ?? 'laptop';
 }
 
-/** Of a folder, an SQLite file or a Compose project, on its machine; null for other places, and inside a container. */
+/**
+ * Returns the host path of a folder, SQLite file or Compose project. Returns null for other targets and for paths
+ * inside a container.
+ */
 function pathOf(system: CoveredSystem, place: Place): string | null {
   if (place === 'laptop') return system.folder;
   if ('ssh' in place) return '~';
@@ -71,7 +74,7 @@ export function composeFoldersOf(system: CoveredSystem): { path: string; isHere:
   });
 }
 
-/** After the deployment's own files, so that a place is recognised as what these have named. */
+/** Call this after reading the deployment files, so that targets are matched to existing assets. */
 export function addSystem(inventory: Inventory, system: CoveredSystem): void {
   const user = `system ${system.definition.system}`;
   inventory.runbooks.push(...system.runbooks);
@@ -87,7 +90,7 @@ export function addSystem(inventory: Inventory, system: CoveredSystem): void {
     );
 }
 
-/** As `RUNBOOK/CHECK`. */
+/** Returns check names in the format `RUNBOOK/CHECK`. */
 function backupChecksRestoring({ front, steps, checks }: Runbook, place: string): string[] {
   const restores = steps.filter(({ block }) => block.at?.name === place && block.kind === 'run').map(({ id }) => id);
   return checks
@@ -112,7 +115,7 @@ function addBackupKeys(inventory: Inventory, { front, checks }: Runbook, system:
   }
 }
 
-/** @returns the id of its item; null for a place that holds no data of its own */
+/** Returns the item id, or null if the target has no data of its own. */
 function addPlace(
   inventory: Inventory,
   system: CoveredSystem,
@@ -124,7 +127,7 @@ function addPlace(
   const assets = [...inventory.assets.values()];
   const add = (asset: Parameters<Inventory['add']>[0], known: ListedAsset | undefined): string => {
     const id = inventory.add(known ?? asset, user);
-    // What a system restores is data, whatever its name says.
+    // Anything that a system restores counts as data, regardless of its name.
     Object.assign(inventory.assets.get(id) ?? {}, { loss: 'data' });
     return id;
   };
@@ -150,7 +153,7 @@ function addPlace(
   return add({ kind: 'database', name: isTaken ? `${system.definition.system}/${name}` : name, database }, known);
 }
 
-/** As `Asset.database.containers` has them; of a pod, the name of its workload. */
+/** Returns names in the format of `Asset.database.containers`. For a pod, returns the workload name. */
 function serverNamesOf(system: CoveredSystem, server: Place): string[] {
   if (server === 'laptop') return [];
   if ('pod' in server) return [fill(system, server.pod).replace(/^\w+\/|-\d+$/gu, '')];
@@ -159,7 +162,7 @@ function serverNamesOf(system: CoveredSystem, server: Place): string[] {
   return [project !== 'laptop' && 'compose' in project ? `${pathOf(system, project) ?? ''}#${name}` : name];
 }
 
-/** By its server; where the system names none, by the name of the database, if only one has it. */
+/** Matches by server. If the system file specifies no server, matches by database name, provided it is unique. */
 function findDatabase(
   assets: readonly ListedAsset[],
   { family, name }: { family: string; name: string },

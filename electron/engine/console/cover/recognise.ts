@@ -1,4 +1,4 @@
-/** What names and values say about the kind of an item. Nothing here decides whether it is covered. */
+/** Heuristics that classify an item by its names and values. They do not decide whether it is covered. */
 
 const DATABASES: readonly { family: string; image: RegExp; data: RegExp }[] = [
   {
@@ -17,7 +17,7 @@ const DATABASES: readonly { family: string; image: RegExp; data: RegExp }[] = [
 const OTHER_DATABASE =
   /(?:^|\/)(elasticsearch|opensearch|cassandra|couchdb|influxdb|clickhouse|cockroach|neo4j|etcd|rethinkdb|mssql|azure-sql-edge)(?:[-/]server)?$/u;
 
-/** An image of one's own is known by where it keeps its data. */
+/** A custom image is identified by its data directory. */
 export function databaseFamily(image: string, mounts: readonly string[]): string | null {
   const repository = image.replace(/@.*/u, '').replace(/:(?:\$\{.*|[^/]*)$/u, '');
   const name = repository.split('/').at(-1) ?? '';
@@ -33,14 +33,14 @@ const CLIENT_PROGRAM =
   /\b(?:pg_dump(?:all)?|pg_restore|pg_isready|psql|mysqldump|mysqladmin|mariadb-(?:dump|admin)|mongo(?:dump|restore|sh)|(?:redis|valkey)-cli)\b/u;
 
 /**
- * Whether a container uses the image of a database only for its client programs, or only reads the files of another.
- * @param command its entry point and its arguments, where it has its own
- * @param hasData whether it can write to the data folder of that kind of database
+ * Returns true if a container only uses a database image for its client tools, or only reads another database's files.
+ * @param command The container's entrypoint and arguments, if it overrides them.
+ * @param hasData Whether the container can write to the data directory for this database type.
  */
 export function isDatabaseHelper(family: string, command: readonly string[], hasData: boolean): boolean {
   const [first = '-'] = command;
   if (first.startsWith('-') || !DATABASES.some((one) => one.family === family)) return false;
-  // "postgres" is also the usual name of a user, a database and a host.
+  // "postgres" is also a common user, database and host name.
   const starts = command
     .join(' ')
     .split(/[;&|\n]/u)
@@ -53,7 +53,7 @@ export function isDataFolder(family: string | null, mount: string): boolean {
   return DATABASES.some((one) => one.family === family && one.data.test(mount));
 }
 
-/** Of a backup's engine, a dump program or the scheme of an address. */
+/** Maps a backup engine, dump program or URL scheme to a database family. */
 export function familyOf(word: string): string | null {
   if (/^(?:postgres|pg)/u.test(word)) return 'PostgreSQL';
   if (/^(?:mysql|mariadb|mydumper)/u.test(word)) return 'MySQL';
@@ -67,7 +67,7 @@ export function isSecretVariable(name: string, value = ''): boolean {
   return /PASSW|PASSPHRASE|SECRET|TOKEN|CREDENTIAL|(?:PASS|PWD|_PW|KEYS?|SALT)(?:_|$)/iu.test(name);
 }
 
-/** The database that a variable points to. `host` is for comparing only: an odd password can end up in it. */
+/** Returns the database that a variable points to. Never print `host`, because an unusual password can end up in it. */
 export function databaseNamedBy(name: string, value: string): { family: string; host: string } | null {
   const [, scheme, host = ''] =
     /^(?:jdbc:)?(postgres|mysql|mariadb|mongodb)[\w+]*:\/\/(?:.*@)?([^:/?]*)/u.exec(value) ?? [];
@@ -79,7 +79,10 @@ export function databaseNamedBy(name: string, value: string): { family: string; 
     : { family: familyOf(word.toLowerCase()) ?? '', host: value.replace(/:\d+$/u, '') };
 }
 
-/** `$NAME`, `${NAME}` and `${NAME:-default}`. What is unknown or secret stays as `${NAME}`, so the result can be printed. */
+/**
+ * Expands `$NAME`, `${NAME}` and `${NAME:-default}`. Unknown and secret variables remain `${NAME}`, so the result is
+ * safe to print.
+ */
 export function expandVariables(text: string, values: ReadonlyMap<string, string>): string {
   return text.replace(VARIABLE, (whole, bare?: string, braced?: string, rest: string = '') => {
     const name = bare ?? braced;

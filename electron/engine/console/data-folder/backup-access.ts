@@ -1,4 +1,4 @@
-/** Gives the escrow register the code with which `prove` finds and opens backups. */
+/** Lets the escrow register find and decrypt backups with the same code as `prove`. */
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { normalizeSecret } from '../../base/files/typed-secret.ts';
@@ -13,7 +13,7 @@ import { listSystemBackups, type SystemSources } from './system-backups.ts';
 
 type Sources = CheckSources & SystemSources & { readonly proofs: BackupProofs };
 
-/** @param folder is asked late, since the register is a part of it */
+/** @param folder Evaluated lazily, because the register is itself part of the data folder. */
 export function createBackupAccess(folder: () => Sources): BackupAccess {
   return {
     listSystemBackups: () => listSystemBackups(folder()),
@@ -32,7 +32,7 @@ export function createBackupAccess(folder: () => Sources): BackupAccess {
   };
 }
 
-/** A system's backup may have a second place, and takes the keys of its store from the system's secrets. */
+/** A system's backup may have a fallback location, and its storage credentials come from the system's secrets. */
 function atFirstPlace<T extends { backups: readonly unknown[] }>(
   folder: Sources,
   given: BackupPlace,
@@ -61,7 +61,10 @@ function withoutEscrowedSecrets(runbook: Runbook): Runbook {
   return { ...runbook, front: { ...runbook.front, secrets: Object.fromEntries(secrets) } };
 }
 
-/** A text without and with its final newline; a binary key as it is and as hex. @returns the names of the secrets */
+/**
+ * Stores a text key with and without its trailing newline, and a binary key as raw bytes and as hex.
+ * @returns The names of the stored secrets.
+ */
 function putSpellings(secrets: SecretStore, { secret, passphrase }: KeyToTry): string[] {
   const hex = hexOfBinaryKey(secret);
   const typed = Buffer.from(normalizeSecret(secret));

@@ -1,4 +1,4 @@
-/** The verifier knows no index, but everything else reads the record through it. */
+/** The verifier ignores the index, but all other code reads the audit log through it, so it needs its own check. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RecordVerification } from '../../../contract/record.ts';
@@ -11,7 +11,7 @@ const FALSE_INDEX = {
     'The journal is intact, but its index was changed and may hide entries. Close Blackstart, keep a copy of the data folder as evidence, then delete the folder index in it.',
 };
 
-/** @param openJournal is called only for an intact record that has an index */
+/** @param openJournal Only called if the audit log is intact and has an index. */
 export function withIndexChecked(
   found: RecordVerification,
   dataDir: string,

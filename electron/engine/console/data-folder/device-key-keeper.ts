@@ -1,4 +1,4 @@
-/** The key that signs this laptop's record: what guards it, and how it is unlocked. */
+/** Protects and unlocks the device key, which signs the audit log. */
 import { join } from 'node:path';
 import type { DeviceKeyView } from '../../../contract/credentials.ts';
 import { toDeviceKeyView } from '../../record/journal/inspect-device-key.ts';
@@ -11,11 +11,14 @@ import type { Credentials } from '../../record/credentials/credentials.ts';
 
 export interface DeviceKeyKeeper {
   view(): DeviceKeyView;
-  /** EngineError `waiting` while the key is locked. */
+  /** @throws EngineError `waiting` while the key is locked. */
   signer(): Signer;
-  /** Tries its guards; what stays locked is reported, and holds nothing up. @param passphrase stays the caller's */
+  /**
+   * Tries each unlock method. If all fail, the key is reported as locked, which does not block other work.
+   * @param passphrase The caller retains ownership of this buffer.
+   */
   unlock(passphrase?: Uint8Array): Promise<DeviceKeyView>;
-  /** EngineError as `protectDeviceKey`. */
+  /** Throws the same errors as `protectDeviceKey`. */
   protect(wish: Pick<ProtectKeyRequest, 'actor' | 'byKeyring' | 'byPassphrase' | 'current'>): Promise<DeviceKeyView>;
 }
 

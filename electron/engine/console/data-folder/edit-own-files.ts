@@ -1,4 +1,4 @@
-/** Changes the files of a person's own system, and takes them in again. What was signed is signed again. */
+/** Edits the files of a user's system and reloads them. Files that were signed are signed again. */
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -23,7 +23,7 @@ export function entriesOfSystem({ library }: DataFolder, system: string): OwnEnt
     .flatMap(({ runbook, ...entry }) => (runbook?.front.system === system ? [{ ...entry, runbook }] : []));
 }
 
-/** Null when its files can be changed from here. */
+/** Returns the reason why the files are read-only, or null if they can be edited. */
 export function whyFixed({ dataDir, added }: DataFolder, entry: OwnEntry): string | null {
   if (isExample(entry)) return 'This is an example. Copy it to make it your own.';
   if (entry.path.startsWith(kitRoot(dataDir))) return 'Its files came with the kit. Change them where the kit is made.';
@@ -32,16 +32,16 @@ export function whyFixed({ dataDir, added }: DataFolder, entry: OwnEntry): strin
   return isGone ? `Its original, ${addition.from}, is not there.` : null;
 }
 
-/** The files in the folder of one runbook. Nothing is written before `save`. */
+/** Edits the files in one runbook's folder. Changes are buffered until `save`. */
 export class OwnFiles {
-  /** As its original says. That is ahead of the added copy after a change that was interrupted, or made in an editor. */
+  /** Parsed from the original file, which is newer than the added copy after an interrupted or external edit. */
   readonly runbook: Runbook;
   readonly #folder: DataFolder;
   readonly #entry: OwnEntry;
   readonly #original: string;
   readonly #texts = new Map<string, string>();
 
-  /** @throws EngineError `refused` */
+  /** @throws EngineError `refused` if the files are read-only. */
   constructor(folder: DataFolder, entry: OwnEntry) {
     const why = whyFixed(folder, entry);
     if (why !== null)
@@ -56,7 +56,7 @@ export class OwnFiles {
     return basename(this.#original);
   }
 
-  /** @param change gets an empty text for a file that is not there */
+  /** @param change Receives an empty string if the file does not exist. */
   edit(file: string, change: (text: string) => string): void {
     const path = join(dirname(this.#original), file);
     this.#texts.set(
@@ -67,7 +67,10 @@ export class OwnFiles {
     );
   }
 
-  /** @returns whether it is signed now @throws EngineError `refused` when the change would break the runbook; nothing is changed then */
+  /**
+   * @returns Whether the runbook is signed after the change.
+   * @throws EngineError `refused` if the change would make the runbook invalid. No files are modified in that case.
+   */
   async save(by: string): Promise<boolean> {
     const { added } = this.#folder;
     this.edit(this.runbookFile, (text) => text);
@@ -77,7 +80,7 @@ export class OwnFiles {
     const { runbook, findings } = parseRunbook(bytesOf(this.runbookFile) ?? Buffer.alloc(0), this.#original, bytesOf);
     if (runbook === null) throw toRunbookError(findings, this.#original);
     const addition = added.list().find(({ runbooks }) => runbooks.some(({ path }) => path === this.#entry.path));
-    // A signature must not come to cover what somebody else has changed in the folder meanwhile.
+    // Do not re-sign if the folder has other changes, because the signature would cover those too.
     const changes = addition === undefined ? undefined : added.plan(addition.from).before?.changes;
     const sign =
       this.#entry.signature.state === 'signed' && changes !== undefined && Object.values(changes).flat().length === 0;

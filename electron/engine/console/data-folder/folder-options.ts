@@ -1,4 +1,4 @@
-/** How a data folder is opened, to read or to write. */
+/** Options for opening a data folder, read-only or read-write. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CheckProgress, ReadinessReport } from '../../../contract/readiness.ts';
@@ -10,18 +10,18 @@ export interface DataFolderOptions {
   runbookDirs: readonly string[];
   clock: Clock;
   nodePath: string;
-  /** `{{blackstart}}`. */
+  /** The value of `{{blackstart}}`. */
   launcher: string;
   env: Readonly<Record<string, string | undefined>>;
-  /** Whether the runbooks of an imported kit, and added ones, are available too; default true. */
+  /** Whether to include added runbooks and those from an imported kit. Defaults to true. */
   withKit?: boolean;
-  /** Folder that the caller's relative paths start from. */
+  /** Base folder for relative paths. */
   base?: string;
-  /** Opens it to write without holding its lock; see `DataFolder.exclusively`. */
+  /** Opens the folder for writing without holding its lock. See `DataFolder.exclusively`. */
   isShared?: boolean;
   onProgress?: (progress: CheckProgress) => void;
   onReadiness?: (report: ReadinessReport) => void;
-  /** The window's main process. If only the engine crashes, the programs of a run continue. */
+  /** PID of the Electron main process. If only the engine crashes, a run's child processes keep running. */
   shellPid?: number;
   inhibitSleep?: (run: string) => () => void;
   /** See `CredentialsOptions`. */
@@ -29,7 +29,7 @@ export interface DataFolderOptions {
   keyrings?: CredentialsOptions['libraries'];
 }
 
-/** The shipped runbooks, and those that a person has put into the data folder. */
+/** Returns the folders for built-in runbooks and for runbooks that the user put in the data folder. */
 export function defaultRunbookDirs(shipped: string, dataDir: string): string[] {
   return [shipped, ...[join(dataDir, 'runbooks')].filter((own) => existsSync(own))];
 }

@@ -1,4 +1,4 @@
-/** Runs that came from other laptops, as evidence bundles: to read, and to take over. */
+/** Views and takes over runs that were imported from other laptops as evidence bundles. */
 import type { ImportedRun, RecordVerification } from '../../../contract/record.ts';
 import type { RunView } from '../../../contract/run.ts';
 import {
@@ -18,18 +18,22 @@ import type { ReportRecord } from '../../reports/run-report/read-report.ts';
 import { createReportReader, type ReportReader } from './read-reports.ts';
 
 export interface ImportedRuns {
-  /** Each is verified now. */
+  /** Verifies each bundle on every call. */
   list(): Promise<ImportedRunEntry[]>;
   view(run: string): Promise<RunView>;
   verification(run: string): Promise<RecordVerification>;
-  /** The reports in the bundle of this run. */
+  /** Returns the reports in the run's bundle. */
   reports(run: string): Promise<Pick<ReportReader, 'ofRun' | 'fileOfRun'>>;
 }
 
 export interface WritableImportedRuns extends ImportedRuns {
-  /** @param file an evidence bundle */
+  /** @param file Path to an evidence bundle. */
   add(file: string): Promise<ImportedRun>;
-  /** Continues an imported run here. EngineError as `Runs.takeOver`; `not-found` for none, `bad` when its bundle was changed. */
+  /**
+   * Continues an imported run on this laptop.
+   * @throws EngineError `not-found` if the run does not exist, `bad` if its bundle was modified, or any error from
+   * `Runs.takeOver`.
+   */
   takeOver(run: string, request: TakeOverRequest): Promise<LiveRun>;
 }
 

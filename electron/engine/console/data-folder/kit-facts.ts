@@ -1,4 +1,4 @@
-/** What the kit board and an import of a kit need to know of a data folder. */
+/** Collects the data folder state that the kit overview and kit import need. */
 import { hostname } from 'node:os';
 import type { KitOverview } from '../../../contract/kit.ts';
 import type { ReadinessReport } from '../../../contract/readiness.ts';
@@ -18,7 +18,7 @@ import type { DataFolderOptions } from './folder-options.ts';
 import { readDeviceVkey, readTrustedKeys } from './trusted-keys.ts';
 import type { RunbookLibrary } from './runbook-library.ts';
 
-/** The kit board. */
+/** Builds the kit overview. */
 export function viewKit(
   options: DataFolderOptions,
   { journal, library }: { journal: JournalReader; library: RunbookLibrary },
@@ -30,7 +30,7 @@ export function viewKit(
     .flatMap(({ runbook, signature }) =>
       runbook === null ? [] : [{ runbook, signature, report: withOwnChecks(readiness(runbook)) }],
     );
-  // of each backup, the newest copy that named its server
+  // For each backup series, use the latest backup that recorded its source server.
   const proofs = readProofs(journal)
     .filter(({ evidence }) => 'dumped_from' in evidence)
     .toSorted((a, b) => Date.parse(a.copy.made_at) - Date.parse(b.copy.made_at));
@@ -56,7 +56,7 @@ export function viewKit(
   });
 }
 
-/** A called runbook is on the board itself. */
+/** Called runbooks are listed separately in the overview, so their checks are excluded here. */
 function withOwnChecks(report: ReadinessReport): ReadinessReport {
   return { ...report, checks: report.checks.filter(({ runbook }) => runbook === undefined) };
 }

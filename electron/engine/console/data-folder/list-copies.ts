@@ -1,4 +1,4 @@
-/** Lists the copies of a runbook's backups with this laptop's keys and programs. */
+/** Lists the restore points of a runbook's backups, using this laptop's keys and tools. */
 import { isAbsolute, resolve } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { type NamedBackup, recogniseNamed } from '../../backup/recognise/recognise-named.ts';
@@ -13,12 +13,12 @@ import type { Journal } from '../../record/journal/journal.ts';
 import { builtInsOf, type CheckSources, withRunbookSecrets } from './run-readiness-checks.ts';
 import { unknown } from '../../backup/core/outcome.ts';
 
-/** A store that does not answer must not hold a recovery up. */
+/** An unresponsive store must not block a recovery. */
 const PATIENCE_MS = 20_000;
 
 type CopySources = CheckSources & { readonly journal: Journal; readonly proofs: BackupProofs };
 
-/** @param held secrets that a person has given */
+/** @param held Secrets provided by the user. */
 export function recogniseOwnBackup(
   folder: CopySources,
   backup: NamedBackup,

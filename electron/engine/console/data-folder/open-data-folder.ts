@@ -1,4 +1,4 @@
-/** A data folder opened to write. Each domain has its own object, over one journal. */
+/** A data folder opened for writing. It exposes one object per domain, and all of them share one journal. */
 import { attempt } from '../../base/platform/attempt.ts';
 import { endingWhenKilled } from '../../base/tool/end-when-killed.ts';
 import { createRunTool } from '../../base/tool/run-tool.ts';
@@ -67,14 +67,15 @@ export interface DataFolder {
   readonly record: RecordKeeper;
   readonly imported: WritableImportedRuns;
   /**
-   * Holds the lock while `work` runs. In a shared folder everything needs this but proofs, checks and reading. A run that
-   * `work` starts keeps the lock until it ends. EngineError `locked` while a command or a run of another process holds it.
+   * Holds the lock while `work` runs. In a shared folder, everything except restore tests, checks and reads needs the
+   * lock. If `work` starts a run, the lock is held until that run ends.
+   * @throws EngineError `locked` if a command or run in another process holds the lock.
    */
   exclusively<T>(work: () => T | Promise<T>): Promise<T>;
   close(): Promise<void>;
 }
 
-/** @throws EngineError `locked`, `refused`, `bad` or `disk`, as `openJournal` does */
+/** @throws EngineError `locked`, `refused`, `bad` or `disk`. See `openJournal`. */
 export function openDataFolder(options: DataFolderOptions): DataFolder {
   const { dataDir, clock, nodePath, env } = options;
   const journal = openAndMendJournal(options);
@@ -214,7 +215,7 @@ function openAndMendJournal(options: DataFolderOptions): Journal {
     recoverKeyChange(journal, dataDir);
     recoverCopies(journal, dataDir);
   });
-  // After a crash a shared folder is mended now, if the lock is free. Else its holder has done that.
+  // Taking the lock repairs a shared folder after a crash. If the lock is held, its holder has already done the repair.
   attempt(() => journal.lock.tryHold('moment')?.());
   return journal;
 }
@@ -241,7 +242,10 @@ function openKits(
   );
 }
 
-/** The register of a data folder that may be written: its host for the verbs, and the way to keys for runs and checks. */
+/**
+ * The escrow register of a writable data folder. Escrow commands use `host`, and runs and checks get keys through
+ * `access`.
+ */
 export interface EscrowRegister {
   readonly host: EscrowRegisterHost;
   readonly access: EscrowAccess;

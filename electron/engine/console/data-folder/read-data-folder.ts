@@ -1,4 +1,4 @@
-/** A data folder opened to read: any number of processes, also while another one writes. */
+/** A data folder opened read-only. Any number of processes can read while another one writes. */
 import { accessSync, constants } from 'node:fs';
 import { join } from 'node:path';
 import type { ImprovementPlan } from '../../../contract/after-action.ts';
@@ -55,7 +55,7 @@ export interface DataFolderReader {
   readonly journal: JournalReader;
   readonly library: RunbookLibrary;
   readonly runs: {
-    /** Replays every run; `summaries` and `documents` do not. */
+    /** Replays every run, unlike `summaries` and `documents`. */
     views(): RunView[];
     summaries(): RunSummary[];
     view(name: string): RunView;
@@ -72,7 +72,7 @@ export interface DataFolderReader {
   kit(): KitOverview;
   readiness(runbook: Runbook): ReadinessReport;
   improvementPlan(): ImprovementPlan;
-  /** Null before the first start. `locked` is the answer of its guards now. */
+  /** Returns null before the first start. `locked` reflects an unlock attempt made during this call. */
   deviceKey(passphrase: () => Promise<Uint8Array | null>): Promise<DeviceKeyView | null>;
   readonly credentials: Pick<Credentials, 'list' | 'view' | 'read'>;
   readonly reports: ReportReader;
@@ -82,10 +82,11 @@ export interface DataFolderReader {
   close(): void;
 }
 
-/** Takes no lock. A folder without a journal yet reads as empty. */
+/** Does not take the lock. A folder that has no journal yet is treated as empty. */
 export function readDataFolder(options: DataFolderOptions): DataFolderReader {
   const { dataDir, clock } = options;
-  // Decrypted data must not stay on disk just because nobody runs a command that writes. A read-only folder is no error.
+  // Clean up here too, so decrypted data does not stay on disk until the next write command. Ignore failures on a
+  // read-only folder.
   attempt(() => removeLeftoverData(dataDir));
   const reader = hasJournal(dataDir) ? openJournalReader(dataDir) : EMPTY_JOURNAL;
   const device = readDeviceVkey(dataDir);
@@ -144,7 +145,7 @@ export function readDataFolder(options: DataFolderOptions): DataFolderReader {
   };
 }
 
-/** A journal that this account may not read must not look like an empty one. */
+/** A permission error must not be mistaken for an empty journal. */
 function hasJournal(dataDir: string): boolean {
   try {
     accessSync(join(dataDir, 'journal.sqlite'), constants.R_OK);
@@ -158,7 +159,7 @@ function hasJournal(dataDir: string): boolean {
   }
 }
 
-/** Replays the journal once, for all the runbooks that are asked about. */
+/** Replays the journal once and reuses the result for all runbooks. */
 function readinessJudge(
   reader: JournalReader,
   library: RunbookLibrary,

@@ -1,4 +1,4 @@
-/** Reports of this folder's runs, by the name of the run, and what a report from a file is held against. */
+/** Reads run reports by run name, and verifies report files against local data. */
 import type { Report } from '../../../contract/report.ts';
 import type { ReportStatus, ReportVerification } from '../../../contract/report-signature.ts';
 import type { RunView } from '../../../contract/run.ts';
@@ -12,13 +12,19 @@ import { readReportStatus } from '../../reports/run-report/reports.ts';
 import { verifyReport, type LocalKnowledge } from '../../reports/run-report/verify-report.ts';
 
 export interface ReportReader {
-  /** @param revision a number: that one, as it was frozen; default the newest, or a draft when something was recorded since */
+  /**
+   * @param revision The frozen revision to return. Defaults to the latest, or to a draft if events were recorded after
+   * it.
+   */
   ofRun(run: string, revision?: number): Report;
-  /** The same as a file. */
+  /** Like `ofRun`, but renders the report as a file. */
   fileOfRun(run: string, format: ReportFormat, revision?: number): ReportFile;
-  /** Who has signed, who may, and what nobody has said. */
+  /** Returns who has signed, who can sign, and which details are still missing. */
   statusOfRun(run: string): ReportStatus;
-  /** @param trust verifier keys that somebody vouches for. EngineError `refused` when the file is no report */
+  /**
+   * @param trust Additional trusted verifier keys.
+   * @throws EngineError `refused` if the file is not a report.
+   */
   verify(bytes: Uint8Array, trust?: readonly string[]): ReportVerification;
 }
 

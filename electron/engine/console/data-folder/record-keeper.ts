@@ -1,4 +1,4 @@
-/** The record as a whole: verified, compared with papers, witnessed by others, exported and copied. */
+/** Operations on the whole audit log: verification, checkpoint comparison, witnessing, export and replication. */
 import { resolve } from 'node:path';
 import type { CosignedCheckpoint, RecordMatch, RecordVerification } from '../../../contract/record.ts';
 import type { Replication, ReplicationRequest } from '../../../contract/replication.ts';
@@ -19,23 +19,26 @@ import { readTrustedKeys } from './trusted-keys.ts';
 
 export interface RecordReader {
   verify(anchors: readonly string[]): Promise<RecordVerification>;
-  /** A checkpoint from elsewhere, as words or as a note, compared with this record. EngineError `refused` when it is neither. */
+  /**
+   * Compares an external checkpoint, given as words or as a signed note, with this audit log.
+   * @throws EngineError `refused` if the text is in neither format.
+   */
   match(text: string): Promise<RecordMatch>;
-  /** Copies of this record, newest first. */
+  /** Lists the replications of this audit log, latest first. */
   replications(): Replication[];
 }
 
 export interface RecordKeeper extends RecordReader {
-  /** Writes the evidence bundle of a run. */
+  /** Writes a run's evidence bundle. */
   exportRun(run: string, file: string): Promise<{ path: string; sha256: string }>;
-  /** Signs another record's checkpoint, as this laptop or as one of its people. */
+  /** Cosigns a checkpoint of another audit log with the device key or an enrolled person's key. */
   cosign(
     note: string,
     options: { trust?: readonly string[]; person?: { id: string; passphrase: string } | undefined },
   ): Promise<CosignedCheckpoint>;
-  /** Keeps a checkpoint of this record that a known witness has signed. */
+  /** Stores a checkpoint of this audit log that a known witness has signed. */
   keepWitnessed(note: string): Promise<RecordMatch>;
-  /** Copies the record into a bucket with Object Lock; EngineError as `replicate`. */
+  /** Replicates the audit log to a bucket with Object Lock. Throws the same errors as the `replicate` function. */
   replicate(request: ReplicationRequest, watch?: ReplicateOptions): Promise<Replication>;
 }
 

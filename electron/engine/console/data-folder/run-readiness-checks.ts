@@ -1,4 +1,4 @@
-/** Runs a runbook's checks with the parameters, secrets and words that a person gave: for the page and the command line. */
+/** Runs a runbook's checks with the user's parameters, secrets and attestations. Shared by the window and the CLI. */
 import { CheckBlock } from '../../../contract/check.ts';
 import type { SecretSource } from '../../../contract/front-matter.ts';
 import { EngineError, nullIfRefused } from '../../../contract/errors.ts';
@@ -27,7 +27,7 @@ import type { CheckOptions, ReadinessChecks } from '../../proof/readiness/readin
 import { type CheckScope, type ValuesByName, valuesInScope } from '../../proof/readiness/check-scopes.ts';
 import { chooseChecks } from '../../proof/readiness/plan-checks.ts';
 
-/** What checks need of a data folder. */
+/** The parts of a data folder that checks depend on. */
 export interface CheckSources {
   readonly dataDir: string;
   readonly options: DataFolderOptions;
@@ -37,19 +37,19 @@ export interface CheckSources {
 }
 
 export interface CheckRequest extends Pick<CheckOptions, 'only' | 'prove' | 'hidesData' | 'signal'> {
-  /** Relative paths start at the folder of the runbook. */
+  /** Relative paths are resolved against the runbook's folder. */
   params?: Readonly<Record<string, string>> | undefined;
-  /** Holds what a person gave; sources of the runbook fill the rest. The caller forgets it. */
+  /** Secrets provided by the user. The rest come from the runbook's sources. The caller must wipe this store. */
   secrets?: SecretStore;
 }
 
-/** Values that are known, and the questions that are open. */
+/** Resolved parameter values and unanswered prompts. */
 interface Values {
   known: ValuesByName;
   questions: readonly ParamQuestion[];
 }
 
-/** Each runbook's checks get the secrets from its own sources, so that one name in two runbooks is not taken for one secret. */
+/** Secrets are resolved per runbook, because two runbooks can use the same name for different secrets. */
 export async function runReadinessChecks(
   folder: CheckSources,
   runbook: Runbook,
@@ -80,7 +80,7 @@ export async function runReadinessChecks(
   }
 }
 
-/** A run takes what a call passes as it is, so the checks do the same. */
+/** A run passes call parameters through unchanged, so checks do the same. */
 function valuesOfScope(folder: CheckSources, scope: CheckScope, params: CheckRequest['params'] = {}): Values {
   if (scope.call === null) return valuesFor(folder, scope.runbook, params);
   const known = valuesInScope(scope, params, (runbook, given) =>
@@ -112,7 +112,7 @@ export function valuesFor(
   return { known: { ...known, ...builtIns }, questions };
 }
 
-/** A check that needs a parameter without a value is unknown, and says which. */
+/** If a required parameter has no value, the check's result is `unknown` and names the parameter. */
 export function fillCheck(block: CheckBlock, { known, questions }: Values): CheckBlock {
   const text = (written: string): string => {
     const missing = questions.find(({ name }) => !(name in known) && variablesIn(written).includes(name));
@@ -131,7 +131,7 @@ export function fillCheck(block: CheckBlock, { known, questions }: Values): Chec
   return CheckBlock.parse(fillNestedTemplates(trimmed, (written) => fillAroundSecretFiles(written, text)));
 }
 
-/** From the sources that the runbook names, in their order; what is not there stays missing, and its checks say so. */
+/** Loads secrets from the runbook's sources, in order. A missing secret is reported by the checks that need it. */
 export async function withRunbookSecrets<T>(
   folder: CheckSources,
   runbook: Runbook | undefined,

@@ -1,4 +1,4 @@
-/** The runbooks that are available here, judged against the keys that this laptop trusts. */
+/** The runbooks available on this laptop, with their signatures verified against the trusted keys. */
 import type { Runbook } from '../../../contract/runbook.ts';
 import { listAddedEntries } from '../../runbooks/own-runbooks/added-entries.ts';
 import type { Journal, JournalReader } from '../../record/journal/journal.ts';
@@ -17,13 +17,16 @@ import { withoutHiddenExamples } from '../../runbooks/format/examples.ts';
 
 export interface RunbookLibrary {
   list(): LibraryEntry[];
-  /** Those of the list that can be read. */
+  /** Returns the entries of `list` that parse successfully. */
   runbooks(): Runbook[];
-  /** The same two without the examples, where those are hidden: what this laptop has to keep ready. */
+  /** Like `list` and `runbooks`, but without hidden examples. These are the runbooks that must be kept ready. */
   readonly inUse: Pick<RunbookLibrary, 'list' | 'runbooks'>;
-  /** By id or path. EngineError `not-found`, or `refused` with the first error of a broken one. */
+  /**
+   * Finds a runbook by id or path.
+   * @throws EngineError `not-found`, or `refused` with the first error if the runbook is invalid.
+   */
   find(idOrPath: string): LibraryEntry & { runbook: Runbook };
-  /** At any depth; those that are missing or broken are left out. */
+  /** Returns all runbooks called directly or indirectly. Missing and invalid ones are skipped. */
   calledBy(runbook: Runbook): Runbook[];
 }
 
@@ -55,7 +58,7 @@ export function openLibrary(
 
 function findCalled(runbook: Runbook, entries: readonly LibraryEntry[]): Runbook[] {
   const known = entries.flatMap(runbooksIn);
-  const found = new Set([runbook]); // grows while it is read
+  const found = new Set([runbook]); // The loop also visits entries added during iteration.
   for (const { steps } of found)
     for (const one of known)
       if (steps.some(({ block }) => block.kind === 'call' && block.runbook === one.front.id)) found.add(one);
@@ -70,7 +73,9 @@ export function libraryOptions(
   return { verifiers: readTrustedKeys(dataDir, device), verify: { minimumVersion: acceptedVersion(journal) } };
 }
 
-/** The same as members of `deps` that are read at each use: a command may add a key while the window is open. */
+/**
+ * Adds getters that reload the trusted keys on every access, because a command may add a key while the window is open.
+ */
 export function withCurrentTrust<Deps extends { dataDir: string; journal: Journal }>(deps: Deps) {
   const trust = () => libraryOptions(deps.dataDir, deps.journal, deps.journal.device.vkey);
   return {
@@ -86,13 +91,13 @@ export function withCurrentTrust<Deps extends { dataDir: string; journal: Journa
 
 const ACCEPTED = 'runbooks.accepted';
 
-/** The highest version of signed runbooks that was ever accepted here; 0 when none was. */
+/** Returns the highest signed runbook version ever accepted on this laptop, or 0 if there is none. */
 function acceptedVersion(journal: Pick<JournalReader, 'events'>): number {
   const versions = [...journal.events({ types: [ACCEPTED] })].map(({ data }) => data['version']);
   return Math.max(0, ...versions.filter((version) => typeof version === 'number'));
 }
 
-/** Records the newest signed version, so that an older set, validly signed, is refused from now on. */
+/** Records the latest signed version to prevent a rollback to an older, validly signed set. */
 export function acceptNewestVersion(
   journal: Journal,
   folders: readonly string[],

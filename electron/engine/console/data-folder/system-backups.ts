@@ -1,4 +1,4 @@
-/** The backups of this laptop's own systems and runbooks, as sets for the escrow register. */
+/** Exposes the backups of the user's systems and runbooks as backup sets for the escrow register. */
 import { existsSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
 import { nullIfRefused } from '../../../contract/errors.ts';
@@ -14,7 +14,7 @@ export type SystemSources = Pick<CheckSources, 'dataDir' | 'options'> & { readon
 
 export interface PlacedSystemBackup extends SystemBackup {
   runbook: Runbook;
-  /** The second is asked when the first has no backup. */
+  /** The second location is a fallback, used if the first has no backup. */
   places: BackupPlace[];
 }
 
@@ -36,7 +36,7 @@ function backupsOfRunbook(folder: SystemSources, runbook: Runbook): PlacedSystem
     const { at, ...options } = places[0];
     const system = `${id}/${check.id}`;
     const name = blocks.length === 1 ? title : `${title}: ${check.id}`;
-    // Nothing in a file shows that it is encrypted with AEAD.
+    // AEAD encryption cannot be detected from the file contents.
     const answer = check.cipher?.answer?.kind === 'aead' ? { answer: check.cipher.answer } : {};
     const set = { id: system, title: name, samples: at, oldest: null, newest: null, ...options, ...answer, system };
     const keys = (secrets?.[check.cipher?.secret ?? '']?.sources ?? []).flatMap((source) =>

@@ -1,4 +1,4 @@
-/** The keys whose signatures count on this laptop. */
+/** The signing keys that this laptop trusts. */
 import { hash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,13 +7,13 @@ import { hashToWords } from '../../record/journal/hash-to-words.ts';
 import { parseVerifier, type Verifier } from '../../base/signed-note/note.ts';
 import { RELEASE_KEYS } from '../../base/platform/release-keys.ts';
 
-/** The public half of this laptop's own key; null before the first start. */
+/** Returns the public device key, or null before the first start. */
 export function readDeviceVkey(dataDir: string): string | null {
   const path = join(dataDir, 'keys', 'device.vkey');
   return existsSync(path) ? readFileSync(path, 'utf8').trim() : null;
 }
 
-/** The release key compiled in, this device, and every `DATA/trust/*.vkey`. */
+/** Returns the built-in release key, the device key and every `DATA/trust/*.vkey`. */
 export function readTrustedKeys(dataDir: string, device: string | null): Verifier[] {
   const folder = join(dataDir, 'trust');
   const added = existsSync(folder)
@@ -24,7 +24,7 @@ export function readTrustedKeys(dataDir: string, device: string | null): Verifie
   return [...RELEASE_KEYS, ...(device === null ? [] : [device]), ...added].map((vkey) => parseVerifier(vkey));
 }
 
-/** Twelve words by which two people compare a key. */
+/** Returns a twelve-word fingerprint that two people can use to compare a key. */
 export function keyToWords(vkey: string): string {
   return hashToWords(hash('sha256', vkey));
 }

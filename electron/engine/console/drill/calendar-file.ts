@@ -1,11 +1,11 @@
-/** Dates of drills as an iCalendar file (RFC 5545), for the calendars that people really look at. */
+/** Exports the exercise schedule as an iCalendar file (RFC 5545). */
 import { createHash } from 'node:crypto';
 import ical from 'ical-generator';
 import { describeEmulation } from '../../../contract/drill.ts';
 import { formatCalendar } from '../../base/files/calendar-text.ts';
 import type { DrillDate } from './calendar.ts';
 
-/** The same drill on the same day keeps its UID, so that a second import changes nothing twice. */
+/** The UID is stable for a given exercise and day, so importing the file again creates no duplicates. */
 export function renderDrillCalendar(dates: readonly DrillDate[], now: number): string {
   const calendar = ical({ name: 'Recovery drills', prodId: { company: 'Blackstart', product: 'Blackstart' } });
   for (const { at, drill } of dates) {

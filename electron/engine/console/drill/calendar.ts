@@ -1,4 +1,4 @@
-/** The calendar of all drills and what earlier ones achieved: read off runbooks and runs. Pure. */
+/** Builds the exercise schedule and past results from runbooks and runs. No side effects. */
 import type { DrillCalendar, DrillResult, TriggeredDrill, ScheduledDrill } from '../../../contract/drill.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { addPeriod, optionalSeconds } from '../../../contract/scalars.ts';
@@ -31,8 +31,8 @@ export interface DrillDate {
 }
 
 /**
- * Every date until `until` (milliseconds) on which a drill is due, in order. A late drill stands at its missed date, and its
- * next one a period after `now`, when it can be held at the earliest.
+ * Returns all due dates up to `until` (Unix time in milliseconds), in order. An overdue exercise is listed on its
+ * missed date and again one period after `now`, because it cannot be held before `now`.
  */
 export function listDrillDates(drills: readonly ScheduledDrill[], now: number, until: number): DrillDate[] {
   return drills
@@ -76,7 +76,7 @@ type Measured = Omit<DrillResult, 'runbook' | 'runbook_title'>;
 
 function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
   const isEmulated = isEmulatedRun(runbook, run);
-  // The times of an emulation say nothing about the real system, so they stay out of the trend.
+  // Timings from an emulation do not reflect the real system, so exclude them from the trend.
   const figures = {
     rto_s: isEmulated ? null : run.rto.achieved_s,
     rto_target_s: run.rto.target_s,
@@ -99,7 +99,7 @@ function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
   };
 }
 
-/** Also of a scenario, which has no runbook. The minutes of a conversation are no recovery time. */
+/** Also handles scenarios, which have no runbook. The length of a discussion is not reported as recovery time. */
 function ofTabletop({ id, runbook, title, mode, state, finished_at, rto, rpo, tabletop }: RunSummary): DrillResult[] {
   if (tabletop === undefined || state !== 'succeeded' || finished_at === null) return [];
   const passed = isPassed(tabletop.outcome);
@@ -123,7 +123,7 @@ function ofTabletop({ id, runbook, title, mode, state, finished_at, rto, rpo, ta
   ];
 }
 
-/** The history has no targets of its own: today's are what it is held against. */
+/** History entries do not store an RTO or RPO, so they are compared with the current objectives. */
 function ofHistory(row: History, { front }: Runbook): Measured {
   const figures = {
     rto_s: optionalSeconds(row.rto),

@@ -1,4 +1,4 @@
-/** A certificate authority of one's own and a server certificate below it, as PEM. */
+/** Generates a private CA and a server certificate signed by it, in PEM format. */
 import 'reflect-metadata';
 import { webcrypto } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
@@ -6,7 +6,7 @@ import { DAY_MS } from '../../../contract/wording.ts';
 
 const KEY = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' } as const;
 
-/** PEM texts; the authority's private key is thrown away. */
+/** All fields are PEM-encoded. The CA's private key is discarded. */
 export interface ServerCertificate {
   ca: string;
   certificate: string;
@@ -39,7 +39,9 @@ async function authority(notBefore: Date, notAfter: Date) {
   return { keys, certificate };
 }
 
-/** Makes a pair for a server of these names, valid for `days` from `now` (milliseconds since 1970). */
+/**
+ * Creates a CA and a server certificate for the given names, valid for `days` from `now` (Unix time in milliseconds).
+ */
 export async function makeServerCertificate(request: {
   names: readonly string[];
   addresses: readonly string[];

@@ -1,6 +1,6 @@
 /**
- * `blackstart drill tool …`: the real tools that the First drill runs, so that it needs nothing from outside.
- * Each prints one JSON document or the rows of a query, and fails with an `EngineError`.
+ * Implements `blackstart drill tool …`, the tools that let the demo run without external dependencies. Each tool prints
+ * one JSON document or the rows of a query, and throws an `EngineError` on failure.
  */
 import { mkdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -14,7 +14,7 @@ import { serveProgram, stopService, readServiceAddress, type ServiceFiles } from
 
 type Options = (name: string) => string;
 interface Tool {
-  /** Names of the options, all of them needed. */
+  /** Names of the required options. */
   needs: readonly string[];
   does: string;
   run: (option: Options, print: (text: string) => void) => Promise<void>;
@@ -71,7 +71,7 @@ function json(value: unknown): string {
   return `${JSON.stringify(value)}\n`;
 }
 
-/** @param argv what follows `drill tool`: the tool's name and its options */
+/** @param argv The arguments after `drill tool`: the tool name and its options. */
 export async function runDrillTool(argv: readonly string[], print: (text: string) => void): Promise<void> {
   const [name = '', ...rest] = argv;
   const tool = DRILL_TOOLS[name];
@@ -123,7 +123,7 @@ async function makeDatabaseFile(option: Options, print: (text: string) => void):
 }
 
 async function restoreBackup(option: Options, print: (text: string) => void): Promise<void> {
-  const { Decrypter } = await import('age-encryption'); // a large library, for one tool
+  const { Decrypter } = await import('age-encryption'); // Imported lazily, because it is large and only this tool needs it.
   const decrypter = new Decrypter();
   const identity = readInput(option('identity-file'), 'identity')
     .toString('utf8')

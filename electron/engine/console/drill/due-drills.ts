@@ -1,4 +1,4 @@
-/** Which drills are due, by the runbooks' `drills` and the runs that were finished. Pure. */
+/** Computes exercise due dates from the runbooks' `drills` field and the finished runs. No side effects. */
 import type { Runbook } from '../../../contract/runbook.ts';
 import { withParts } from '../../../contract/runbook-parts.ts';
 import { optionalSeconds, addPeriod } from '../../../contract/scalars.ts';
@@ -10,15 +10,15 @@ import { movesDueDate } from '../../../contract/tabletop/result.ts';
 
 type Drill = NonNullable<Runbook['front']['drills']>[number];
 
-/** Which modes of a run count as holding a drill of this kind. A live recovery proves at least as much as a rehearsal. */
+/** The run modes that satisfy each kind of exercise. A live recovery tests at least as much as a rehearsal. */
 const COUNTS_AS: Readonly<Record<Drill['kind'], readonly RunSummary['mode'][]>> = {
   rehearsal: ['rehearsal', 'live'],
   'restore-test': ['rehearsal', 'live'],
   tabletop: ['tabletop'],
-  escrow: [], // proved by escrow verifications, not by runs
+  escrow: [], // Satisfied by key verifications, not by runs.
 };
 
-/** The first drill of these runbooks that a rehearsal holds and that has a period. `index`: its place in `drills`. */
+/** Returns the first recurring exercise that a rehearsal satisfies. `index` is its position in `drills`. */
 export function findPlannedRehearsal<Entry extends { runbook: Runbook }>(
   entries: readonly Entry[],
 ): { entry: Entry; index: number; every: string } | undefined {
@@ -29,7 +29,7 @@ export function findPlannedRehearsal<Entry extends { runbook: Runbook }>(
   )[0];
 }
 
-/** `rehearsal_emulates` says why a rehearsal does not count as this drill, as it otherwise would. */
+/** `rehearsal_emulates` is set if a rehearsal would normally satisfy this exercise, and explains why it does not. */
 export function describeDrill({ front }: Runbook, { title, kind }: Drill, last: string | null) {
   const { id: runbook, title: runbook_title, system, rehearsal_emulates } = front;
   const isEmulated = rehearsal_emulates !== undefined && COUNTS_AS[kind].includes('rehearsal');
@@ -41,15 +41,15 @@ export function isEmulatedRun({ front }: Runbook, run: RunSummary): boolean {
 }
 
 /**
- * A tabletop of a scenario holds the regular tabletop of each system that it was about. It did not test a goal or a scope
- * that a drill names for itself.
+ * A scenario exercise satisfies the recurring tabletop exercise of each system it covered. It does not satisfy an
+ * exercise that defines its own objective or scope.
  */
 export function isHeldByScenario({ front }: Runbook, drill: Drill, systems: readonly string[] = []): boolean {
   const hasOwnGoal = drill.objective !== undefined || drill.scope !== undefined || (drill.success ?? []).length > 0;
   return drill.kind === 'tabletop' && drill.every !== undefined && !hasOwnGoal && systems.includes(front.system);
 }
 
-/** Every drill with a period, the most overdue first. Drills without one (`after: EVENT`) are not on the calendar. */
+/** Lists recurring exercises, most overdue first. Event-triggered exercises (`after: EVENT`) have no due date. */
 export function listDueDrills(
   runbooks: readonly Runbook[],
   runs: readonly RunSummary[],
@@ -67,11 +67,11 @@ export function listDueDrills(
     );
 }
 
-/** @returns null for a drill without a period */
+/** Returns null if the exercise is not recurring. */
 function findDueDrill(runbook: Runbook, drill: Drill, runs: readonly RunSummary[], now: number): ScheduledDrill | null {
   if (drill.every === undefined) return null;
   const last = findLastDrill(runbook, drill, runs);
-  // a drill that was never held is due one period after the runbook was reviewed
+  // An exercise that has never been held is due one period after the runbook's review date.
   const from = last ?? `${runbook.front.reviewed}T00:00:00.000Z`;
   const at = addPeriod(new Date(from), drill.every);
   return {
@@ -86,7 +86,7 @@ function findDueDrill(runbook: Runbook, drill: Drill, runs: readonly RunSummary[
   };
 }
 
-/** @returns when the newest run or test that counts was finished, or null */
+/** Returns the finish time of the latest qualifying run or test, or null. */
 export function findLastDrill(runbook: Runbook, drill: Drill, runs: readonly RunSummary[]): string | null {
   const finished = runs
     .filter(

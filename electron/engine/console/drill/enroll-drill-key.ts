@@ -1,4 +1,4 @@
-/** The First drill's master key comes into escrow: its five shares are enrolled in the drill's own register, once a making. */
+/** Enrolls the five shares of the demo's master key in the demo's own escrow register, once per generated data set. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pluralize } from '../../../contract/wording.ts';
@@ -15,9 +15,9 @@ export const FIRST_DRILL_KEY = 'lanterns-master';
 const BY = 'First drill';
 
 /**
- * Damaged shares of a making that is enrolled stay as they are, so that readiness and the drill can say so.
- * @param material the drill's `lanterns` folder
- * @returns whether shares were enrolled just now
+ * Corrupt shares of an enrolled data set are not repaired, so readiness checks and the demo can report them.
+ * @param material The demo's `lanterns` folder.
+ * @returns Whether this call enrolled the shares.
  */
 export async function enrollDrillKey(host: EscrowRegisterHost, material: string): Promise<boolean> {
   const making = readFileSync(join(material, 'kit', MATERIAL_ID_FILE), 'utf8').trim();
@@ -55,7 +55,7 @@ export async function enrollDrillKey(host: EscrowRegisterHost, material: string)
   return true;
 }
 
-/** L4 from the beginning: the key opens the small text that was sealed when the kit was packed. */
+/** Starts the key at verification level L4 by decrypting the canary that was encrypted when the kit was built. */
 async function proveOnCanary(
   host: EscrowRegisterHost,
   material: string,

@@ -1,6 +1,6 @@
 /**
- * The First drill: a small fictional service with a real encrypted backup, key, certificates and container image,
- * made in a data folder of its own, so that nothing of it ever mixes with the real record, people or keys.
+ * The demo is a small fictional service with a real encrypted backup, key, certificates and container image. It has its
+ * own data folder, which keeps it separate from the real audit log, people and keys.
  */
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { renamePatiently, syncFile, syncFolder } from '../../base/files/durable-
 import { toSlashes } from '../../base/platform/paths.ts';
 import { DAY_MS } from '../../../contract/wording.ts';
 
-/** The people of the drill. Their passphrases stand in the runbook for everybody to read: they protect nothing. */
+/** The demo users. Their passphrases are published in the runbook and protect nothing. */
 export const FIRST_DRILL_PEOPLE = [
   { name: 'Robin Vale', roles: ['operator'], passphrase: 'lanterns at dusk', env: 'BLACKSTART_DRILL_OPERATOR' },
   {
@@ -24,17 +24,17 @@ export const FIRST_DRILL_PEOPLE = [
   },
 ] as const;
 
-/** The drill's own data folder below the real one: own journal, own device key, own people. */
+/** Returns the demo's data folder, a subfolder of the real one with its own journal, device key and people. */
 export function firstDrillDataDir(dataDir: string): string {
   return join(dataDir, FIRST_DRILL_ID);
 }
 
-/** Age after which an undamaged set is made again: the fictional service has gone on running since. */
+/** Intact sample data is regenerated after this age, because the fictional service would have newer data by then. */
 const KEEP_MS = 12 * 3_600_000;
 const CERTIFICATE_DAYS = 365;
 const FOLDER = 'lanterns';
 
-/** Who holds a share of the master key; invented, like everything of the harbour. Three of them make it. */
+/** The fictional custodians of the master key. Any three shares reconstruct it. */
 export const FIRST_DRILL_CUSTODIANS = [
   { name: 'Ines Marlowe', role: 'warden', place: 'North quay, safe' },
   { name: 'Tomas Reed', role: 'warden', place: 'South quay, safe' },
@@ -43,27 +43,28 @@ export const FIRST_DRILL_CUSTODIANS = [
   { name: 'Mara Lund', role: 'notary', place: 'Town hall, deposit' },
 ] as const;
 export const FIRST_DRILL_THRESHOLD = 3;
-/** Folder of the shares, a file a custodian, named in their order. */
+/** Contains one share file per custodian, numbered in custodian order. */
 export const SHARES_FOLDER = 'custodians';
-/** Tells one making of the material from another; the shares of a new one are enrolled again. */
+/** Identifies one generated data set. When the id changes, the shares are enrolled again. */
 export const MATERIAL_ID_FILE = 'making.txt';
 
 export interface DrillMaterialOptions {
-  /** The drill's own data folder, see `firstDrillDataDir`. */
+  /** The demo's data folder. See `firstDrillDataDir`. */
   dataDir: string;
-  /** Folder of the First drill's runbook; it holds the service's program. */
+  /** The demo runbook's folder, which contains the service's program. */
   runbookDir: string;
-  /** Milliseconds since 1970. */
+  /** Unix time in milliseconds. */
   now: number;
-  /** Writes the SQLite database in a process that may: see `lanterns-database.ts`. */
+  /** Creates the SQLite database in a separate process. See `lanterns-database.ts`. */
   makeDatabase: (request: { file: string; until: number; masterKeyFile: string }) => Promise<void>;
-  /** Makes everything again, whatever is there. */
+  /** Regenerates everything, even if it already exists. */
   fresh?: boolean;
 }
 
 /**
- * Makes the material in `DATA/lanterns` if it is missing, was left half made, or is whole but old. Damaged material stays
- * as it is, so that readiness can say so. Returns whether anything was made.
+ * Generates the sample data in `DATA/lanterns` if it is missing, incomplete, or intact but stale. Corrupt data is left
+ * alone, so readiness checks can report it.
+ * @returns Whether anything was generated.
  */
 export async function prepareDrillMaterial(host: DrillMaterialOptions): Promise<boolean> {
   mkdirSync(host.dataDir, { recursive: true, mode: 0o700 });
@@ -81,7 +82,7 @@ export async function prepareDrillMaterial(host: DrillMaterialOptions): Promise<
   return true;
 }
 
-/** Material of a version that kept its master key in one piece is made again. */
+/** Earlier versions did not split the master key. Their sample data has to be regenerated. */
 function hasShares(folder: string): boolean {
   return existsSync(join(folder, 'kit', MATERIAL_ID_FILE));
 }
@@ -99,7 +100,7 @@ function isWholeButOld(folder: string, now: number): boolean {
   return made !== undefined && now - made > KEEP_MS && readFileSync(sums, 'utf8') === sumsOf(folder, ['SHA256SUMS']);
 }
 
-/** Large, and needed once; no start of the console should wait for it. */
+/** Imported lazily, because the library is large, is needed only once and would slow down startup. */
 async function cryptography() {
   return import('age-encryption');
 }
@@ -108,7 +109,7 @@ async function makeMaterial(folder: string, host: DrillMaterialOptions): Promise
   for (const part of ['kit', 'backup', 'tls', 'manifests', SHARES_FOLDER])
     mkdirSync(join(folder, part), { recursive: true, mode: 0o700 });
   const masterKey = randomBytes(32).toString('base64url');
-  const keyFile = join(folder, 'kit', 'master.key'); // only while the database is made
+  const keyFile = join(folder, 'kit', 'master.key'); // Exists only while the database is being created.
   writeSecret(keyFile, masterKey);
   writeFileSync(join(folder, 'kit', 'canary.txt'), sealValue('The lamps are lit.', Buffer.from(masterKey)));
   const { generateX25519Identity, identityToRecipient } = await cryptography();
@@ -130,7 +131,7 @@ async function makeMaterial(folder: string, host: DrillMaterialOptions): Promise
   writeFileSync(join(folder, 'SHA256SUMS'), sumsOf(folder, []));
 }
 
-/** From here on the master key is in no one place: only three shares together make it. */
+/** After this, the master key is no longer stored anywhere. Three shares are required to reconstruct it. */
 async function writeShares(folder: string, masterKey: string): Promise<void> {
   const { split } = await import('shamir-secret-sharing');
   const shares = await split(
@@ -141,7 +142,7 @@ async function writeShares(folder: string, masterKey: string): Promise<void> {
   shares.forEach((share, index) => writeSecret(join(folder, shareFile(index)), Buffer.from(share).toString('base64')));
 }
 
-/** `2-tomas-reed.share`. */
+/** Returns a name such as `2-tomas-reed.share`. */
 function shareFile(index: number): string {
   return `${index + 1}-${(FIRST_DRILL_CUSTODIANS[index]?.name ?? '').toLowerCase().replaceAll(' ', '-')}.share`;
 }
@@ -213,7 +214,7 @@ function filesBelow(folder: string): string[] {
     .sort();
 }
 
-/** The text of a `sha256sum` list over all files below a folder, apart from `except`. */
+/** Returns `sha256sum` output for all files under a folder, excluding those in `except`. */
 function sumsOf(folder: string, except: readonly string[]): string {
   const digest = (name: string) =>
     createHash('sha256')

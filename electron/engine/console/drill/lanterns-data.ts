@@ -1,4 +1,4 @@
-/** What the fictional service of the First drill holds: the lights of a small harbour and who tends them. */
+/** Sample data for the demo service: the lights of a small harbour and their wardens. */
 import { randomBytes } from 'node:crypto';
 import { sealValue } from './seal-value.ts';
 
@@ -17,9 +17,9 @@ const READINGS_PER_LANTERN = 12;
 
 export interface LanternsRows {
   lanterns: { id: number; quay: string; name: string; watts: number }[];
-  /** `secret` is sealed under the master key. */
+  /** `secret` is encrypted with the master key. */
   credentials: { id: number; warden: string; secret: string }[];
-  /** `at` is RFC 3339 UTC with milliseconds; the newest is two minutes before `until`. */
+  /** `at` is RFC 3339 UTC with milliseconds. The latest reading is two minutes before `until`. */
   readings: { lantern: number; at: string; lumens: number }[];
 }
 
@@ -41,7 +41,7 @@ function lanterns(): LanternsRows['lanterns'] {
   );
 }
 
-/** The rows as they stood at `until` (milliseconds since 1970). */
+/** Returns the rows as of `until` (Unix time in milliseconds). */
 export function createLanternsRows(until: number, masterKey: Uint8Array): LanternsRows {
   const posts = lanterns();
   const credentials = WARDENS.map((warden, index) => ({

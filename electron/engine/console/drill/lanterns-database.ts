@@ -1,6 +1,6 @@
 /**
- * The SQLite side of the First drill. It uses Node's own SQLite and runs in short-lived processes of the command line
- * (`drill tool …`), never in the engine's process.
+ * SQLite access for the demo. It uses `node:sqlite` and only runs in short-lived CLI processes (`drill tool …`), never
+ * in the engine process.
  */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import type * as sqliteModule from 'node:sqlite';
@@ -10,12 +10,12 @@ import { renamePatiently, syncFile } from '../../base/files/durable-file.ts';
 
 type Sqlite = typeof sqliteModule;
 
-/** Loaded when needed, so that a runtime without it can still read this module. */
+/** Imported lazily, so this module still loads on runtimes without `node:sqlite`. */
 async function sqlite(): Promise<Sqlite> {
   return import('node:sqlite');
 }
 
-/** Writes the service's database as it stood at `until` (milliseconds since 1970); the file must not exist yet. */
+/** Writes the service's database as of `until` (Unix time in milliseconds). The file must not exist yet. */
 export async function makeDatabase(request: { file: string; until: number; masterKey: Uint8Array }): Promise<void> {
   const { DatabaseSync } = await sqlite();
   const database = new DatabaseSync(request.file);
@@ -41,7 +41,7 @@ function field(value: unknown): string {
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
-/** Answers one query: rows end with LF, columns are parted by TAB, NULL is `\N`. The file is only read. */
+/** Runs a read-only query. Rows end with LF, columns are tab-separated, and NULL is printed as `\N`. */
 export async function queryDatabase(file: string, query: string): Promise<string> {
   if (!existsSync(file))
     throw new EngineError('not-found', `There is no database at ${file}.`, { hint: 'Restore the backup first.' });
@@ -60,15 +60,14 @@ export async function queryDatabase(file: string, query: string): Promise<string
   }
 }
 
-/** What a restore left behind. */
 export interface RestoredDatabase {
   bytes: number;
   tables: number;
-  /** Answer of SQLite's own page check: "ok", or its first complaint. */
+  /** Result of SQLite's integrity check: "ok" or the first error. */
   integrity: string;
 }
 
-/** Puts a database in place whole: a temporary file beside it, synced, examined, then renamed. */
+/** Installs a database atomically: writes a temporary file in the same folder, fsyncs it, checks it and renames it. */
 export async function installDatabase(file: string, content: Uint8Array): Promise<RestoredDatabase> {
   const temporary = `${file}.part`;
   rmSync(temporary, { force: true });

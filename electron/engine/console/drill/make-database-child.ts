@@ -1,4 +1,4 @@
-/** The child in which the drill's database is made: Node's SQLite never runs in the engine's own process. */
+/** Child process that creates the demo database. `node:sqlite` never runs in the engine process. */
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 import { makeDatabase } from './lanterns-database.ts';

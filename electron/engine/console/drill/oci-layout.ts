@@ -1,4 +1,4 @@
-/** A container image as an OCI image layout: written with real digests, and unpacked only after every digest was checked. */
+/** Writes and unpacks OCI image layouts. Every digest is verified before anything is unpacked. */
 import { buffer } from 'node:stream/consumers';
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -19,7 +19,7 @@ const Index = z.looseObject({ schemaVersion: z.literal(2), manifests: z.array(De
 const Manifest = z.looseObject({ schemaVersion: z.literal(2), config: Descriptor, layers: z.array(Descriptor) });
 type Descriptor = z.infer<typeof Descriptor>;
 
-/** What goes into an image: files by their path inside it, and how it is started. */
+/** `files` is keyed by the path inside the image. */
 export interface ImageContent {
   tag: string;
   files: Readonly<Record<string, string>>;
@@ -48,7 +48,7 @@ function storeBlob(layout: string, mediaType: string, bytes: Uint8Array): Descri
   return { mediaType, digest, size: bytes.length };
 }
 
-/** Writes the layout into an empty folder and returns the manifest's digest. */
+/** Writes the layout to an empty folder and returns the manifest digest. */
 export async function writeOciLayout(layout: string, content: ImageContent): Promise<string> {
   mkdirSync(join(layout, 'blobs', 'sha256'), { recursive: true });
   const tar = await tarOf(content.files);
@@ -100,7 +100,7 @@ async function unpackLayer(bytes: Uint8Array, folder: string): Promise<number> {
   return files;
 }
 
-/** Checks every blob against its digest and unpacks the layers, first to last, into `folder`. */
+/** Verifies every blob against its digest and unpacks the layers into `folder` in order. */
 export async function unpackImage(
   layout: string,
   folder: string,

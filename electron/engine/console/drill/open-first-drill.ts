@@ -1,4 +1,4 @@
-/** The First drill ready to run: its material made, its people enrolled, its data folder open. */
+/** Prepares the demo: generates its sample data, enrolls its users and opens its data folder. */
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { EngineError } from '../../../contract/errors.ts';
@@ -13,14 +13,11 @@ import { toolEnvironment } from '../../base/tool/environment.ts';
 
 interface OpenedDrill {
   folder: DataFolder;
-  /** Whether material was made just now. */
+  /** Whether this call generated the sample data. */
   made: boolean;
 }
 
-/**
- * @param real how the real data folder is opened; the drill's own lies below it, so that its people and keys never enter
- *   the real roster
- */
+/** @param real Options for the real data folder. The demo uses a subfolder, so its people and keys stay separate. */
 export async function openFirstDrill(real: DataFolderOptions, fresh = false): Promise<OpenedDrill> {
   const folder = openDataFolder({ ...real, dataDir: firstDrillDataDir(real.dataDir) });
   try {
@@ -31,7 +28,10 @@ export async function openFirstDrill(real: DataFolderOptions, fresh = false): Pr
   }
 }
 
-/** Only for the holder of the folder's lock. @returns whether material was made */
+/**
+ * The caller must hold the folder's lock.
+ * @returns Whether the sample data was generated.
+ */
 export async function prepareFirstDrill(
   folder: DataFolder,
   { clock, nodePath }: DataFolderOptions,
@@ -73,7 +73,7 @@ async function enrollPeople({ people }: DataFolder): Promise<void> {
   }
 }
 
-/** Environment variables that the drill's answers file names, so that it runs with nobody there. */
+/** Returns the environment variables that the demo's answers file needs to run unattended. */
 export function drillEnvironment(): Record<string, string> {
   return Object.fromEntries(FIRST_DRILL_PEOPLE.map(({ env, passphrase }) => [env, passphrase]));
 }

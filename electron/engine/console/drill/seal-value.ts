@@ -1,6 +1,6 @@
 /**
- * How Lanterns seals a stored value: AES-256-GCM under SHA-256 of the master key's text, written as
- * `enc:v1:` and base64url of nonce (12 bytes), cipher text and tag (16 bytes).
+ * Lanterns encrypts stored values with AES-256-GCM, using the SHA-256 of the master key text as the key. The format is
+ * `enc:v1:` followed by the base64url encoding of nonce (12 bytes), ciphertext and tag (16 bytes).
  */
 import { createCipheriv, createDecipheriv, createHash, randomBytes } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
@@ -20,7 +20,10 @@ export function sealValue(plain: string, masterKey: Uint8Array): string {
   return PREFIX + body.toString('base64url');
 }
 
-/** The plain bytes. EngineError `bad` when the key is not the one that sealed the value, or the value was altered. */
+/**
+ * Returns the plaintext.
+ * @throws EngineError `bad` if the key is wrong or the value was modified.
+ */
 export function openValue(sealed: string, masterKey: Uint8Array): Buffer {
   const body = sealed.startsWith(PREFIX) ? Buffer.from(sealed.slice(PREFIX.length), 'base64url') : Buffer.alloc(0);
   if (body.length < NONCE_BYTES + TAG_BYTES)

@@ -1,4 +1,4 @@
-/** Runs the drill's service in this process, and ends it from another one without touching any process by number. */
+/** Runs the demo service in this process, and lets another process stop it without signalling a PID. */
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
@@ -14,7 +14,7 @@ export interface ServiceFiles {
   certificate: string;
   key: string;
   masterKey: string;
-  /** Where the running service says how it is reached; it is gone when the service is. */
+  /** File to which the running service writes its address. It is removed when the service exits. */
   state: string;
 }
 
@@ -27,7 +27,7 @@ const Program = z.object({
 
 const STOP_WITHIN_MS = 10_000;
 
-/** The service itself: runs until it is told to stop, and prints one line of JSON when it listens. */
+/** Runs the service until it is asked to stop. Prints one line of JSON once it is listening. */
 export async function serveProgram(files: ServiceFiles, print: (line: string) => void): Promise<void> {
   const token = randomBytes(24).toString('hex');
   const loaded: unknown = await import(pathToFileURL(files.program).href);
@@ -49,10 +49,13 @@ export async function serveProgram(files: ServiceFiles, print: (line: string) =>
   print(`${JSON.stringify({ port: state.port, pid: state.pid })}\n`);
   await stopped;
   rmSync(files.state, { force: true });
-  process.exit(0); // open connections and the listening socket go with the process
+  process.exit(0); // Exiting closes the listening socket and any open connections.
 }
 
-/** Where a running service is reached; EngineError `not-found` while it is not there yet. */
+/**
+ * Returns the port and PID of the running service.
+ * @throws EngineError `not-found` if the service has not started yet.
+ */
 export function readServiceAddress(stateFile: string): { port: number; pid: number } {
   if (!existsSync(stateFile))
     throw new EngineError('not-found', 'The service is not running.', {
@@ -62,7 +65,7 @@ export function readServiceAddress(stateFile: string): { port: number; pid: numb
   return { port, pid };
 }
 
-/** Tells the service to end, by the token of its state file, and resolves when its connection has closed. */
+/** Sends a stop request with the token from the state file. Resolves when the connection has closed. */
 export async function stopService(stateFile: string, ca: string): Promise<'stopped' | 'not running'> {
   if (!existsSync(stateFile)) return 'not running';
   const state = ServiceState.parse(JSON.parse(readFileSync(stateFile, 'utf8')));

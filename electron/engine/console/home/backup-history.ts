@@ -1,4 +1,4 @@
-/** The backups of a system, each with its last nights. Pure. */
+/** Lists a system's backups with their recent daily test results. No side effects. */
 import { posix } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { BackupHistory, NightState } from '../../../contract/system-view.ts';
@@ -12,7 +12,7 @@ import { isRestoredLevel } from '../../backup/core/ladder.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 
 const NIGHTS = 30;
-/** A check knows the time of a backup only to the second. */
+/** Checks record the backup time with a precision of only one second. */
 const SAME_TIME_MS = 2000;
 
 export interface SystemBackup extends Omit<BackupHistory, 'nights' | 'proven_copy_at' | 'has_wal_archive'> {
@@ -22,7 +22,7 @@ export interface SystemBackup extends Omit<BackupHistory, 'nights' | 'proven_cop
   marks: ProofMark[];
 }
 
-/** A backup that several runbooks check is listed once. */
+/** A backup that is checked by several runbooks is listed once. */
 export function listSystemBackups(runbooks: readonly Runbook[], marks: readonly ProofMark[]): SystemBackup[] {
   const ids = new Set(runbooks.map(({ front }) => front.id));
   const own = marks.filter(({ runbook }) => runbook !== null && ids.has(runbook));
@@ -64,7 +64,7 @@ const liesAt = (path: string, at: string): boolean =>
 const madeAt = ({ made_at, age_s, at }: ProofMark): number =>
   made_at == null ? Date.parse(at) - (age_s ?? Number.NaN) * 1000 : Date.parse(made_at);
 
-/** A backup that passed once and has failed since does not count. */
+/** Excludes backups that passed once but failed a later test. */
 function listProofs({ marks }: SystemBackup): ProofMark[] {
   const last = new Map(
     marks.map((mark) => [
@@ -75,20 +75,20 @@ function listProofs({ marks }: SystemBackup): ProofMark[] {
   return [...last.values()].filter((mark) => isProof(mark) && Number.isFinite(madeAt(mark)));
 }
 
-/** Milliseconds since 1970. */
+/** Returns the creation time of the latest verified backup (Unix time in milliseconds), or null. */
 export function newestProvenCopy(backup: SystemBackup): number | null {
   const times = listProofs(backup).map(madeAt);
   return times.length === 0 ? null : Math.max(...times);
 }
 
 export interface RecoverablePoint {
-  /** Milliseconds since 1970. */
+  /** Unix time in milliseconds. */
   at: number;
-  /** With a WAL archive, the time of the test. The archive may have grown since. */
+  /** Time of the test, set only for a WAL archive. The archive may have grown since then. */
   testedAt: number | null;
 }
 
-/** The moment from which the data loss counts. Null where it is not known. */
+/** Returns the point in time from which data loss is measured, or null if unknown. */
 export function findRecoverablePoint(backup: SystemBackup): RecoverablePoint | null {
   const points = listProofs(backup).flatMap((mark): RecoverablePoint[] => {
     if (factsOf(mark.evidence).newest_s !== undefined)
@@ -98,7 +98,7 @@ export function findRecoverablePoint(backup: SystemBackup): RecoverablePoint | n
   return points.toSorted((a, b) => a.at - b.at).at(-1) ?? null;
 }
 
-/** @returns the result that stands for the latest backup, if it is a failure */
+/** Returns the current result for the latest backup if it is a failure, otherwise null. */
 export function findFailure({ marks }: SystemBackup): ProofMark | null {
   let latest: ProofMark | null = null;
   for (const mark of marks) if (latest === null || supersedes(mark, latest)) latest = mark;
@@ -106,9 +106,9 @@ export function findFailure({ marks }: SystemBackup): ProofMark | null {
 }
 
 function supersedes(mark: ProofMark, earlier: ProofMark): boolean {
-  // A check always tests the latest backup. A person may test an older one.
+  // A check always tests the latest backup, but a manual test may use an older one.
   if (mark.check === null && madeAt(mark) < madeAt(earlier) - SAME_TIME_MS) return false;
-  // Only a test that has read the files can clear the alarm.
+  // Only a test that read the files can clear a ransomware alert.
   return earlier.fault !== 'ransomware' || mark.fault === 'ransomware' || isRestoredLevel(mark.level);
 }
 
@@ -124,7 +124,7 @@ export function toHistory(backup: SystemBackup, counted: readonly CountedCopy[],
   const byDay = Map.groupBy(marks, (mark) => mark.at.slice(0, 10));
   const nights = Array.from({ length: NIGHTS }, (_, index) => {
     const day = iso(now - (NIGHTS - 1 - index) * DAY_MS).slice(0, 10);
-    // A night also proves an older copy. It is judged by its last look at the newest one.
+    // A nightly run may also test an older backup. Use the day's last result for the latest backup.
     const mark = (byDay.get(day) ?? [])
       .toSorted((a, b) => (madeAt(a) || Infinity) - (madeAt(b) || Infinity) || 0)
       .at(-1);

@@ -1,4 +1,7 @@
-/** What Home says: one row a system, the worst first, and one sentence for all. Pure; the engine gathers the facts. */
+/**
+ * Builds the home view: one row per system, worst first, and an overall headline. No side effects, because the caller
+ * collects the input.
+ */
 import { isKnownGap, type ActionItem } from '../../../contract/after-action.ts';
 import type { UnavailableDependency } from '../../../contract/outage.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
@@ -22,26 +25,26 @@ import { isFailedBackup } from '../../../contract/failed-backup.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 
 export interface HomeFacts {
-  /** Without the examples, where those are hidden. */
+  /** Excludes the examples if they are hidden. */
   runbooks: readonly Runbook[];
   examples: { hidden: boolean; runbooks: readonly Runbook[] };
-  /** By runbook id. */
+  /** Keyed by runbook id. */
   readiness: ReadonlyMap<string, ReadinessReport>;
-  /** Newest first. Of those that are over, only the last of each runbook, mode and result need be there. */
+  /** Latest first. For finished runs, only the last one per runbook, mode and result is required. */
   runs: readonly RunSummary[];
   drills: readonly ScheduledDrill[];
   kit: HomeView['kit'];
-  /** Names of those who are enrolled now. */
+  /** Names of the currently enrolled people. */
   people: readonly string[];
   hasProvenBackup: boolean;
   hasTimer?: boolean;
   dead: readonly string[];
-  /** The open ones first, each group newest first. */
+  /** Open incidents first, then latest first within each group. */
   incidents?: readonly IncidentView[];
-  /** The most urgent first. */
+  /** Most urgent first. */
   findings: readonly ActionItem[];
   marks: readonly ProofMark[];
-  /** Milliseconds since 1970. */
+  /** Unix time in milliseconds. */
   now: number;
 }
 
@@ -114,7 +117,7 @@ function systemRows(facts: HomeFacts): SystemRow[] {
     );
 }
 
-/** A drill never stands before a live recovery; otherwise the order stays. */
+/** Moves live recoveries ahead of exercises and otherwise preserves the order. */
 function liveFirst<T extends { mode: string }>(things: readonly T[]): T[] {
   return [...things.filter(({ mode }) => mode === 'live'), ...things.filter(({ mode }) => mode !== 'live')];
 }
@@ -219,12 +222,12 @@ function systemRow(system: string, facts: HomeFacts): SystemRow {
   const { incidents = [], marks, now } = facts;
   const backups = listSystemBackups(runbooks, marks);
   const answers = answerForSystem(row, { runbooks, backups, incidents, now });
-  // The checks may be older than the test that failed.
+  // The check results may predate the failed restore test.
   const isOutdated = isReadyToRun(row.state) && answers.recoverable === 'no';
   return { ...row, ...answers, ...(isOutdated ? { state: 'NOT_READY', why: answers.because } : {}) };
 }
 
-/** One sentence over all runbooks of a system: the worst first. */
+/** Summarises all of a system's runbooks in one sentence. The worst problem takes precedence. */
 function why(reports: readonly ReadinessReport[]): string {
   const checks = distinctChecks(reports);
   const blockers = checks.filter(({ severity }) => severity === 'blocker');
@@ -251,7 +254,7 @@ function why(reports: readonly ReadinessReport[]): string {
   return checks.length === 1 ? 'Its check has passed.' : `All ${checks.length} checks have passed.`;
 }
 
-/** A check of a called runbook counts once, unless the call gives it values that lead to another result. */
+/** Counts a called runbook's check once, unless the call's parameters produce a different result. */
 function distinctChecks(reports: readonly ReadinessReport[]): CheckResult[] {
   const keyOf = (runbook: string, { id, outcome, checked_at }: CheckResult): string =>
     [runbook, id.split('/').at(-1), outcome, checked_at].join(' ');
@@ -281,7 +284,10 @@ function newestBackup(reports: readonly ReadinessReport[]): SystemRow['backup'] 
   return check === undefined ? null : { level: level(check), at: check.checked_at, summary: check.summary };
 }
 
-/** L4 is "opens a sample of this backup", L3 "is the committed key"; until then nothing is said. */
+/**
+ * Reports only L4 (the key decrypts a sample of this backup). L3 (the key matches its public hash) and lower are not
+ * shown.
+ */
 function keyLevel(reports: readonly ReadinessReport[]): SystemRow['key'] {
   const held = reports.flatMap(({ checks }) => checks).filter(({ outcome, expired }) => outcome === 'pass' && !expired);
   const proven = held.find(

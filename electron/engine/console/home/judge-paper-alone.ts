@@ -1,14 +1,17 @@
-/** Follows what each recovery needs to the paper, and finds the circles and the single people and places on the way. */
+/**
+ * Traces each recovery's dependencies back to the printed shares, and finds circular dependencies and single points of
+ * failure.
+ */
 import type { PaperAlone, PaperWarning } from '../../../contract/paper-alone.ts';
 import { joinWithAnd, capitalize, pluralize } from '../../../contract/wording.ts';
 import { type Need, type SystemNeeds, THIS_LAPTOP, type Way } from './recovery-needs.ts';
 
-/** An escrowed key, with the shares that still count. A key that is held whole has one. */
+/** An escrowed key with its remaining valid shares. An unsplit key has one share. */
 export interface PaperKey {
   key: string;
   threshold: number;
   shares: { person: string | null; place: string | null }[];
-  /** Why nobody knows whether the paper gives the right key, as the end of a sentence. */
+  /** Why the shares may not reconstruct the correct key, or null. Used as the end of a sentence. */
   doubt: string | null;
 }
 
@@ -19,7 +22,7 @@ interface World {
 
 interface Assumed {
   lost?: Way;
-  /** A secret of which nobody has said where it is counts as missing, and so does a key in doubt. */
+  /** Treats secrets with no recorded location and unverified keys as missing. */
   isStrict?: boolean;
 }
 
@@ -52,7 +55,7 @@ function isOpen(world: World, way: Way, back: ReadonlySet<SystemNeeds>, { lost, 
 const isMet = (world: World, { ways }: Need, back: ReadonlySet<SystemNeeds>, assumed: Assumed): boolean =>
   ways.length === 0 ? assumed.isStrict !== true : ways.some((way) => isOpen(world, way, back, assumed));
 
-/** A system that is back gives what is kept in it, so each round can bring further ones. */
+/** Iterates to a fixed point, because a recovered system makes the secrets stored in it available to others. */
 function whatComesBack(world: World, assumed: Assumed): Set<SystemNeeds> {
   const back = new Set<SystemNeeds>();
   for (let before = -1; before < back.size;) {
@@ -84,7 +87,7 @@ function findBlocks(world: World, back: ReadonlySet<SystemNeeds>): PaperWarning[
       ways.flatMap(({ kind, name }) => (kind === 'system' ? (findSystem(world, name) ?? []) : [])),
     );
   const waitsFor = (need: Need): Set<SystemNeeds> => {
-    const found = new Set(keepersOf([need])); // grows while it is read
+    const found = new Set(keepersOf([need])); // The loop also visits entries added during iteration.
     for (const one of found) for (const next of keepersOf(unmet(one))) found.add(next);
     return found;
   };

@@ -1,4 +1,4 @@
-/** What the start page says, for a command that only reads the data folder. */
+/** Builds the home view for read-only commands. */
 import type { HomeView } from '../../../contract/home.ts';
 import { hasProvenBackup } from '../../proof/prove/read-proofs.ts';
 import { readProofMarks } from '../../recovery/copies/proof-marks.ts';
@@ -8,7 +8,7 @@ import { listDueDrills } from '../drill/due-drills.ts';
 import { readTimer } from '../nightly/timer.ts';
 import { createHomeView } from './home-view.ts';
 
-/** Without the examples. */
+/** Excludes the built-in examples. */
 export function readHome(folder: DataFolderReader, now: number): HomeView {
   const runbooks = ownRunbooksIn(folder.library.list());
   const runs = folder.runs.summaries();

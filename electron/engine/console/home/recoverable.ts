@@ -1,4 +1,4 @@
-/** Could this system be recovered now, how long would it take, and how much would be lost? Pure. */
+/** Computes a system's recoverability, expected recovery time and expected data loss. No side effects. */
 import type { SystemRow } from '../../../contract/home.ts';
 import type { IncidentView } from '../../../contract/incident-view.ts';
 import { timeInOutage } from '../../../contract/outage-words.ts';
@@ -37,7 +37,7 @@ export function answerForSystem(row: Known, { runbooks, backups, incidents, now 
   const since = outage === undefined ? now : Date.parse(outage.outage_at);
   const hasLateCopy = outage !== undefined && copies.some((made) => made !== null && made > since);
   const drill = row.last_drill?.run == null ? null : row.last_drill;
-  // A target that all its runbooks share is today's. Of different ones, that of the measured runbook counts.
+  // If all runbooks have the same RTO, use its current value. Otherwise use the RTO of the runbook that was measured.
   const rtos = new Set(runbooks.flatMap(({ front }) => optionalSeconds(front.targets?.rto) ?? []));
   const loss = measureLoss(backups, since, target('rpo'));
   const figures = {
@@ -66,7 +66,7 @@ function findRansomware(backups: readonly SystemBackup[]): Pick<Answers, 'ransom
   })[0];
 }
 
-/** Of several backups, the one that loses most counts. */
+/** With several backups, uses the one with the greatest data loss. */
 function measureLoss(
   backups: readonly SystemBackup[],
   since: number,
@@ -78,7 +78,7 @@ function measureLoss(
   const until = (end: number): number => Math.max(0, Math.round((end - worst.at) / 1000));
   if (worst.testedAt === null) return { seconds: until(since) };
   const lag = until(worst.testedAt);
-  // A WAL archive grows between tests, so the time since the last test is no loss.
+  // A WAL archive keeps growing between tests, so the time since the last test is not necessarily data loss.
   const isUnknown = rpo_s !== null && lag <= rpo_s && until(since) > rpo_s;
   return {
     seconds: isUnknown ? null : until(since),
@@ -86,7 +86,7 @@ function measureLoss(
   };
 }
 
-/** A backup that has failed or is in doubt counts before checks that passed earlier. */
+/** A failed or suspect backup takes precedence over checks that passed earlier. */
 function judgeBackups(
   { state }: Known,
   backups: readonly SystemBackup[],

@@ -1,4 +1,4 @@
-/** What the recovery of each system needs before it can begin, and the ways to each of these things. */
+/** Lists the prerequisites for recovering each system, and the sources that can provide them. */
 import { statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
@@ -12,15 +12,15 @@ import { fillForDisplay } from '../../recovery/run/rules/template-variables.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
 import { variablesIn } from '../../runbooks/format/template.ts';
 
-/** `paper` has the id of an escrowed key as its name. */
+/** For `paper`, `name` is the id of an escrowed key. */
 export type Way = Keeper | { kind: 'paper' | 'laptop'; name: string };
 
 export interface Need {
-  /** As a sentence names it: "the secret backup_passphrase". */
+  /** A noun phrase for messages, for example "secret backup_passphrase". */
   what: string;
-  /** One of them is enough. None: nobody has said where it is. */
+  /** Any one source is sufficient. Empty if no location has been recorded. */
   ways: Way[];
-  /** Of a secret that Blackstart cannot find by itself, or of which somebody has said where it is. */
+  /** Set for a secret that Blackstart cannot locate itself, or whose location the user has recorded. */
   asked?: { secret: string; title: string; kept: Keeper[] };
 }
 
@@ -76,7 +76,9 @@ function needsOf(runbook: Runbook, known: KnownWays): Need[] {
   ];
 }
 
-/** A step reads it from the system, or it lies among what an earlier step has restored. */
+/**
+ * Returns true if a step reads the secret from the system, or if it is among the files that an earlier step restores.
+ */
 function comesOutOfTheRun({ steps }: Runbook, name: string, { sources }: SecretSpec): boolean {
   const isOfRun = (variable: string): boolean => variable === 'run_dir' || variable.startsWith('place.');
   return (
@@ -97,14 +99,17 @@ function waysOfSource(source: SecretSource, known: KnownWays, pathOfFile: (file:
 const pathOf = (runbook: Runbook, file: string): string =>
   file.startsWith('~/') ? resolve(homedir(), file.slice(2)) : resolve(runbookFolder(runbook), file);
 
-/** A file on another device may lie on a stick, or on a server that is gone on the day. */
+/** A file on another device may be on a USB drive or on a server that is unavailable during an incident. */
 function liesOnThisLaptop(path: string, dataDir: string): boolean {
   const deviceOf = (one: string): number | null => attempt(() => statSync(one).dev) ?? null;
   const device = deviceOf(path);
   return device !== null && [dataDir, homedir()].some((own) => deviceOf(own) === device);
 }
 
-/** A backup on the system's own server is lost with it. A second place makes it independent of the first. */
+/**
+ * A backup stored on the system's own server is lost with that server. A second location removes the dependency on the
+ * first.
+ */
 function servicesOfBackup({ front, system }: Runbook, backup: Backup, fill: (text: string) => string): string[] {
   if (backup.or_at !== undefined) return [];
   const host = /^sftp:(?:\/\/)?(?:[^@/]+@)?([^:/]+)/u.exec(fill(backup.at))?.[1];

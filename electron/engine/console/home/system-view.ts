@@ -1,4 +1,4 @@
-/** One system with all that belongs to it. */
+/** Builds the detail view for one system. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { SecretSource } from '../../../contract/front-matter.ts';
 import type { SystemRow } from '../../../contract/home.ts';

@@ -1,4 +1,7 @@
-/** Electron for an installation from npm: the official build, pinned by its digest, kept in this account's programs folder. */
+/**
+ * Downloads Electron for an npm installation. The official build is pinned by digest and stored in the user's programs
+ * folder.
+ */
 import { buffer } from 'node:stream/consumers';
 import { fromBufferPromise } from 'yauzl';
 import { EngineError } from '../../../contract/errors.ts';
@@ -10,7 +13,7 @@ import builds from './electron-builds.json' with { type: 'json' };
 import { electronFolder } from './find-window.ts';
 
 export const ELECTRON_RELEASES = 'https://github.com/electron/electron/releases/download';
-/** Electron publishes digests without sizes; no build comes near this. */
+/** Electron publishes digests but not sizes. This limit is well above the size of any build. */
 const LARGEST_BYTES = 400 * 1024 * 1024;
 const FILE_TYPE = 0o170000;
 const SYMBOLIC_LINK = 0o120000;
@@ -18,11 +21,11 @@ const SYMBOLIC_LINK = 0o120000;
 export interface AddElectronRequest extends FetchContext {
   programsDir: string;
   from: URL | string;
-  /** A folder that gets a copy of the download, for laptops without a network. */
+  /** Folder in which to save a copy of the download, for offline laptops. */
   save?: string | undefined;
 }
 
-/** @throws EngineError `not-found` for a system without a build */
+/** @throws EngineError `not-found` if there is no build for this platform. */
 export function requirePinnedElectron(system = `${process.platform}-${process.arch}`): PinnedPackage {
   const sha256 = new Map(Object.entries(builds.sha256)).get(system);
   if (sha256 !== undefined)
@@ -32,7 +35,10 @@ export function requirePinnedElectron(system = `${process.platform}-${process.ar
   });
 }
 
-/** @throws EngineError `not-found` when it cannot be had, `refused` when it is not the pinned file, `disk` */
+/**
+ * @throws EngineError `not-found` if the download is unavailable, `refused` if it does not match the pinned digest, or
+ * `disk`.
+ */
 export async function addElectron(pinned: PinnedPackage, request: AddElectronRequest): Promise<void> {
   const addressHint = 'Without a network, get the file on another laptop with --save FOLDER, then use --from FOLDER.';
   const bytes = await fetchPackage(request.from, pinned, { ...request, addressHint });

@@ -1,4 +1,4 @@
-/** Takes over the version of Blackstart that the imported kit carries, or goes back to the one before. */
+/** Updates Blackstart to the version in the imported kit, or rolls back to the previous version. */
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../base/files/durable-file.ts';
@@ -23,21 +23,25 @@ export interface ProgramChange extends Trial {
   journal: Journal;
   dataDir: string;
   programsDir: string;
-  /** Null on a laptop that has none yet: what runs is a temporary copy from the stick. */
+  /** Null if Blackstart is not installed yet and is running as a temporary copy from the USB drive. */
   running: Program | null;
   by: string;
 }
 
-/** The versions to go back to, the most recent last. One that was installed over a choice has none. */
+/**
+ * Returns the versions available for rollback, most recent last. Empty if another version was installed over the
+ * selected one.
+ */
 export function earlierPrograms(programsDir: string, running: Program | null): Program[] {
   const choice = readProgramChoice(programsDir);
   return choice !== null && choice.current.version === running?.version ? choice.earlier : [];
 }
 
 /**
- * @param olderBecause the reason for a version that is older than the running one
- * @returns the program that is in use afterwards
- * @throws EngineError `not-found`, `refused`, `bad` when its trial fails, `disk`; then the running one stays in use
+ * @param olderBecause The reason for a downgrade.
+ * @returns The version that is active after the update.
+ * @throws EngineError `not-found`, `refused`, `disk`, or `bad` if the smoke test fails. The running version then stays
+ * active.
  */
 export async function updateProgram(change: ProgramChange, olderBecause?: string): Promise<Program> {
   const { journal, dataDir, programsDir, running, signal, progress } = change;
@@ -70,7 +74,10 @@ export async function updateProgram(change: ProgramChange, olderBecause?: string
   return current;
 }
 
-/** @throws EngineError `not-found` without an earlier version, `refused` when that cannot read the record, `bad`, `disk` */
+/**
+ * @throws EngineError `not-found` if there is no earlier version, `refused` if that version cannot read the audit log,
+ * `bad` or `disk`.
+ */
 export async function rollBackProgram(change: ProgramChange, reason: string): Promise<Program> {
   const earlier = earlierPrograms(change.programsDir, change.running);
   const current = earlier.pop();

@@ -1,4 +1,4 @@
-/** Which version of Blackstart a kit carries for this system. */
+/** Finds the Blackstart version that a kit contains for this platform. */
 import { valid } from 'semver';
 import type { KitFile } from '../../../contract/kit.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
@@ -15,7 +15,7 @@ export interface KitProgram extends Pick<KitFile, 'path' | 'sha256'> {
 
 export const archivePath = (version: string): string => `program/blackstart-${version}-${THIS_SYSTEM}.tar.gz`;
 
-/** The newest for this system; a kit may carry several systems. */
+/** Returns the latest version for this platform. A kit may contain builds for several platforms. */
 export function findKitProgram(files: readonly KitFile[], system = THIS_SYSTEM): KitProgram | null {
   const programs = files.flatMap(({ path, sha256 }) => {
     const [, version = '', builtFor] = NAME.exec(path) ?? [];
@@ -24,7 +24,10 @@ export function findKitProgram(files: readonly KitFile[], system = THIS_SYSTEM):
   return programs.toSorted((a, b) => compareVersions(a.version, b.version)).at(-1) ?? null;
 }
 
-/** Null without a kit, or when it has none for this system. @throws EngineError `refused` when the kit was altered */
+/**
+ * Returns null if no kit is imported or the kit has no build for this platform.
+ * @throws EngineError `refused` if the kit was modified.
+ */
 export function findImportedProgram(journal: Pick<JournalReader, 'events'>, dataDir: string): KitProgram | null {
   const entry = installedKitImport(dataDir, readKitState(journal));
   return entry === null ? null : findKitProgram(openInstalledKit(dataDir, entry, []).files);

@@ -1,4 +1,4 @@
-/** The program that shows the window of an installation, and what keeps it from starting. Starts nothing. */
+/** Locates an installation's window executable and diagnoses startup problems, without launching it. */
 import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -17,7 +17,7 @@ export interface WindowPlace {
   env: Environment;
 }
 
-/** Of the program that runs, and the account that started it. */
+/** Describes the running installation and the current user's environment. */
 export function findWindowPlace(env: Environment): WindowPlace {
   const programsDir = findProgramsDir({ platform: process.platform, env: { ...env }, home: homedir() });
   return { installation: findInstallation(), programsDir, env };
@@ -30,7 +30,10 @@ export function hasDisplay(env: Environment, platform: NodeJS.Platform = process
   return Boolean(env['DISPLAY']) || Boolean(env['WAYLAND_DISPLAY']);
 }
 
-/** The Electron of an installation from npm: the one that its own variable names, that came in a kit, or that was added. */
+/**
+ * Finds Electron for an npm installation. Checks `ELECTRON_OVERRIDE_DIST_PATH`, then the copy from a kit, then the
+ * downloaded copy.
+ */
 export function findElectronFolder({ installation, programsDir, env }: WindowPlace): string | null {
   const folders = [
     env['ELECTRON_OVERRIDE_DIST_PATH'],
@@ -40,7 +43,7 @@ export function findElectronFolder({ installation, programsDir, env }: WindowPla
   return folders.find((folder) => folder && existsSync(join(folder, electronExecutable(process.platform)))) ?? null;
 }
 
-/** Null while Electron is missing. */
+/** Returns null if Electron is not installed. */
 export function findWindowProgram(place: WindowPlace): string | null {
   const { kind, root } = place.installation;
   if (kind === 'app') return join(root, '..', fromResources('window', process.platform));
@@ -48,7 +51,7 @@ export function findWindowProgram(place: WindowPlace): string | null {
   return folder === null ? null : join(folder, electronExecutable(process.platform));
 }
 
-/** Null when nothing is known against it. A checkout gets its window from `npm start`. */
+/** Returns null if there is no known problem. In a source checkout, `npm start` provides the window. */
 export function findWindowProblem(place: WindowPlace): string | null {
   if (place.installation.kind === 'checkout') return null;
   const program = findWindowProgram(place);
@@ -59,7 +62,7 @@ export function findWindowProblem(place: WindowPlace): string | null {
     : `The window cannot start, because this system restricts its sandbox. To allow it, run: sudo chown root "${helper}" && sudo chmod 4755 "${helper}"`;
 }
 
-/** Chromium needs user namespaces, which Ubuntu restricts, or else a helper that belongs to root. */
+/** Chromium needs either user namespaces, which Ubuntu restricts, or a root-owned helper binary. */
 function canUseSandbox(helper: string): boolean {
   const setting = (name: string): string | undefined => tryReadText(`/proc/sys/kernel/${name}`)?.trim();
   const isRestricted =

@@ -1,11 +1,14 @@
-/** A laptop without Blackstart: the script on the stick that starts it, and the command and menu entry that it leaves. */
+/** First-time installation from a USB drive: the install script, the `blackstart` command and the menu entry. */
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
 import { PROGRAM_FOLDER } from '../../base/platform/app-layout.ts';
 import type { Program } from '../../base/platform/chosen-program.ts';
 
-/** Unpacks the program into a temporary folder and lets it set itself up from the kit. Sticks are often mounted noexec. */
+/**
+ * The script unpacks Blackstart to a temporary folder and runs setup from there, because USB drives are often mounted
+ * noexec.
+ */
 export function installScript(
   platform: NodeJS.Platform,
   archive: string,
@@ -41,7 +44,7 @@ tar -xzf "$kit/${archive}" -C "$work"
   return { name, text };
 }
 
-/** @param command as a desktop entry spells it */
+/** @param command The command, quoted as a desktop entry requires. */
 export function desktopEntry(command: string, icon: string): string {
   return `[Desktop Entry]
 Type=Application
@@ -57,7 +60,7 @@ StartupWMClass=Blackstart
 `;
 }
 
-/** Into the folder for this account's own commands. @returns the path of the command */
+/** Installs the `blackstart` command in the user's bin folder and returns its path. */
 export function addCommand({ root }: Program, home: string): string {
   const launcher = join(root, 'electron', 'cli', 'blackstart');
   const isWindows = process.platform === 'win32';

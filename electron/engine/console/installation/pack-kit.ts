@@ -1,4 +1,7 @@
-/** Puts into a kit's folder what a fresh laptop needs from this one: the program, the added runbooks, the people, the key. */
+/**
+ * Adds what a new laptop needs to a kit folder: Blackstart itself, added runbooks, enrolled people and the public
+ * device key.
+ */
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { basename, isAbsolute, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -20,7 +23,10 @@ import { partsOfInstallation, resourcesInArchive, writeProgramArchive } from './
 
 export const SIGNER_FILE = 'signer.vkey';
 
-/** Replaces what the folder had for this system. @returns paths in the kit */
+/**
+ * Replaces any existing build for this platform.
+ * @returns The paths inside the kit.
+ */
 export async function packProgram(
   folder: string,
   place: WindowPlace,
@@ -47,7 +53,7 @@ export async function packProgram(
   return { archive, script: name };
 }
 
-/** @returns the names of those who are enrolled */
+/** Returns the names of the enrolled people. */
 export function packPeople(folder: string, journal: Journal): string[] {
   const people = [...readPeople(journal).values()];
   writeFileDurably(join(folder, PEOPLE_FILE), formatPeopleFile(people), 0o644);
@@ -57,13 +63,16 @@ export function packPeople(folder: string, journal: Journal): string[] {
 
 export interface PackedRunbooks {
   packed: string[];
-  /** `why` is null for one that only lacks its signature. */
+  /** `why` is null if the only problem is a missing signature. */
   left_out: { from: string; why: string | null }[];
-  /** Backups that a packed runbook looks for on this laptop, where another one will not find them. */
+  /** Backups that a packed runbook expects at a local path, which will not exist on another laptop. */
   outside: { runbook: string; at: string }[];
 }
 
-/** Into `runbooks/added/`, which is made again. Only signed ones: the kit's signature must not vouch for what nobody read. */
+/**
+ * Rebuilds `runbooks/added/`. Only signed runbooks are packed, because the kit's signature must not cover unreviewed
+ * content.
+ */
 export async function packRunbooks(
   folder: string,
   { journal, dataDir, added }: { journal: Journal; dataDir: string; added: readonly AddedRunbooks[] },

@@ -1,4 +1,4 @@
-/** For the kit board: what is wrong with the window, and a newer version that waits in the kit. */
+/** Kit overview rows for window startup problems and for an available update. */
 import type { KitRow } from '../../../contract/kit.ts';
 import type { JournalReader } from '../../record/journal/journal.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -7,7 +7,7 @@ import { VERSION } from '../../base/platform/version.ts';
 import { findImportedProgram } from './find-kit-program.ts';
 import { findWindowProblem, type WindowPlace } from './find-window.ts';
 
-/** Null when the imported kit has none that is newer; its own row tells of an altered kit. */
+/** Returns null if the imported kit has no newer version. A modified kit is reported in a separate row. */
 export function describeWaitingUpdate(journal: Pick<JournalReader, 'events'>, dataDir: string): string | null {
   const version = attempt(() => findImportedProgram(journal, dataDir))?.version;
   return version === undefined || compareVersions(version, VERSION) <= 0

@@ -1,4 +1,7 @@
-/** Another version is tried before it gets the record. It runs with a home of its own, so that it hands over to no other. */
+/**
+ * Smoke-tests another version before it gets access to the audit log. It runs with a temporary home folder, so it
+ * cannot delegate to another installed version.
+ */
 import { join } from 'node:path';
 import { tmpdir } from 'node:os';
 import { z } from 'zod';
@@ -20,7 +23,7 @@ export interface Trial {
   progress(doing: string): void;
 }
 
-/** @throws EngineError `bad` when it fails */
+/** @throws EngineError `bad` if the command fails. */
 function ask(program: Program, words: readonly string[], { env, signal }: Trial): Promise<string> {
   return removeAfter(createTemporaryFolder(tmpdir()), async (home) => {
     const { stdout, problem } = await runQuietly([program.node, '--no-warnings', commandLineOf(program), ...words], {
@@ -40,7 +43,7 @@ function failTrial({ version }: Program, why: string): never {
   });
 }
 
-/** @throws EngineError `bad` */
+/** @throws EngineError `bad` if the smoke test fails. */
 export async function tryProgram(program: Program, trial: Trial): Promise<void> {
   const said = await ask(program, ['--version'], trial);
   if (said !== program.version) failTrial(program, `it says that it is version "${said.slice(0, 40)}"`);
@@ -48,7 +51,10 @@ export async function tryProgram(program: Program, trial: Trial): Promise<void> 
   await ask(program, ['drill', 'first'], trial);
 }
 
-/** An older version would pass over such events, and show runs and keys as they are not. @throws EngineError `refused` */
+/**
+ * An older version would skip unknown events and show the wrong state for runs and keys.
+ * @throws EngineError `refused` if the audit log contains such events.
+ */
 export async function requireKnownEvents(program: Program, journal: JournalReader, trial: Trial): Promise<void> {
   const answer = ProgramAnswer.safeParse(parseJson(await ask(program, ['kit', 'program', '--json'], trial)));
   if (!answer.success) failTrial(program, 'it does not say which records it can read');

@@ -1,4 +1,7 @@
-/** The auditor's words choose the copy and the rows, by a rule that `sha256sum` and a shell can repeat. */
+/**
+ * Selects a backup and sample rows from a seed chosen by the auditor. The selection can be reproduced with `sha256sum`
+ * and a shell.
+ */
 import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
@@ -19,7 +22,7 @@ const LONGEST_ROW = 500;
 
 export interface PickRequest extends CopiesRequest {
   words: string;
-  /** Puts the content of the rows into the record and on the signed page. */
+  /** Includes the row contents in the audit log and the test report. */
   recordRows?: boolean | undefined;
 }
 
@@ -30,18 +33,18 @@ export interface PickedRow {
 
 export interface AuditorPick {
   proof: BackupProof;
-  /** Production data, to be shown only. */
+  /** Production data, for display only. */
   rows: PickedRow[];
-  /** `outcome` is null for a try that did not end. */
+  /** `outcome` is null if the attempt did not finish. */
   earlier: { at: string; words: string; copy: string; outcome: BackupProof['outcome'] | null }[];
 }
 
-/** From 1 to `count`. Twelve digits fit the arithmetic of a shell and of a spreadsheet. */
+/** Returns a number from 1 to `count`. Twelve hex digits are small enough for shell and spreadsheet arithmetic. */
 export function drawNumber(text: string, count: number): number {
   return (Number.parseInt(hash('sha256', text).slice(0, 12), 16) % count) + 1;
 }
 
-/** What cannot be seen on the page must not change the choice. */
+/** Invisible characters must not affect the selection, because they cannot be seen in the report. */
 export function normalizeWords(given: string): string {
   const words = given
     .replace(/\p{Default_Ignorable_Code_Point}/gu, '')
@@ -93,7 +96,10 @@ export async function proveAuditorPick(folder: DataFolder, request: PickRequest)
 
 const Started = z.object({ id: z.string(), name: z.string(), at: z.string(), copy: z.string(), choice: CopyChoice });
 
-/** By their starts, so that stopping a try does not hide it; by names too, so that moving the folder does not. */
+/**
+ * Uses start events, so cancelling an attempt does not hide it. Also matches by name, so moving the folder does not
+ * hide it either.
+ */
 function listEarlierPicks(folder: DataFolder, backup: RecognisedBackup): AuditorPick['earlier'] {
   const outcomes = new Map(folder.proofs.list().map(({ id, outcome }) => [id, outcome]));
   return [...folder.journal.events({ types: [PROOF_STARTED] })].flatMap(({ data, wall }) => {
@@ -121,13 +127,13 @@ async function pickRows(words: string, query: RestoredQuery, tables: readonly Co
   return [...picked.values()];
 }
 
-/** @returns null where this kind of backup has no way to read one */
+/** Returns null if the backup format does not support reading a single row. */
 async function readRow(query: RestoredQuery, table: CountedTable, number: number): Promise<string | null> {
   const files = /^count (.*\*)$/su.exec(table.query)?.[1];
   if (files !== undefined) return `${(await query(`files ${files}`)).split('\n')[number - 1] ?? ''} bytes`;
   const from = /^SELECT count\(\*\) (FROM .+)$/su.exec(table.query)?.[1];
   if (from === undefined) return null;
-  // A table may have one column, or one that cannot be sorted.
+  // The table may have only one column, or a column that cannot be sorted.
   for (const order of ['ORDER BY 1, 2', 'ORDER BY 1', ''])
     try {
       return await query(`SELECT * ${from} ${order} LIMIT 1 OFFSET ${number - 1}`);

@@ -1,4 +1,4 @@
-/** Brings the result of a night to a person, by the channels that were asked for. One that fails does not stop the others. */
+/** Sends the nightly result to the configured channels. A failure in one channel does not affect the others. */
 import { accessSync, chmodSync, constants, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
@@ -19,7 +19,10 @@ export interface ResultChannels {
   mail: readonly string[];
   webhookFile?: string | undefined;
   webhookService?: WebhookService | undefined;
-  /** No message after a night without a problem. Healthchecks still gets one, since it takes silence for a failure. */
+  /**
+   * Skips notifications if there were no problems. Healthchecks is still pinged, because it treats a missing ping as a
+   * failure.
+   */
   onlyProblems?: boolean | undefined;
 }
 
@@ -28,9 +31,9 @@ type DeliveryHost = SystemHost & { dataDir: string; clock: Clock };
 const DeliveredResult = NightlyResult.extend({ deliveries: z.array(ResultDelivery) });
 export type DeliveredResult = z.infer<typeof DeliveredResult>;
 
-/** A file and no event: a night on which the journal was locked has a result too. */
+/** Stored as a file instead of an event, because there must be a result even if the journal was locked. */
 const LAST_RESULT = 'nightly.json';
-/** A laptop that has just woken may have no network yet. */
+/** The network may not be up yet if the laptop has just woken from sleep. */
 const RETRY_AFTER_MS = [2_000, 10_000];
 
 export async function deliverResult(
@@ -51,7 +54,7 @@ export async function deliverResult(
       await deliver('webhook', callWebhook(host, read, result));
   }
   const delivered = { ...result, deliveries };
-  // A data folder that cannot be written has been reported by now.
+  // An unwritable data folder has already been reported, so ignore the error.
   attempt(() => writeFileDurably(join(host.dataDir, LAST_RESULT), JSON.stringify(delivered)));
   return delivered;
 }
@@ -60,7 +63,7 @@ export function readLastResult(dataDir: string): DeliveredResult | null {
   return attempt(() => DeliveredResult.parse(JSON.parse(readFileSync(join(dataDir, LAST_RESULT), 'utf8'))));
 }
 
-/** Refuses now what would fail at night. Sends nothing. */
+/** Validates the channels up front instead of failing during the nightly run. Sends nothing. */
 export function requireChannels(host: SystemHost, { prometheus, mail, webhookFile }: ResultChannels): void {
   if (prometheus !== undefined) requireMetricsFile(prometheus);
   if (mail.length > 0) sendmailCommand(host, mail);
@@ -82,7 +85,7 @@ async function writeMetrics(file: string, result: NightlyResult): Promise<null> 
   requireMetricsFile(file);
   withDiskErrors(`writing ${file}`, () => {
     writeFileDurably(file, formatMetrics(result), 0o644);
-    // The collector runs under another account, whatever the umask of this one is.
+    // The collector runs as a different user, so the file must be readable regardless of the umask.
     chmodSync(file, 0o644);
   });
   return null;
@@ -102,7 +105,7 @@ function sendmailCommand({ env }: SystemHost, recipients: readonly string[]): st
   return [program, '-i', ...recipients];
 }
 
-/** Without a sender: sendmail knows the one that its relay accepts. */
+/** Omits the sender, so sendmail uses the one that its relay accepts. */
 async function sendMail(host: SystemHost, to: readonly string[], result: NightlyResult): Promise<string | null> {
   const argv = sendmailCommand(host, to);
   const { default: MailComposer } = await import('nodemailer/lib/mail-composer');
@@ -112,7 +115,7 @@ async function sendMail(host: SystemHost, to: readonly string[], result: Nightly
     newline: 'unix',
     headers: { 'Auto-Submitted': 'auto-generated' },
   });
-  // The composer drops a recipient without a domain, such as root.
+  // MailComposer drops recipients without a domain, such as root.
   const message = Buffer.concat([Buffer.from(`To: ${to.join(',\n ')}\n`), await composer.compile().build()]);
   const outcome = await runSystemProgram(host, argv, message);
   return outcome.ok ? null : `The program sendmail failed (${lastErrorLine(outcome)}).`;

@@ -1,4 +1,6 @@
-/** The result of a night as it leaves the laptop: names, outcomes and times. Nothing is quoted from a backup. */
+/**
+ * Formats the nightly result for external channels. It contains only names, outcomes and times, never backup contents.
+ */
 import { isProven, type NightlyItem, type NightlyResult } from '../../../contract/nightly.ts';
 import { WORST_FIRST } from '../../../contract/proof-tree.ts';
 import { RANSOMWARE } from '../../../contract/comparison.ts';
@@ -36,7 +38,7 @@ export function formatMessage(result: NightlyResult): string {
   return withFooter(listLines(result), result.host);
 }
 
-/** For a service with a size limit. The worst comes first, so that what is left out matters least. */
+/** For services with a size limit. Sorts the worst results first, so truncation drops the least important ones. */
 export function formatShortMessage(result: NightlyResult, mostBytes: number): string {
   const backups = WORST_FIRST.flatMap((outcome) => result.backups.filter((item) => item.outcome === outcome));
   const lines = listLines({ ...result, backups }).map((line) =>

@@ -1,11 +1,14 @@
-/** systemd runs the timers of an account only while that account is logged in, unless lingering is on for it. */
+/** systemd only runs a user's timers while that user is logged in, unless lingering is enabled. */
 import type { TimerSystem } from '../../../contract/nightly.ts';
 import { runSystemProgram, type SystemHost } from './run-system-program.ts';
 
 const NOT_LINGERING =
   'The timer does not run while you are logged out, as after a restart. To change that, run: loginctl enable-linger';
 
-/** loginctl fails for an account that is neither logged in nor lingering, so only its "yes" counts. @returns one warning or none */
+/**
+ * Returns at most one warning. loginctl fails if the user is neither logged in nor lingering, so only an explicit "yes"
+ * counts.
+ */
 export async function warnOfLingering(host: SystemHost, system: TimerSystem): Promise<string[]> {
   if (system !== 'systemd') return [];
   const uid = String(process.getuid?.() ?? 0);

@@ -1,4 +1,4 @@
-/** The backups that a person's own runbooks check. The examples never count, shown or hidden. */
+/** The backups that the user's runbooks check. Built-in examples are always excluded, even when shown. */
 import { existsSync } from 'node:fs';
 import { posix, resolve, sep } from 'node:path';
 import type { CheckBlock } from '../../../contract/check.ts';
@@ -14,7 +14,7 @@ import type { LibraryEntry } from '../../runbooks/format/library.ts';
 
 export interface OwnBackup {
   runbook: Runbook;
-  /** With the default parameters and absolute paths; as written where a parameter has no default. */
+  /** The check with default parameters and absolute paths. It is left unresolved if a parameter has no default. */
   check: Extract<CheckBlock, { kind: 'backup' }>;
 }
 
@@ -40,13 +40,13 @@ export function backupsOf(folder: DataFolder, runbook: Runbook | null): OwnBacku
   });
 }
 
-/** @param skip `RUNBOOK` or `RUNBOOK/CHECK` */
+/** @param skip Names in the format `RUNBOOK` or `RUNBOOK/CHECK`. */
 export function isSkipped({ runbook, check }: OwnBackup, skip: readonly string[]): boolean {
   const { id } = runbook.front;
   return [id, ...allIdsOfCheck(runbook, check.id).map((one) => `${id}/${one}`)].some((name) => skip.includes(name));
 }
 
-/** Not by the keyring, which stays locked until somebody logs in. */
+/** Does not suggest the keyring, which stays locked until the user logs in. */
 export function howToProvideSecret({ front }: Runbook, secret: string): string {
   const sources = front.secrets?.[secret]?.sources ?? [];
   const entry = sources.find((source) => typeof source === 'object' && 'keychain' in source)?.keychain;
@@ -70,7 +70,10 @@ export function coversBackup(
   );
 }
 
-/** @param wanted id or path of a runbook; its only backup check also serves a backup in another place */
+/**
+ * @param wanted A runbook id or path. If the runbook has only one backup check, that check is used even for a different
+ * location.
+ */
 export function findOwnBackup(
   folder: DataFolder,
   backup: BackupProof['backup'] & { copies: readonly DatedCopy[] },

@@ -1,4 +1,4 @@
-/** The night: the newest copy of each of a person's own backups, and now and then an older one. */
+/** The nightly run. It tests the latest backup of each series, and periodically an older one. */
 import { STALE_DAYS } from '../../../contract/tried-copies.ts';
 import { randomInt } from 'node:crypto';
 import { hostname } from 'node:os';
@@ -36,16 +36,16 @@ export const HOW_TO_SIGN = 'Review the change, then sign it with: blackstart run
 
 export interface NightRequest {
   by: string;
-  /** Days; 0 is never. */
+  /** Interval in days, or 0 to disable. */
   olderEvery?: number | undefined;
-  /** `RUNBOOK` or `RUNBOOK/CHECK`. */
+  /** Names in the format `RUNBOOK` or `RUNBOOK/CHECK`. */
   skip?: readonly string[];
   signal: AbortSignal;
   onBackup?: (backup: OwnBackup) => void;
   onApplication?: (runbook: Runbook) => void;
 }
 
-/** One at a time, so that the disk needs room for one restore only. What cannot be tried is `unknown`. */
+/** Runs tests sequentially, so only one restore at a time needs disk space. A test that cannot run is `unknown`. */
 export async function proveAll(folder: DataFolder, request: NightRequest): Promise<NightlyResult> {
   const { skip = [] } = request;
   const items: NightlyItem[] = [];
@@ -73,7 +73,7 @@ export async function proveAll(folder: DataFolder, request: NightRequest): Promi
   return { ...summarize(folder.options.clock, items), not_included: [...skipped, ...new Set(loose)] };
 }
 
-/** For a night that could not begin or go on: it has to reach a person too. */
+/** Creates the result for a nightly run that could not start or continue. The user must be notified of that too. */
 export function nightWithoutProof(clock: Clock, why: string): NightlyResult {
   const ended = new Date(clock.now()).toISOString();
   return {
@@ -147,7 +147,7 @@ async function proveBackup(folder: DataFolder, own: OwnBackup, request: NightReq
   return items;
 }
 
-/** As a check of the runbook, so that its readiness shows the result. */
+/** Runs the test as a runbook check, so the result also updates the runbook's readiness. */
 async function proveNewest(
   folder: DataFolder,
   { runbook, check }: OwnBackup,
@@ -166,12 +166,12 @@ async function proveNewest(
   return warnOfWeakCheck({ ...result, summary: `${result.summary}${advice}`, outcome: result.outcome }, check);
 }
 
-/** A check without queries passes an empty database, and one without an age limit passes a job that has stopped. */
+/** A check without queries passes on an empty database, and one without an age limit misses a stalled backup job. */
 function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check']): ProbeResult {
   const { age_s = 0, newest_s: age = age_s } = factsOf(result.evidence);
   const days = Math.floor((age * 1000) / DAY_MS);
   const warnings: string[] = [];
-  // A check with `rows` counts what came back, also where it names no table.
+  // A check with `rows` counts the restored rows even if it lists no tables.
   if ((check.assert ?? check.key ?? check.rows ?? check.holds) === undefined)
     warnings.push('Its content was not checked: add `assert` to the check.');
   if ((check.max_age ?? check.rpo) === undefined && days >= STALE_DAYS)
@@ -180,11 +180,11 @@ function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check']): ProbeR
   return warn([result.summary, ...warnings].join(' '), result.evidence);
 }
 
-/** @returns null when none is due, or there is none */
+/** Returns null if no test is due or there is no older backup. */
 async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightRequest): Promise<ProbeResult | null> {
   const { by, signal, olderEvery = OLDER_EVERY_DAYS } = request;
   if (olderEvery === 0) return null;
-  // Half a day less: last week's proof ended a little later in the night than this one begins.
+  // Subtract half a day, because last week's test ended at a slightly later time of day than this one starts.
   const since = folder.options.clock.now() - (olderEvery - 0.5) * DAY_MS;
   const last = folder.proofs
     .list()
@@ -195,7 +195,7 @@ async function proveOlder(folder: DataFolder, own: OwnBackup, request: NightRequ
     const access = { secrets, signal, passphrase: cipher && secrets.get(cipher.secret)?.bytes() };
     const backup = await folder.proofs.recognise({ at, endpoint, region, credentials, database, stanza }, access);
     if (backup.copies.length === 0) return unknown('not-started', backup.summary);
-    // A backup from a past attack must not raise the alarm again.
+    // A backup from a past attack must not trigger the alert again.
     const alarms = readProofMarks(folder.journal).filter(({ fault }) => fault === 'ransomware');
     const place = { at: backup.source.at, check: own.check.id };
     const older = backup.copies.slice(1).filter((one) => !alarms.some((mark) => isOfCopy(mark, one, place)));

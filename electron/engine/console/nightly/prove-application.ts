@@ -1,4 +1,4 @@
-/** At night: does the application come up on the newest copies? This is the part of a rehearsal that needs no person. */
+/** Tests nightly that the application starts with the latest backups, by running the automated part of a rehearsal. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ProbeResult } from '../../../contract/readiness.ts';
@@ -25,7 +25,10 @@ export interface NightlyApplication {
 const asRehearsed = (step: Step): Pick<Step, 'block'> => ({ block: step.rehearsed ?? step.block });
 const startsApplication = ({ steps }: Runbook): boolean => steps.map(asRehearsed).some(isOfApplication);
 
-/** One runbook of each system that asks for it: of those that start the application, the one that names the most places. */
+/**
+ * Returns one runbook per system that opts in. Prefers the runbook that starts the application and covers the most
+ * targets.
+ */
 export function listNightlyApplications(folder: DataFolder): NightlyApplication[] {
   const rank = ({ runbook }: NightlyApplication): number =>
     startsApplication(runbook)
@@ -38,7 +41,7 @@ export function listNightlyApplications(folder: DataFolder): NightlyApplication[
   return [...systems.values()].flatMap((all) => all.toSorted((a, b) => rank(b) - rank(a)).slice(0, 1));
 }
 
-/** Nothing that the application prints or answers is in the result: it may come out of the data. */
+/** The result never includes application output or responses, because they may contain restored data. */
 export async function proveApplication(
   folder: DataFolder,
   { runbook, signature }: NightlyApplication,
@@ -62,7 +65,7 @@ export async function proveApplication(
   );
 }
 
-/** With a journal of its own, it is no drill, and its lock keeps nobody from starting a recovery. */
+/** Uses a separate journal, so the run does not count as an exercise and its lock cannot block a recovery. */
 async function rehearseInOwnFolder(
   folder: DataFolder,
   runbook: Runbook,
@@ -100,7 +103,7 @@ async function rehearseInOwnFolder(
   }
 }
 
-/** Only the steps on temporary places, one after the other, up to the last question to the application. */
+/** Keeps only the steps on temporary targets, up to the last application check, and runs them sequentially. */
 function withoutPeople(runbook: Runbook): Runbook {
   const all = runbook.steps.map((step) => ({ ...step, ...asRehearsed(step), rehearsed: undefined }));
   const steps = all

@@ -1,4 +1,7 @@
-/** A runbook's check is written for the newest copy. Here it is put to any copy, as on the day when that was made. */
+/**
+ * A runbook check is written for the latest backup. This module applies it to any backup, as of that backup's creation
+ * date.
+ */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { BackupProof, DatedCopy } from '../../../contract/prove.ts';
@@ -14,7 +17,10 @@ import { isFailedBackup } from '../../../contract/failed-backup.ts';
 
 const LOWERED = ' (for the newest copy; this older one needs only 1)';
 
-/** What the search and the auditor's pick take. `runbook` is its id or path; default the one that checks this backup. */
+/**
+ * Input for bisecting and for the auditor's selection. `runbook` is an id or path, and defaults to the runbook that
+ * checks this backup.
+ */
 export type CopiesRequest = Pick<
   ProofRequest,
   | 'backup'
@@ -31,7 +37,7 @@ export type CopiesRequest = Pick<
   runbook?: string | undefined;
 };
 
-/** With the checks of its runbook, if it has one: a second try must not pass by asking less. */
+/** Applies the runbook's checks, if any, so that a retry cannot pass with weaker checks. */
 export async function proveWithKeptChecks(
   folder: DataFolder,
   request: CopiesRequest,
@@ -52,7 +58,7 @@ export async function proveWithKeptChecks(
   return proof;
 }
 
-/** The check must not go on passing after the latest backup has failed, nor stay failed after a complete test has passed. */
+/** The check must fail once the latest backup fails, and pass again after a complete successful test. */
 function updateCheck(
   { readiness }: DataFolder,
   { runbook, check }: OwnBackup,
@@ -64,12 +70,15 @@ function updateCheck(
     readiness.recordProof(runbook, check.id, proof);
 }
 
-/** One file of the runbook's series was named, so nothing says that it is the newest. */
+/** Returns true if the user specified a single file from the runbook's series, which may not be the latest. */
 function isSingledOut({ check }: OwnBackup, { source, copies }: CopiesRequest['backup']): boolean {
   return copies.length === 1 && copies[0]?.at === source.at && check.at !== source.at;
 }
 
-/** @param minimums `lowered`: an older copy may have fewer rows than today's checks ask for, but not none */
+/**
+ * @param minimums With `lowered`, an older backup may have fewer rows than the current checks require, but at least
+ * one.
+ */
 export function proveCopy(
   folder: DataFolder,
   own: OwnBackup | null,
@@ -85,7 +94,7 @@ export function proveCopy(
   const isLowered = minimums === 'lowered' && !isNewest;
   const asked = isLowered ? dated.map(lowerMinimum) : dated;
   const secret = cipher && secrets?.get(cipher.secret);
-  // Where the check does not say how the backup is encrypted, the copy does.
+  // If the check does not specify the encryption, detect it from the backup.
   const isByContent = isRecognisedByContent(own.check);
   return folder.proofs.prove({
     ...request,
@@ -101,7 +110,7 @@ export function proveCopy(
     key,
     fullSize: request.fullSize ?? fullSize,
     isTimed: own.runbook.front.targets?.rto !== undefined,
-    // Without the age of the copy, its digest and a point in time: they describe the newest.
+    // Omit the age limit, digest and recovery target time, because they only apply to the latest backup.
     check: {
       ...request.check,
       sums,
@@ -112,7 +121,10 @@ export function proveCopy(
   });
 }
 
-/** `rows` and `holds`. A copy from before the runbook's review may be older than a table or a file. */
+/**
+ * Returns the `rows` and `holds` requirements. A backup from before the runbook's review date may predate a table or
+ * file.
+ */
 function demandsOf({ check, runbook }: OwnBackup, copy: DatedCopy, isLowered: boolean): ProofRequest['check'] {
   const { rows, holds, only } = sourcesOf(check)[0] ?? check;
   if (!isLowered) return { rows, holds, only };
@@ -120,7 +132,10 @@ function demandsOf({ check, runbook }: OwnBackup, copy: DatedCopy, isLowered: bo
   return { rows: rows?.map(({ table, min }) => ({ table, min: Math.min(1, Number(min)) })), holds, only };
 }
 
-/** A review moves the runbook's date, so a check that this copy or an older one has passed does not count as later. */
+/**
+ * Finds checks that may be newer than the backup. A review moves the runbook's date, so checks that this or an older
+ * backup already passed are excluded.
+ */
 function findLaterChecks(
   asked: readonly QueryAssertion[],
   beforeLowering: readonly QueryAssertion[],
@@ -138,13 +153,13 @@ function findLaterChecks(
   return asked.filter((one, index) => !hasPassed(one) && !hasPassed(beforeLowering[index]));
 }
 
-/** Quoted text is matched too, so that it is passed over as a whole. */
+/** Also matches quoted strings, so they can be skipped as a unit. */
 const CLOCK =
   /'(?:[^']|'')*'|"[^"]*"|\b(?:(?:now|sysdate|curdate)\(\d?\)|(?:current_timestamp|localtimestamp|utc_timestamp|current_date)\b(?:\(\d?\))?)/giu;
 const SECONDS_NOW = /\b(unix_timestamp|unixepoch)\(\)/giu;
 
 export function withClockAt(assertion: QueryAssertion, engine: BackupEngine, instant: string): QueryAssertion {
-  // `max_age` counts from the copy by itself.
+  // `max_age` is already measured from the backup time.
   if (FORMATS[engine].content.dialect === undefined || assertion.max_age !== undefined) return assertion;
   const isSqlite = FORMATS[engine].content.dialect === SQLITE;
   const time = new Date(instant).toISOString().slice(0, 19).replace('T', ' ');

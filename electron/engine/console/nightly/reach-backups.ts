@@ -1,4 +1,4 @@
-/** `prove --all --dry-run`: finds each backup and tries its key. It restores nothing. */
+/** Implements `prove --all --dry-run`, which locates each backup and tests its key without restoring anything. */
 import { describeError } from '../../../contract/errors.ts';
 import { isRecognisedByContent, NO_SOURCE, sourcesOf } from '../../backup/recognise/recognise-named.ts';
 import { recogniseOwnBackup } from '../data-folder/list-copies.ts';
@@ -8,7 +8,7 @@ import { backupsOf, isSkipped, listOwnEntries, type OwnBackup, howToProvideSecre
 import { HOW_TO_SIGN, NOTHING_TO_PROVE } from './prove-all.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 
-/** @returns what would keep the night from proving a backup */
+/** Returns the problems that would prevent the nightly run from testing a backup. */
 export async function reachBackups(folder: DataFolder, skip: readonly string[] = []): Promise<string[]> {
   const found: (string | null)[] = [];
   for (const { path, runbook, error, signature } of listOwnEntries(folder)) {
@@ -25,7 +25,7 @@ export async function reachBackups(folder: DataFolder, skip: readonly string[] =
 }
 
 async function findProblem(folder: DataFolder, { runbook, check }: OwnBackup): Promise<string | null> {
-  fillCheck(check, valuesFor(folder, runbook)); // It throws where a parameter has no value.
+  fillCheck(check, valuesFor(folder, runbook)); // Throws if a parameter has no value.
   const needed = [check.cipher, check.key].flatMap((use) => use?.secret ?? []);
   const missing = await withRunbookSecrets(folder, runbook, async (secrets) =>
     needed.find((name) => secrets.get(name) === null),
@@ -34,6 +34,6 @@ async function findProblem(folder: DataFolder, { runbook, check }: OwnBackup): P
   const [source] = sourcesOf(check);
   const backup = source === undefined ? NO_SOURCE : await recogniseOwnBackup(folder, source, runbook);
   if (!('outcome' in backup)) return null;
-  // A check that names the kind of its backup takes the newest of all that it finds.
+  // A check that specifies its backup format uses the latest match, so ambiguity is not a problem.
   return factsOf(backup.evidence).reason === 'ambiguous' && !isRecognisedByContent(check) ? null : backup.summary;
 }

@@ -1,4 +1,4 @@
-/** Runs `sendmail`, the program of a timer, or its command. It needs no data folder, which may be locked. */
+/** Runs `sendmail`, a scheduler tool or the scheduled command. Does not open the data folder, which may be locked. */
 import { tmpdir } from 'node:os';
 import { runProgram } from '../../backup/core/run-program.ts';
 import { createRedactor } from '../../base/secrets/create-redactor.ts';
@@ -12,7 +12,7 @@ export interface SystemHost {
   nodePath: string;
 }
 
-/** By these, `systemctl --user` finds its manager. */
+/** `systemctl --user` needs these variables to find the user's service manager. */
 const SESSION_VARIABLES = ['XDG_RUNTIME_DIR', 'XDG_CONFIG_HOME', 'DBUS_SESSION_BUS_ADDRESS', 'LOGNAME'];
 const TIMEOUT_MS = 60_000;
 const LAUNCHER_TIMEOUT_MS = 180_000;
@@ -31,7 +31,7 @@ export function runSystemProgram(host: SystemHost, argv: readonly string[], inpu
   );
 }
 
-/** @param argv begins with Blackstart's own launcher */
+/** @param argv The first element is the Blackstart launcher. */
 export function runLauncher(
   { nodePath: node }: SystemHost,
   argv: readonly string[],

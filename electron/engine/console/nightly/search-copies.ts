@@ -1,26 +1,28 @@
-/** Since when is it broken? A search by halves, in which a copy with an unknown result is neither good nor bad. */
+/** Bisects a backup series to find the first bad backup. An unknown result counts as neither good nor bad. */
 import { isProven, type CopySearch, type SearchedCopy } from '../../../contract/nightly.ts';
 import type { BackupProof, DatedCopy } from '../../../contract/prove.ts';
 import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
 
-/** After so many, the cause is on this laptop, and more restores will not help. */
+/** This many unknown results point to a problem on this laptop, so further restores will not help. */
 const MOST_UNKNOWN = 8;
 const CROSS_CHECKS = 2;
 const REPLAYED =
   'Each copy was recovered to the end of the archive, so the checks saw the latest data. This shows which copies restore, not when data was lost. To see earlier data, set a time as `restore.target` in the check of a runbook.';
 
 export interface SearchRequest {
-  /** Newest first. */
+  /** Latest first. */
   copies: readonly DatedCopy[];
   engine?: BackupProof['backup']['engine'];
   prove(copy: DatedCopy): Promise<Pick<BackupProof, 'id' | 'outcome' | 'summary'>>;
-  /** Halving alone never contradicts itself. So many more copies are restored to test its answer. */
+  /**
+   * Number of extra backups to restore as a cross-check, because bisection alone cannot detect inconsistent results.
+   */
   crossChecks?: number | undefined;
   onChecked?: (checked: SearchedCopy) => void;
   signal?: AbortSignal | undefined;
 }
 
-/** By position; 0 is the newest. */
+/** Indexed by position, where 0 is the latest backup. */
 type Outcomes = readonly (SearchedCopy['outcome'] | undefined)[];
 
 export async function searchCopies(request: SearchRequest): Promise<CopySearch> {
@@ -45,7 +47,10 @@ export async function searchCopies(request: SearchRequest): Promise<CopySearch> 
     : found;
 }
 
-/** The newest good copy, and the oldest bad one after it. One that was not found lies just outside of the list. */
+/**
+ * Returns the latest good backup and the oldest bad one that is newer. If either is missing, its index is just outside
+ * the list.
+ */
 function findBoundary(outcomes: Outcomes): { good: number; bad: number } {
   const found = outcomes.findIndex(isProven);
   const good = found === -1 ? outcomes.length : found;
@@ -61,11 +66,11 @@ function nextHalf(outcomes: Outcomes): number | undefined {
 function nextCrossCheck(outcomes: Outcomes, left: number): number | undefined {
   if (outcomes[0] === undefined) return 0;
   const { good, bad } = findBoundary(outcomes);
-  // Old copies can fail because there was less data then. Before "no good copy", look where one is likeliest.
+  // Old backups can fail because they had less data. Try the likeliest candidates before reporting that none is good.
   if (good === outcomes.length && bad !== -1)
     for (let position = 1; position < good; position *= 2) if (outcomes[position] === undefined) return position;
   if (left <= 0) return undefined;
-  // A good copy among the bad ones changes which one to restore, so that side comes first.
+  // Check the bad side first, because a good backup there would change which one to restore.
   return middleOfLongestGap(outcomes, 0, good) ?? middleOfLongestGap(outcomes, good, outcomes.length);
 }
 
@@ -111,7 +116,7 @@ function conclude(copies: readonly DatedCopy[], outcomes: Outcomes, checked: Sea
   };
 }
 
-/** @param open how many copies between the two have no result */
+/** @param open The number of backups between the two that have no result. */
 function describeBoundary(good: DatedCopy | undefined, bad: DatedCopy | undefined, open: number): string {
   const named = ({ name, made_at }: DatedCopy): string => `${name} (${formatUtcDateTime(made_at)})`;
   if (good === undefined)

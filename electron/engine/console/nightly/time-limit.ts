@@ -1,10 +1,10 @@
-/** Ends a night that takes too long or is stopped, so that its result is still delivered. */
+/** Ends a nightly run that times out or is stopped, and ensures that its result is still delivered. */
 import { isProven, type NightlyResult } from '../../../contract/nightly.ts';
 import { formatDuration } from '../../../contract/wording.ts';
 import type { Clock } from '../../base/platform/clock.ts';
 import { nightWithoutProof } from './prove-all.ts';
 
-/** How long a cancelled proof may take to end. By default, systemd kills a program 90 seconds after it asked it to stop. */
+/** Grace period for a cancelled test. By default, systemd kills a process 90 seconds after asking it to stop. */
 const GRACE_MS = 30_000;
 
 export async function withTimeLimit(
@@ -33,7 +33,7 @@ export async function withTimeLimit(
   }
 }
 
-/** For the timer to send, since a process that was killed cannot. */
+/** The scheduler sends this result, because a killed process cannot send its own. */
 export function killedNight(clock: Clock): NightlyResult {
   return unfinishedNight(clock, 'The night was killed, for example at its time limit or for lack of memory.');
 }

@@ -1,10 +1,10 @@
-/** What each system needs to run a command every night. Nothing here touches the machine. */
+/** Generates the files and commands that each scheduler needs for a nightly job. No side effects. */
 import { posix, win32 } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import type { TimerSystem } from '../../../contract/nightly.ts';
 
 export interface TimerPlace {
-  /** One for each data folder. */
+  /** Unique per data folder. */
   name: string;
   home: string;
   configDir: string;
@@ -13,12 +13,12 @@ export interface TimerPlace {
 }
 
 export interface TimerJob {
-  /** `HH:MM`, local time. */
+  /** Local time as `HH:MM`. */
   at: string;
   argv: readonly string[];
-  /** Timers begin with a PATH that lacks most database programs. */
+  /** Schedulers start jobs with a minimal PATH that lacks most database tools. */
   path: string;
-  /** The time limit in `argv`, if it has one. */
+  /** The time limit passed in `argv`, if any. */
   limit_s?: number | undefined;
 }
 
@@ -29,18 +29,18 @@ export interface TimerPlan {
   cronLine: string | null;
   enable: Argv[];
   disable: Argv[];
-  /** Succeeds while the timer is set; for cron it prints the table. */
+  /** Exits with 0 if the schedule is installed. For cron, it prints the crontab. */
   query: Argv;
-  /** When it does not run. */
+  /** Tells the user how the scheduler handles missed runs. */
   note: string;
 }
 
-/** With the time that a timer adds, a night ends before the next begins. */
+/** Leaves room for the scheduler's grace period, so a run always ends before the next one starts. */
 export const NIGHT_LIMIT_S = 22 * 3600;
 const TITLE = 'Blackstart: prove all backups';
 const LOG_FILE = 'nightly.log';
 
-/** @throws EngineError `usage` for a wrong time, `refused` for a value that no timer can hold */
+/** @throws EngineError `usage` for an invalid time, or `refused` for a value that schedulers do not support. */
 export function planTimer(system: TimerSystem, place: TimerPlace, job: TimerJob): TimerPlan {
   const [, hour, minute] = /^([01]?\d|2[0-3]):([0-5]\d)$/u.exec(job.at) ?? [];
   if (hour === undefined || minute === undefined)
@@ -52,7 +52,9 @@ export function planTimer(system: TimerSystem, place: TimerPlace, job: TimerJob)
   return PLANNERS[system](place, job, { hour: hour.padStart(2, '0'), minute });
 }
 
-/** The command stops itself at its limit, and delivers that. The timer ends one that hangs too hard to do so. */
+/**
+ * The command enforces its own time limit and reports the timeout. The scheduler only kills it if it hangs beyond that.
+ */
 const killAfterSeconds = (limit = NIGHT_LIMIT_S): number => limit + 300;
 
 type Planner = (place: TimerPlace, job: TimerJob, time: { hour: string; minute: string }) => TimerPlan;
@@ -64,10 +66,11 @@ const planSystemd: Planner = ({ name, configDir }, { argv, path, limit_s }, { ho
     text: `[Unit]\nDescription=${TITLE}\n\n${body}\n`,
     encoding: 'utf8',
   });
-  // Through env, because systemd refuses quotes in the path of the program itself.
+  // Run through env, because systemd rejects quotes in the executable path.
   const command = [`PATH=${path}`, ...argv].map((word) => quote(word).replaceAll('$', () => '$$')).join(' ');
   const control = (...words: string[]): Argv => ['systemctl', '--user', ...words, `${name}.timer`];
-  // With `mixed`, only Blackstart is asked to stop. If its programs ended under it, it could blame the backup.
+  // KillMode=mixed sends the stop signal only to Blackstart. If its child processes died first, it could report a false
+  // backup failure.
   const service = `[Service]
 Type=oneshot
 TimeoutStartSec=${killAfterSeconds(limit_s)}
@@ -92,13 +95,13 @@ ExecStopPost=-/bin/sh -c '[ "$$EXIT_CODE" = exited ] || exec "$$@"' sh /usr/bin/
   };
 };
 
-/** Debian's cron refuses a longer command. */
+/** Debian's cron rejects longer commands. */
 const LONGEST_CRON_LINE = 990;
 
 const planCron: Planner = ({ name, dataDir }, { argv, path, limit_s }, { hour, minute }) => {
   const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
   const script = posix.join(dataDir, 'nightly.sh');
-  // Outside of the quotes, `\%` is right whether or not this cron removes the backslash.
+  // Outside quotes, `\%` works whether or not this cron implementation strips the backslash.
   const cronLine = `${Number(minute)} ${Number(hour)} * * * /bin/sh ${quote(script).replaceAll('%', "'\\%'")} # ${name}`;
   if (cronLine.length > LONGEST_CRON_LINE)
     throw new EngineError('refused', 'The path of the data folder is too long for cron.', {
@@ -199,7 +202,10 @@ const PLANNERS: Readonly<Record<TimerSystem, Planner>> = {
   'task-scheduler': planTaskScheduler,
 };
 
-/** The table with `line` in place of this timer's own, or without one. Every other line stays as it is. */
+/**
+ * Returns the crontab with this schedule's entry replaced by `line`, or removed if `line` is null. Other lines are
+ * preserved.
+ */
 export function replaceCronLine(table: string, name: string, line: string | null): string {
   const lines = table === '' ? [] : table.replace(/\n$/u, '').split('\n');
   return [...lines.filter((one) => !one.endsWith(` # ${name}`)), ...(line === null ? [] : [line])]

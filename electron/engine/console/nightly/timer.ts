@@ -1,4 +1,7 @@
-/** Sets, shows and removes the timer of this account. Its state is a file, so all of it works while the window is open. */
+/**
+ * Installs, shows and removes the user's schedule. The state is stored in a file, so this also works while the window
+ * is open.
+ */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -22,7 +25,7 @@ const Timer = z.object({
     path: z.string(),
     limit_s: z.int().optional(),
   }),
-  /** What the trial found when it was set. */
+  /** Warnings from the dry run at installation time. */
   warnings: z.array(z.string()).optional(),
 });
 export type Timer = z.infer<typeof Timer>;
@@ -54,19 +57,19 @@ export function readTimer(host: Pick<TimerHost, 'dataDir'>): Timer | null {
   return attempt(() => Timer.parse(JSON.parse(readFileSync(statePath(host), 'utf8'))));
 }
 
-/** Asks the system: somebody may have removed the timer there. */
+/** Queries the scheduler, because the job may have been removed outside Blackstart. */
 export async function isTimerActive(host: TimerHost, timer: Timer): Promise<boolean> {
   const { query, cronLine } = previewTimer(host, timer);
   const { ok, stdout } = await runSystemProgram(host, query);
   return ok && (cronLine === null || stdout.text.split('\n').includes(cronLine));
 }
 
-/** Blackstart may have been moved or removed. Such a timer cannot even report its failure. */
+/** If Blackstart was moved or uninstalled, the scheduled job cannot even report its own failure. */
 export function hasLauncher({ job }: Timer): boolean {
   return existsSync(job.argv[0] ?? '');
 }
 
-/** Replaces the timer of this data folder. If the system refuses the new one, the old one is set again. */
+/** Replaces this data folder's schedule. If the scheduler rejects the new one, the previous schedule is restored. */
 export async function setTimer(host: TimerHost, timer: Timer): Promise<TimerPlan> {
   const plan = previewTimer(host, timer);
   if ((timer.system === 'task-scheduler') !== (process.platform === 'win32'))
@@ -83,13 +86,13 @@ export async function setTimer(host: TimerHost, timer: Timer): Promise<TimerPlan
   return plan;
 }
 
-/** @returns the timer that was set, or null */
+/** Returns the removed schedule, or null if there was none. */
 export async function removeTimer(host: TimerHost): Promise<Timer | null> {
   const timer = readTimer(host);
   if (timer === null) return null;
   const plan = previewTimer(host, timer);
   if (plan.cronLine !== null) await editCrontab(host, null);
-  // One that is already gone from the system cannot be disabled, and that is no failure.
+  // Disabling fails if the job is already gone from the scheduler, which is not an error.
   const run = (await isTimerActive(host, timer)) ? runOrRefuse : runSystemProgram;
   for (const argv of plan.disable) await run(host, argv);
   removeFiles(host, plan);
@@ -118,7 +121,7 @@ function removeFiles(host: TimerHost, { files }: TimerPlan): void {
 
 async function editCrontab(host: TimerHost, line: string | null): Promise<void> {
   const listed = await runSystemProgram(host, ['crontab', '-l']);
-  // A table that cannot be read is not an empty one: writing it would delete the person's backup jobs.
+  // Never treat an unreadable crontab as empty. Overwriting it would delete the user's backup jobs.
   if (!listed.ok && !/no crontab for|can't open .*No such file/iu.test(listed.stderr.text))
     throw refusal('crontab', listed.how === 'not-started' ? 'it is not installed' : lastErrorLine(listed));
   if (listed.stdout.text.includes('\uFFFD')) throw refusal('crontab', 'its table is not UTF-8');

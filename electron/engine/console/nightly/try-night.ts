@@ -1,4 +1,6 @@
-/** Tries a timer's command before the timer is set, with no more than it will have at night. */
+/**
+ * Dry-runs the scheduled command before installing the schedule, in the same restricted environment as the nightly run.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -14,10 +16,13 @@ import type { Timer, TimerHost } from './timer.ts';
 import { guessSelfHostedService } from './webhook-services.ts';
 import { readWebhook } from './webhook.ts';
 
-/** The places of an AppImage while it is open, of npx, and of a macOS app that was started where it was downloaded. */
+/** Temporary paths used by a running AppImage, by npx and by macOS App Translocation. */
 const TEMPORARY_PLACE = /[/\\](?:\.mount_[^/]+|appimage_extracted_\w+|_npx|AppTranslocation)[/\\]/u;
 
-/** @returns warnings @throws EngineError `refused` where the night could not even report its failure */
+/**
+ * @returns Warnings from the dry run.
+ * @throws EngineError `refused` if the nightly run would be unable even to report its own failure.
+ */
 export async function tryNight(host: TimerHost, timer: Timer, channels: ResultChannels): Promise<string[]> {
   const [launcher = ''] = timer.job.argv;
   if (TEMPORARY_PLACE.test(launcher))
@@ -41,7 +46,7 @@ const runsWithoutLogin = ({ system }: Timer): boolean => system === 'systemd' ||
 function nightEnvironment({ env, dataDir }: TimerHost, timer: Timer): Record<string, string> {
   const network = networkVariablesOf(env);
   const kept = Object.entries(toolEnvironment(env, [])).filter(([name]) => !(name in network));
-  // A keyring is unlocked by the login. Without any address, its library would look for the bus of this session.
+  // The keyring is unlocked at login. Set a dummy address, or the keyring library would find the current session's bus.
   const noKeyring = { DBUS_SESSION_BUS_ADDRESS: `unix:path=${encodeURI(join(dataDir, 'no-login'))}` };
   return { ...Object.fromEntries(kept), ...(runsWithoutLogin(timer) ? noKeyring : {}) };
 }
@@ -56,7 +61,7 @@ async function runDry(host: TimerHost, timer: Timer): Promise<string[]> {
   });
 }
 
-/** Says why something may fail at night that works by hand. */
+/** Explains why a command that works interactively can fail in the nightly run. */
 function explainNight({ env }: TimerHost, timer: Timer): string {
   const keyring = runsWithoutLogin(timer) ? ', and without the keyring, which needs a login' : '';
   const region =
@@ -84,7 +89,7 @@ function warnOfWebhook({ env }: TimerHost, { webhookFile, webhookService }: Resu
   return warnings;
 }
 
-/** False also where this account cannot see the processes of others. */
+/** Also returns false if other users' processes are hidden. */
 function isCronStopped(): boolean {
   const nameOf = (pid: string): string | null => attempt(() => readFileSync(`/proc/${pid}/comm`, 'utf8').trim());
   return nameOf('1') !== null && !readdirSync('/proc').some((pid) => /crond?$/u.test(nameOf(pid) ?? ''));

@@ -1,4 +1,4 @@
-/** What each service must be sent, so that it shows a night's result as plain text. Nothing here touches the network. */
+/** Builds the request that makes each webhook service show the nightly result as plain text. No network access. */
 import type { NightlyResult, WebhookService } from '../../../contract/nightly.ts';
 import { VERSION } from '../../base/platform/version.ts';
 import { formatShortMessage, formatSubject, toWebhookDocument } from './format-result.ts';
@@ -12,14 +12,14 @@ export interface WebhookRequest {
   address: URL;
   headers: Record<string, string>;
   body: string;
-  /** Some services answer with status 200, and say in the text that they dropped the request. */
+  /** Some services return HTTP 200 and report a dropped request in the response body. */
   refusal?: { answer: RegExp; problem: string };
 }
 
 const TEAMS_WORKFLOW = /^[\w.-]+\.(?:logic\.azure\.(?:com|us)|api\.powerplatform\.com)\/(?:.*\/)?workflows\//u;
 const ADDRESSES: readonly (readonly [WebhookService, RegExp])[] = [
   ['healthchecks', /^(?:hc-ping\.com|hchk\.io)\//u],
-  // A topic with a template makes its own message from the JSON.
+  // A topic with a template builds its own message from the JSON payload.
   ['ntfy', /^ntfy\.sh\/(?!.*[?&](?:tpl|template|x-template)=)/u],
   ['slack', /^hooks\.slack(?:-gov)?\.com\/services\//u],
   ['teams', /^[\w.-]+\.webhook\.office\.com\//u],
@@ -33,7 +33,7 @@ export function recogniseService(address: URL): WebhookService {
   return ADDRESSES.find(([, pattern]) => pattern.test(withoutScheme(address)))?.[0] ?? 'json';
 }
 
-/** Only for a warning: other programs have such addresses too. */
+/** Only used for a warning, because other services can have similar URLs. */
 export function guessSelfHostedService({ hostname, pathname }: URL): WebhookService | null {
   if (/\/ping\/[\w-]{22}/u.test(pathname)) return 'healthchecks';
   return /^ntfy\.(?!sh$)/u.test(hostname) ? 'ntfy' : null;
@@ -43,7 +43,7 @@ export function composeRequest({ address, service }: Webhook, result: NightlyRes
   return COMPOSERS[service](new URL(address), result);
 }
 
-/** @param address a copy, which it may change */
+/** @param address A copy of the URL, which the composer may modify. */
 type Composer = (address: URL, result: NightlyResult) => WebhookRequest;
 
 const PLAIN_TEXT = { 'content-type': 'text/plain; charset=utf-8' };
@@ -59,10 +59,13 @@ function formatWithSubject(result: NightlyResult, mostBytes: number): string {
   return `${subject}${formatShortMessage(result, mostBytes - Buffer.byteLength(subject))}`;
 }
 
-/** A signal at the end of a check's address, which is a UUID, or a ping key and a slug. */
+/** Matches a signal suffix on a ping URL. The check is identified by a UUID, or by a ping key and a slug. */
 const PING_SIGNAL = /(?<=\/[\da-f-]{36}|\/[\w-]{22}\/[\w-]+)\/(?:fail|start|log|\d+)$/iu;
 
-/** A check is only up or down. A warning, such as of a copy that has lost most of its rows, must not leave it up. */
+/**
+ * A Healthchecks check is either up or down. A warning, such as a backup that lost most of its rows, must mark it as
+ * down.
+ */
 const toHealthchecks: Composer = (address, result) => {
   const check = address.pathname.replace(/\/$/u, '').replace(PING_SIGNAL, '');
   address.pathname = result.outcome === 'pass' ? check : `${check}/fail`;
@@ -84,7 +87,7 @@ const NTFY_LOOKS = {
   fail: { priority: 'high', tags: 'rotating_light' },
 };
 
-/** From 4,096 bytes on, ntfy makes an attachment of a message. What the address itself sets stays. */
+/** ntfy turns messages of 4,096 bytes or more into attachments. Parameters already set in the URL take precedence. */
 const toNtfy: Composer = (address, result) => {
   for (const [name, value] of Object.entries({ title: formatSubject(result), ...NTFY_LOOKS[result.outcome] }))
     if (!address.searchParams.has(name)) address.searchParams.set(name, value);
@@ -92,7 +95,7 @@ const toNtfy: Composer = (address, result) => {
   return { address, headers: PLAIN_TEXT, body: formatShortMessage(result, 4_000) };
 };
 
-/** Mentions and links stand in angle brackets. Slack cuts a text at 40,000 characters. */
+/** Slack uses angle brackets for mentions and links, so they are escaped. It truncates text at 40,000 characters. */
 const toSlack: Composer = (address, result) =>
   asJson(address, {
     text: formatWithSubject(result, 4_000).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;'),
@@ -103,7 +106,7 @@ const toSlack: Composer = (address, result) =>
 
 const TEAMS_COLOURS = { pass: 'good', warn: 'warning', unknown: 'attention', fail: 'attention' };
 
-/** An Adaptive Card of at most 28 KB. A TextRun, unlike a TextBlock, is not read as Markdown. */
+/** Builds an Adaptive Card of at most 28 KB. Uses TextRun, because TextBlock is rendered as Markdown. */
 const toTeams: Composer = (address, result) => {
   const paragraph = (text: string, look = {}) => ({
     type: 'RichTextBlock',
@@ -121,7 +124,8 @@ const toTeams: Composer = (address, result) => {
   };
   return {
     ...asJson(address, {
-      // A flow that somebody wrote for the plain JSON has the same kind of address. Teams' own flow posts only the card.
+      // A custom workflow that expects the plain JSON payload has the same URL format. The built-in workflow posts only
+      // the card.
       ...(TEAMS_WORKFLOW.test(withoutScheme(address)) ? toWebhookDocument(result) : {}),
       type: 'message',
       attachments: [{ contentType: 'application/vnd.microsoft.card.adaptive', contentUrl: null, content }],
@@ -130,7 +134,10 @@ const toTeams: Composer = (address, result) => {
   };
 };
 
-/** At most 2,000 characters, in a code block that no name can end. Without `wait`, Discord does not report a lost message. */
+/**
+ * Sends at most 2,000 characters, in a code block that names cannot break out of. Without `wait`, Discord does not
+ * report a lost message.
+ */
 const toDiscord: Composer = (address, result) => {
   address.pathname = address.pathname.replace(/\/slack\/?$/u, '');
   address.searchParams.set('wait', 'true');

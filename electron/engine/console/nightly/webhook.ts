@@ -1,4 +1,4 @@
-/** Posts to a webhook. Its address is its password: it comes from a file, and no message holds any part of it. */
+/** Posts to a webhook. The URL is a secret, so it is read from a file and no part of it appears in any message. */
 import type { IncomingMessage } from 'node:http';
 import { EngineError } from '../../../contract/errors.ts';
 import { networkVariablesOf } from '../../../contract/network-environment.ts';
@@ -11,9 +11,9 @@ import { recogniseService, type Webhook, type WebhookRequest } from './webhook-s
 const TIMEOUT_MS = 20_000;
 const ANSWER_CHARACTERS = 1024;
 
-/** @param service default: the one that the address belongs to */
+/** @param service Defaults to the service detected from the URL. */
 export function readWebhook(file: string, service?: WebhookService): Webhook {
-  // The reader's own errors name the file, and people give the address in its place.
+  // Suppress the reader's errors. They include the file name, and users sometimes pass the secret URL instead.
   const text = attempt(() => readTextFile(file, { largest: 8192 }).text.trim());
   const address = text === null || /\s/u.test(text) ? null : attempt(() => new URL(text));
   if (address !== null && ['https:', 'http:'].includes(address.protocol))
@@ -25,7 +25,10 @@ export function readWebhook(file: string, service?: WebhookService): Webhook {
   );
 }
 
-/** Redirects are not followed. @returns null when it was accepted, else why not */
+/**
+ * Does not follow redirects.
+ * @returns Null on success, otherwise an error message.
+ */
 export async function postWebhook(
   { address, headers, body, refusal }: WebhookRequest,
   env: SystemHost['env'],

@@ -1,4 +1,4 @@
-/** The key of an application: a file of its own, or a variable in a `.env`. */
+/** Reads an application key from a key file or from a variable in a `.env` file. */
 import { existsSync } from 'node:fs';
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
@@ -16,14 +16,14 @@ export interface AppKey {
   key: Uint8Array;
 }
 
-/** Each try starts several processes. */
+/** Each attempt spawns several processes. */
 const MOST_VARIABLES = 12;
 const SHORTEST_KEY = 8;
 const LIKELY_NAMES = [/CRYPT|FERNET|(?:APP|MASTER|SECRET)_?KEY/iu, /KEY|SECRET/iu, /./u];
 
 /**
- * The likeliest first; the caller overwrites them.
- * @param written `FILE`, or `FILE#VARIABLE`
+ * Returns candidate keys, most likely first. The caller must wipe them.
+ * @param written `FILE` or `FILE#VARIABLE`.
  * @throws EngineError `not-found`
  */
 export function readAppKeys(written: string): AppKey[] {

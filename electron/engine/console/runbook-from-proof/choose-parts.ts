@@ -1,4 +1,4 @@
-/** Holds a person's answers against the proofs, before anything is restored or written. */
+/** Validates the user's answers against the restore test results before anything is restored or written. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import {
@@ -20,14 +20,17 @@ function refuseProblem(subject: string, problem: string | null): void {
 
 const withSlash = (path: string): string => path.replace(/\/*$/u, '/');
 
-/** Replacing a folder takes away what an earlier step has put into it. */
+/** Replacing a folder removes anything that an earlier step restored into it. */
 function replaces(later: ChosenPart, earlier: ChosenPart): boolean {
   if (later.kind === 'mongodb' || later.keeps_others === true) return false;
   if (isOnServer(later)) return earlier.kind === later.kind && earlier.to === later.to;
   return !isOnServer(earlier) && withSlash(earlier.to).startsWith(withSlash(later.to));
 }
 
-/** @returns them in the order of their steps: a folder before what goes into it @throws EngineError `usage` */
+/**
+ * @returns The parts in step order, with a folder before anything that is restored into it.
+ * @throws EngineError `usage`
+ */
 export function chooseParts(proofs: readonly BackupProof[], answers: SystemAnswers): ChosenPart[] {
   for (const field of ASKED) refuseProblem(SYSTEM_QUESTIONS[field].label, answerProblem(field, answers[field]));
   const offered = proofs.flatMap(offerParts);

@@ -1,4 +1,7 @@
-/** Makes a system of proofs, or adds them to one: tries their checks, saves its files, links and rehearses its runbook. */
+/**
+ * Saves tested backups as a new system or adds them to an existing one. Runs their checks, writes the files, then links
+ * and rehearses the runbook.
+ */
 import { hash } from 'node:crypto';
 import { accessSync, constants, existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -27,22 +30,25 @@ import { type BackupToKeep, type Progress, type TriedBackup, tryChecks } from '.
 import { type SystemContent, type SystemTexts, type Untried, writeSystem } from './write-system.ts';
 import { runReadinessChecks } from '../data-folder/run-readiness-checks.ts';
 
-/** Of the first backup, where nobody was asked. */
+/** Check id for the first backup when saving without answers. */
 const CHECK_ID = 'backup-restores';
 
 export interface KeepRequest extends Progress {
   backups: readonly BackupToKeep[];
   name: string;
-  /** The person's own folder. */
+  /** The user's folder for the generated files. */
   into: string;
-  /** Without them, each backup goes whole to a new place, and the runbook is a draft. */
+  /** If omitted, each backup is restored in full to a new target and the runbook is a draft. */
   answers?: SystemAnswers | undefined;
-  /** False leaves every command untried. */
+  /** If false, skips the rehearsal and leaves all commands untested. */
   rehearse?: boolean | undefined;
   onStage?: ((stage: string) => void) | undefined;
 }
 
-/** All that can be refused at once. @throws EngineError */
+/**
+ * Runs all validation that is possible up front.
+ * @throws EngineError
+ */
 export function checkKeepRequest(
   folder: DataFolder,
   request: KeepRequest,
@@ -65,7 +71,7 @@ function requireKeepable({ backup: { engine }, outcome }: BackupProof): void {
     });
 }
 
-/** The runbook is linked and not signed: a signature says that a person has read it. */
+/** Links the runbook but does not sign it, because a signature means that someone has reviewed it. */
 export async function keepProofs(folder: DataFolder, request: KeepRequest): Promise<KeptRunbook> {
   const { files, parts } = checkKeepRequest(folder, request);
   withDiskErrors('saving the runbook', () => {
@@ -74,7 +80,7 @@ export async function keepProofs(folder: DataFolder, request: KeepRequest): Prom
   });
   const tried = await tryAll(folder, request, files, parts);
   return folder.exclusively(async () => {
-    // Somebody may have written or edited the files while the checks were tried.
+    // Validate again, because the files may have been created or edited while the checks were running.
     const { content, backups } = planSystem(request, checkKeepRequest(folder, request).files, tried, parts);
     const texts = writeSystem(content);
     const rehearsed = await saveAndRehearse(folder, request, { content, texts, backups });
@@ -131,7 +137,7 @@ function planSystem(
   return { backups, content: { ...files, name, plan, asked, owner, now: new Date(now) } };
 }
 
-/** As the first that was typed. */
+/** Compares with the first passphrase that was entered. */
 function hasSamePassphrase({ passphrase }: TriedBackup, all: readonly TriedBackup[]): boolean {
   const first = all.find((one) => one.passphrase !== undefined)?.passphrase;
   return passphrase === undefined || Buffer.from(passphrase).equals(Buffer.from(first ?? ''));
@@ -143,7 +149,9 @@ interface Saving {
   backups: readonly PlannedBackup[];
 }
 
-/** The first text is that of a success, so that a rehearsal that succeeds is one of the very bytes that stay. */
+/**
+ * Saves the success version of the runbook first, so a successful rehearsal runs on exactly the bytes that are kept.
+ */
 async function saveAndRehearse(folder: DataFolder, request: KeepRequest, saving: Saving): Promise<Rehearsed> {
   const { content, texts, backups } = saving;
   const { path, plan, existing, owner: by } = content;
@@ -175,7 +183,7 @@ async function saveAndRehearse(folder: DataFolder, request: KeepRequest, saving:
   return { ...rehearsed, untried: left.steps.length === 0 ? rehearsed.untried : left.why };
 }
 
-/** A live run needs their results. No place is contacted: the person has not read the files yet. */
+/** A live run needs these check results. No target is contacted, because the user has not reviewed the files yet. */
 async function checkPrograms(folder: DataFolder, path: string): Promise<void> {
   const { runbook } = folder.library.find(path);
   const only = runbook.checks
@@ -200,7 +208,7 @@ function describeKept(
   const { runbook } = library.find(path);
   const ends = backups.map(({ name, entry, proof }) => {
     const check = checkIdOfBackup(name, entry);
-    // Of a dump with several databases, the one with the checks may have been left out.
+    // In a dump with several databases, the user may have deselected the one that has the checks.
     if (!runbook.checks.some((one) => one.id === check)) return null;
     const result = readiness.recordProof(runbook, check, proof).checks.find((one) => one.id === check);
     return isProven(proof.outcome) ? (result?.expires_at ?? null) : null;
@@ -220,7 +228,7 @@ function describeKept(
   };
 }
 
-/** One a line. */
+/** Returns one command per line. */
 function commandsOf(block: StepBlock): string {
   const show = (word: string): string => (/[\s"']/u.test(word) ? formatCommand([word]) : word);
   const lines = [...(block.kind === 'run' ? [block] : []), ...actionsOf(block)].map(

@@ -1,4 +1,4 @@
-/** A planted row, or a stored secret and the way in which the application's key opens it. */
+/** Canary checks: a known row, or a stored secret and the cipher with which the application key decrypts it. */
 import { hash } from 'node:crypto';
 import type { z } from 'zod';
 import type { QueryAssertion } from '../../../contract/assertion.ts';
@@ -66,9 +66,9 @@ function likelyCiphers(stored: string, key: Uint8Array): z.input<typeof KnownAns
 }
 
 /**
- * No digest of `value` is in the answer: a password could be guessed from it.
- * @returns the first of the keys that opens the stored values, and how
- * @throws EngineError `bad` when none does
+ * The result omits the digest of `value`, because a password could be brute-forced from it.
+ * @returns The first key that decrypts the stored values, and the cipher settings.
+ * @throws EngineError `bad` if no key does.
  */
 export async function detectCipher(
   { stored, keys, value, now }: { stored: string; keys: readonly AppKey[]; value: string | undefined; now: number },

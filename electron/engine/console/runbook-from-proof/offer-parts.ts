@@ -1,4 +1,4 @@
-/** The parts of a proven backup that could each go to a place of their own, and where they usually lie. */
+/** Lists the parts of a verified backup that can be restored separately, each with a suggested target. */
 import { posix } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
 import type { ProofNode } from '../../../contract/proof-tree.ts';
@@ -14,14 +14,14 @@ import { toWritablePattern } from './writable-text.ts';
 
 type Offer = Omit<SystemPart, 'id'>;
 
-/** What a scratch server calls a database that its dump does not name. */
+/** Names that a temporary server gives a database when the dump does not specify one. */
 export const UNNAMED = /^(?:restored|blackstart_scratch|postgres)$/u;
 const LOCAL_MONGODB = 'mongodb://localhost:27017';
 
 export const listIn = ({ evidence }: BackupProof, field: string): string[] =>
   [evidence[field]].flat().filter((one) => typeof one === 'string');
 
-/** Roles and maintenance databases, beside the dumps of an application. */
+/** Detects a dump of roles or maintenance databases that is stored next to the application's dumps. */
 export const isServersOwn = ({ backup, tables }: BackupProof): boolean =>
   hasServersOwnName(backup.name) &&
   (tables.every(({ rows }) => rows === 0) || holdsOnlyServersOwn(tables, backup.name));
@@ -55,7 +55,7 @@ function offerDatabases(proof: BackupProof, engine: BackupEngine): Offer[] {
   ];
 }
 
-/** A physical backup, from which a restore makes the data folder of a server. */
+/** Returns true for a physical backup, which restores to a server's data directory. */
 export const isDataFolder = (engine: BackupEngine | null): boolean =>
   engine !== null && FORMATS[engine].isRestoredFirst === true && FORMATS[engine].content.dialect?.client !== undefined;
 
@@ -75,14 +75,14 @@ function offerOnServer(proof: BackupProof, whole: Omit<Offer, 'usual_place'>): O
   return [{ ...whole, usual_place: named ?? toDatabaseName(name) }];
 }
 
-/** An archive that begins with etc/ or var/ says where its files were. */
+/** Paths that start with etc/ or var/ reveal the original location of the files. */
 function usualPath(path: string, isFile: boolean): string {
   if (path.includes('/') && isSharedFolder(path.slice(0, path.indexOf('/'))))
     return `/${isFile ? posix.dirname(path) : path.replace(/\/$/u, '')}`;
   return isFile ? '' : backupName(posix.basename(path));
 }
 
-/** `only` finds tomorrow's copy too. It has no way to say `[`, so any character stands for it. */
+/** The `only` pattern must also match future backups. It cannot escape `[`, so a wildcard is used instead. */
 const toOnly = (path: string): string =>
   toWritablePattern(withoutDates(path.replace(/\/$/u, '').replace(/[*?[\]]/gu, '?')));
 
@@ -104,7 +104,7 @@ function offerFiles(proof: BackupProof): Offer[] {
   return [...inner, ...folders, { title: `All files of ${name}`, kind: 'folder', only: '.', usual_place: '', ticked }];
 }
 
-/** @param above the path of the archive that holds them, with its slash */
+/** @param above Path of the containing archive, with a trailing slash. */
 function offerInner(nodes: readonly ProofNode[], above: string, roots: readonly string[], backup: string): Offer[] {
   return nodes.flatMap(({ name, title, engine, outcome, parts }): Offer[] => {
     if (engine === undefined || !isProven(outcome) || 'repository' in FORMATS[engine]) return [];
@@ -131,7 +131,7 @@ function offerInner(nodes: readonly ProofNode[], above: string, roots: readonly 
   });
 }
 
-/** "shop" of shop-db and shop-uploads. */
+/** Returns the common prefix, for example "shop" for shop-db and shop-uploads. */
 export function proposeSystemName(proofs: readonly BackupProof[]): string {
   const [first = [], ...others] = proofs.map(({ backup }) => backup.name.split(/(?=[-_. ])/u));
   const differs = first.findIndex((word, index) => others.some((other) => other[index] !== word));

@@ -1,4 +1,4 @@
-/** The systems of this laptop that more backups can be added to, and the files of a new one. */
+/** Finds the systems that backups can be added to, and chooses the file paths for a new system. */
 import { lstatSync } from 'node:fs';
 import { basename, dirname, join, resolve, sep } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -16,7 +16,7 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 
 export interface SystemFiles {
   system: string;
-  /** Of the runbook. */
+  /** The runbook id. */
   id: string;
   path: string;
   systemPath: string;
@@ -27,7 +27,7 @@ export interface SystemFiles {
 
 export const systemIdOf = (name: string): string => toId(name, 'backup');
 
-/** A copy in the data folder is left out: the next update would take the change away. */
+/** Skips copies in the data folder, because the next update would overwrite the change. */
 function findExtendable({ library, dataDir }: DataFolder): SystemFiles[] {
   const all = library.list().flatMap((entry): SystemFiles[] => {
     const { runbook, path } = entry;
@@ -62,7 +62,7 @@ export function requireOwnSystem(folder: DataFolder, name: string): SystemFiles 
   });
 }
 
-/** @throws EngineError `refused` when a file or the id is taken */
+/** @throws EngineError `refused` if a file or the runbook id already exists. */
 export function placeSystem({ library }: DataFolder, name: string, into: string): SystemFiles {
   const system = systemIdOf(name);
   const id = `${system}-restore`;
@@ -80,7 +80,7 @@ export function placeSystem({ library }: DataFolder, name: string, into: string)
   const owner = library.list().find((entry) => entry.id === id && entry.path !== files.path);
   if (owner !== undefined)
     throw new EngineError('refused', `The runbook ${id} already exists: ${owner.path}.`, { hint });
-  // The new system file would stand in the place of that one for its runbooks.
+  // The new system file would shadow the existing one for its runbooks.
   const other = findSystem(system, readBesideOnDisk(files.path)).system;
   if (other !== null)
     throw new EngineError('refused', `The file ${basename(other.file)} in ${into} already describes ${system}.`, {

@@ -1,4 +1,4 @@
-/** A proven backup as the system file names it: where it lies, what opens it, and what it must hold. */
+/** Builds the system file entry for a verified backup: its location, key and required contents. */
 import type { SecretSpec } from '../../../contract/front-matter.ts';
 import { unitsOf } from '../../../contract/prove.ts';
 import { Backup } from '../../../contract/system.ts';
@@ -13,10 +13,10 @@ import type { SystemPlan } from './system-plan.ts';
 import type { TriedBackup } from './try-checks.ts';
 
 export interface PlannedBackup extends TriedBackup {
-  /** In the system file. */
+  /** The backup's name in the system file. */
   name: string;
   entry: Backup;
-  /** The secret that a passphrase is for; null where the backup needs none. */
+  /** Name of the secret that holds the passphrase, or null if the backup needs none. */
   passphraseFor: string | null;
 }
 
@@ -35,7 +35,7 @@ const inFile = (path: string, prompt: string, variable?: string): SecretSpec => 
   prompt,
 });
 
-/** @param stored the name of a passphrase in the credential store */
+/** @param stored Name of the passphrase in the credential store. */
 function addKey(plan: SystemPlan, tried: TriedBackup, name: string, stored: string) {
   if (!isEncrypted(tried)) return { key: undefined, passphraseFor: null };
   const { source, cipher } = tried.proof.backup;
@@ -55,13 +55,13 @@ function addKey(plan: SystemPlan, tried: TriedBackup, name: string, stored: stri
   return { key, passphraseFor };
 }
 
-/** "db" of the backup shop-db in the system shop. */
+/** Strips the system prefix. For example, backup shop-db in system shop becomes "db". */
 function nameInSystem({ proof: { backup } }: TriedBackup, system: string): string {
   const rest = toId(backup.name, system).replace(new RegExp(`^${system}(?:-|$)`, 'u'), '');
   return toId(rest, unitsOf(backup).item === 'file' ? 'files' : 'database');
 }
 
-/** Counts of rows stand under `rows`, where the `restore` step reads them too. */
+/** Row counts go under `rows`, because the `restore` step reads them from there too. */
 function demandsOf({ asked: proof, checks, questions }: TriedBackup): Pick<Backup, 'rows' | 'assert'> {
   const counts = unitsOf(proof.backup).item === 'row' ? checks.filter(({ kind }) => kind === 'rows') : [];
   const titles = toAssertions(proof, counts).map(({ title }) => title);
@@ -73,7 +73,7 @@ function demandsOf({ asked: proof, checks, questions }: TriedBackup): Pick<Backu
   };
 }
 
-/** @param stored the name of its passphrase in the credential store; without it, one of its own */
+/** @param stored Name of the passphrase in the credential store. If null, the backup gets its own entry. */
 export function addBackup(
   plan: SystemPlan,
   tried: TriedBackup,

@@ -1,4 +1,4 @@
-/** The places and the steps that bring the parts of a backup back. */
+/** Plans the targets and steps that restore the parts of a backup. */
 import { homedir } from 'node:os';
 import { join, posix } from 'node:path';
 import type { Param } from '../../../contract/front-matter.ts';
@@ -20,7 +20,7 @@ export type ChosenPart = SystemPart & PartAnswer;
 export const asProse = (text: string): string =>
   escapeTemplate(escapeMarkdown(shorten(text.replace(/\p{C}/gu, ' '), 400)));
 
-/** The parameters of a saved runbook. Command lines rely on their names. */
+/** Parameters of a generated runbook. Do not rename them, because users' scripts depend on the names. */
 const POSTGRES_SERVER = {
   host: { type: 'host', default: 'localhost', confirm: true, prompt: 'Server to restore onto' },
   port: { type: 'int', default: 5432, prompt: 'Its port' },
@@ -44,7 +44,7 @@ const NEW_FOLDER = {
   prompt: 'Full path of a new folder to restore into',
 } as const;
 
-/** A backup that is too large for this laptop was not timed, so a slow disk is assumed: 10 MB a second. */
+/** A backup that is too large for this laptop has no measured restore time, so assume a slow disk (10 MB/s). */
 function budgetOf({ evidence }: BackupProof): string {
   const expectedMs = Number(evidence['projected_ms'] ?? Number(evidence['size'] ?? 0) / 10_000);
   return `${Math.max(5, Math.ceil((2 * expectedMs) / 60_000))}m`;
@@ -58,7 +58,7 @@ function nameOfPart({ only = '.', database, kind }: SystemPart, backup: string):
   return toId(backupName(posix.basename(only.replace(/\/\*$/u, ''))), 'files');
 }
 
-/** A further database of a dump is a backup of its own. The checks that were tried are those of the first. */
+/** Each additional database in a dump gets its own backup entry. The tested checks only apply to the first one. */
 function backupOfPart({ plan }: Setting, { name, entry }: PlannedBackup, { database }: SystemPart): string {
   if (database === undefined || escapeTemplate(database) === entry.database) return name;
   const { at, endpoint, region, credentials, stanza, key, max_age } = entry;
@@ -78,7 +78,10 @@ const LOAD_BY_HAND = {
   prose: 'The output of the step before names the stock commands. Replace this step with yours.',
 };
 
-/** A person starts the server on a data folder. Redis, etcd, Vault and git get the unpacked backup, which only their own programs load. */
+/**
+ * Adds a manual step to start the server on a restored data directory, or to load a Redis, etcd, Vault or git backup
+ * with its own tools.
+ */
 function addFollowUp({ plan }: Setting, { proof }: PlannedBackup, { kind }: SystemPart, place: string): void {
   const { engine } = proof.backup;
   if (kind === 'mongodb')
@@ -98,7 +101,8 @@ function placeOf({ kind, to, owner: typed }: ChosenPart, on: string | undefined)
   if (kind === 'sqlite') return { sqlite: path, owner, on };
   const { name, ...login } = parseDatabase(to) ?? { name: '' };
   if (kind === 'mysql') return { mysql: name, ...login, owner, on };
-  // On its machine, the server lets this user in only from the account of the same name. A place without a user takes that account.
+  // Peer authentication only admits this user from the OS account of the same name. A target without a user runs as
+  // that account.
   const isOwnAccount = on !== undefined && login.host === undefined && login.user === 'postgres';
   return { postgres: name, ...login, ...(isOwnAccount ? { user: undefined } : {}), owner, on };
 }
@@ -111,7 +115,10 @@ function neverReplaces({ kind }: SystemPart, isWholeServer = false): string {
   return `This fails if ${isWholeServer ? 'the server has data' : obstacles[kind]}, so nothing is overwritten.`;
 }
 
-/** It replaces what is at the place that a person named. @param on the place of the host */
+/**
+ * Adds a step that replaces the existing data at the target that the user chose.
+ * @param on Name of the host target.
+ */
 export function addChosenPart(setting: Setting, backup: PlannedBackup, part: ChosenPart, on: string | undefined): void {
   const { plan } = setting;
   const typed = placeOf(part, on);
@@ -133,7 +140,7 @@ export function addChosenPart(setting: Setting, backup: PlannedBackup, part: Cho
   addFollowUp(setting, backup, part, place);
 }
 
-/** The value that takes another copy than the newest. */
+/** Adds the parameter that selects a backup other than the latest. */
 function addCopyValue({ plan }: Setting, { name, proof: { backup, copy } }: PlannedBackup): string | undefined {
   const value = (wanted: string, param: Param): string => `{{${plan.add('values', wanted, param, name)}}}`;
   if (repositoryOf(backup.engine) !== null)
@@ -143,7 +150,7 @@ function addCopyValue({ plan }: Setting, { name, proof: { backup, copy } }: Plan
   return value('backup', { type, default: '', prompt: `Copy of ${name} to restore, if not the newest` });
 }
 
-/** A dump of several databases is restored in one step, with the server's roles or accounts. */
+/** A multi-database dump is restored in one step, including the server's roles or users. */
 function isWholeServer(proof: BackupProof): boolean {
   const format = proof.backup.engine === null ? null : FORMATS[proof.backup.engine];
   if (format?.writeAllDatabases === undefined || format.content.dialect === undefined) return false;
@@ -174,7 +181,7 @@ function newPlace({ plan, system, into }: Setting, backup: PlannedBackup, part: 
   return { postgres: database, host: shared('host', host), port: shared('port', port), user: shared('user', user) };
 }
 
-/** Nobody was asked, so the whole backup goes to a place that is new, and each run may name another. */
+/** Without answers from the user, restores the entire backup to a new target, which each run can override. */
 export function addWholeBackup(setting: Setting, backup: PlannedBackup): void {
   const { plan } = setting;
   const { proof } = backup;

@@ -1,4 +1,7 @@
-/** What surrounds the restores of a system: its host, its service, how to see that it works, and whom to notify. */
+/**
+ * Plans everything around the restore steps: the host, stopping and starting the service, the health check and
+ * notifications.
+ */
 import { WORKS, type Works } from '../../../contract/application.ts';
 import type { Audience } from '../../../contract/runbook.ts';
 import {
@@ -21,13 +24,13 @@ export interface ServicePlan {
 
 const LIVE_ONLY = { rehearsal: 'simulate' } as const;
 
-/** @returns the name of its place; none for this laptop */
+/** Returns the name of the host target, or undefined for this laptop. */
 export function addHost(plan: SystemPlan, { host: typed, via, sudo }: SystemAnswers): string | undefined {
   const login = parseLogin(typed);
   if (login === null) return undefined;
   const { user, host, port } = login;
   const ssh = user === undefined ? host : `${user}@${host}`;
-  // The place that is there may also name a key file.
+  // Reuse an existing target for this host, because it may also specify a key file.
   const [same] =
     Object.entries(plan.existing?.places ?? {}).find(
       ([, one]) =>
@@ -63,7 +66,7 @@ function worksOf({ works, works_text: text }: SystemAnswers, on: string | undefi
     const run = (splitCommand(works) ?? []).map(escapeTemplate);
     return { run, on, expect: contains === undefined ? undefined : { contains } };
   }
-  // "localhost" means the machine that the system runs on.
+  // "localhost" refers to the host that the system runs on.
   const isOwnMachine = /^(?:localhost|127\.0\.0\.1|\[::1\])$/u.test(URL.parse(works)?.hostname ?? '');
   return { http: escapeTemplate(works), contains, on: isOwnMachine ? on : undefined };
 }
@@ -87,7 +90,7 @@ function audienceOf(notify: string): Audience {
   return { id: 'team', title, channels: channels.length === 0 ? ['phone'] : channels };
 }
 
-/** @param name of the system, for people */
+/** @param name The system's display name. */
 export function planService(
   plan: SystemPlan,
   answers: SystemAnswers,

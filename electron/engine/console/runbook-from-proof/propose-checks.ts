@@ -1,4 +1,7 @@
-/** Checks from the numbers of one proof, with room for ordinary change: one that fails on a quiet weekend is soon ignored. */
+/**
+ * Proposes checks from the results of one restore test. Thresholds allow for normal variation, because a check that
+ * fails on a quiet weekend gets ignored.
+ */
 import type { QueryAssertion } from '../../../contract/assertion.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { describeCheck, type ProposedCheck } from '../../../contract/proposed-check.ts';
@@ -12,7 +15,7 @@ import { isWritable } from './writable-text.ts';
 const MOST_COUNTED = 3;
 const MOST_NOT_EMPTY = 4;
 const MOST_UNTICKED = 3;
-/** Tables that are emptied in ordinary use, or that are full in a database without data. */
+/** Excludes tables that are routinely emptied, or that have rows even in an otherwise empty database. */
 const MIGRATIONS = /(?<![a-z])migrations?$/iu;
 
 export function proposeRowCount({ backup }: BackupProof, { name, rows }: CountedTable, limit: number): ProposedCheck {
@@ -20,7 +23,7 @@ export function proposeRowCount({ backup }: BackupProof, { name, rows }: Counted
   return { id: `rows:${name}`, kind: 'rows', table: name, unit, limit, found: rows, ticked: true };
 }
 
-/** A check is left out if the name of its table, column or folder cannot be written into a system file. */
+/** Skips a check if its table, column or folder name cannot be written to a system file. */
 export function proposeChecks(proof: BackupProof): ProposedCheck[] {
   return listCandidates(proof).filter((check) =>
     toAssertions(proof, [check]).every(({ title = '', query }) => isWritable(title) && isWritable(query)),
@@ -46,7 +49,7 @@ function listCandidates(proof: BackupProof): ProposedCheck[] {
   };
   return [
     ...main.slice(0, MOST_COUNTED).map((table) => proposeRowCount(proof, table, lowerLimit(table.rows))),
-    // Files may rest for months in a healthy backup.
+    // Files in a healthy backup can go unchanged for months.
     ...proposeEntryAge(main, Date.parse(proof.copy.made_at)).map((check) =>
       unitsOf(proof.backup).item === 'file' ? { ...check, ticked: false } : check,
     ),
@@ -60,7 +63,7 @@ function listCandidates(proof: BackupProof): ProposedCheck[] {
   ];
 }
 
-/** A tenth less, cut to two digits: 1,342 gives 1,200. */
+/** Subtracts 10% and rounds down to two significant digits, so 1,342 becomes 1,200. */
 function lowerLimit(rows: number): number {
   const less = Math.max(1, Math.floor(rows * 0.9));
   return less - (less % 10 ** Math.max(0, String(less).length - 2));
@@ -88,7 +91,10 @@ function proposeEntryAge(tables: readonly CountedTable[], madeMs: number): Propo
     .slice(0, 1);
 }
 
-/** For a nightly or a weekly job. An older copy is no measure of what is good, so the check is then only offered. */
+/**
+ * Assumes a nightly or weekly job. An older backup is not a good baseline, so the check is then offered but not
+ * preselected.
+ */
 function proposeCopyAge({ copy, ended_at }: BackupProof): ProposedCheck {
   const found = Math.max(0, (Date.parse(ended_at) - Date.parse(copy.made_at)) / HOUR_MS);
   const limit = (found <= 36 ? 2 : 8) * 24;
@@ -99,7 +105,7 @@ export function formatHours(hours: number): string {
   return hours % 24 === 0 ? `${hours / 24}d` : `${hours}h`;
 }
 
-/** Queries come from the proof, never from the caller. The age of the copy is no query. */
+/** Queries always come from the restore test, never from the caller. The backup age check has no query. */
 export function toAssertions({ backup, tables }: BackupProof, checks: readonly ProposedCheck[]): QueryAssertion[] {
   return checks.flatMap((check) => {
     if (check.kind === 'copy-age') return [];
@@ -114,7 +120,7 @@ export function toAssertions({ backup, tables }: BackupProof, checks: readonly P
     return [
       {
         title,
-        // The files of tomorrow's copy may lie in a folder with another date.
+        // Future backups may store these files in a folder with a different date.
         query: unitsOf(backup).item === 'file' ? withoutDates(query) : query,
         ...(check.kind === 'entry-age' ? { max_age: formatHours(check.limit) } : { number: { min: check.limit } }),
       },

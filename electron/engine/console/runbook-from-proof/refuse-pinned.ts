@@ -1,4 +1,4 @@
-/** With a date in its stanza or in a check, a runbook would stay on one snapshot of restic. */
+/** A date in the stanza or in a check would pin the runbook to a single restic snapshot. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import { isDated } from '../../backup/names/series.ts';

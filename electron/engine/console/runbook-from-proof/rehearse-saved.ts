@@ -1,4 +1,4 @@
-/** The first rehearsal of a runbook that was just saved. Nobody is asked anything, and no run stays open. */
+/** Rehearses a newly saved runbook. The rehearsal never prompts and never leaves a run open. */
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { KeptRunbook } from '../../../contract/proposed-check.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
@@ -12,21 +12,21 @@ import { canIsolateRehearsal } from '../../recovery/run/manager/scratch-resource
 import { offerParts } from './offer-parts.ts';
 
 export interface Rehearsed extends Pick<KeptRunbook, 'rehearsal' | 'untried'> {
-  /** Milliseconds by the id of each step that worked. */
+  /** Duration in milliseconds of each successful step, keyed by step id. */
   worked: ReadonlyMap<string, number>;
 }
 
 interface RehearsalRequest {
   path: string;
   by: string;
-  /** Passphrases that a person typed, by their names in the system file. */
+  /** Passphrases entered by the user, keyed by their names in the system file. */
   typed: Readonly<Record<string, string>>;
   signal: AbortSignal;
 }
 
 export const notRehearsed = (untried: string): Rehearsed => ({ rehearsal: null, untried, worked: new Map() });
 
-/** Whether a rehearsal of these backups would run a database server outside a sandbox. */
+/** Returns true if rehearsing these backups would run a database server without isolation. */
 export function isRehearsalUnisolated({ options }: DataFolder, proofs: readonly BackupProof[]): boolean {
   const needsServer = (proof: BackupProof): boolean => offerParts(proof).some(isOnServer);
   return proofs.some(needsServer) && !canIsolateRehearsal(options.env, options.dataDir);
@@ -46,7 +46,7 @@ async function rehearse(
   { path, by, typed, signal }: RehearsalRequest,
 ): Promise<Rehearsed> {
   const abort = { reason: 'The first rehearsal of a saved runbook did not reach its end', by };
-  // A rehearsal restores only into temporary places and sandboxes.
+  // Confirming automatically is safe, because a rehearsal only restores to temporary targets and sandboxes.
   const restores = library.find(path).runbook.steps.filter(({ block }) => stageOrderOf(block) !== undefined);
   const answers = {
     secrets: Object.fromEntries(Object.keys(typed).map((name) => [name, { env: name }])),

@@ -1,4 +1,6 @@
-/** What saving adds to a system file and its runbook, under names that are free. Its texts are templates. */
+/**
+ * Collects the entries to add to a system file and its runbook, and gives them unique names. All strings are templates.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import type { SystemFile } from '../../../contract/system.ts';
 import type { WrittenStep } from '../../../contract/written-step.ts';
@@ -8,7 +10,7 @@ export type PlannedStep = { title: string; prose?: string | undefined } & Writte
 export interface Setting {
   plan: SystemPlan;
   system: string;
-  /** Folder of the runbook. */
+  /** The runbook's folder. */
   into: string;
 }
 
@@ -16,7 +18,7 @@ export const SECTIONS = ['values', 'secrets', 'backups', 'places'] as const;
 type Section = (typeof SECTIONS)[number];
 type Entries = { [S in Section]: NonNullable<SystemFile[S]> };
 
-/** @param more is added to `wanted` if that is taken, and a number if that is not enough */
+/** @param more Suffix to append if `wanted` is taken. If that name is taken too, a number is appended. */
 function freeName(wanted: string, more: string, joint: string, isFree: (name: string) => boolean): string {
   const longer = more === '' || more === wanted ? wanted : `${wanted}${joint}${more.replaceAll('-', joint)}`;
   for (let count = 0; ; count += 1) {
@@ -25,25 +27,25 @@ function freeName(wanted: string, more: string, joint: string, isFree: (name: st
   }
 }
 
-/** Without the fields that are undefined, as a file has it. */
+/** Drops undefined fields, as serialising to a file would. */
 const asWritten = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 
 export class SystemPlan {
   readonly entries: Entries = { values: {}, secrets: {}, backups: {}, places: {} };
-  /** Those that bring data back. */
+  /** The steps that restore data. */
   readonly steps: PlannedStep[] = [];
-  /** Why no rehearsal can run by itself. */
+  /** The reason why an automatic rehearsal is not possible. */
   cannotRehearse: string | undefined;
   readonly existing: SystemFile | null;
   readonly #taken: ReadonlySet<string>;
 
-  /** @param taken ids of steps and names of parameters that the runbook has */
+  /** @param taken Step ids and parameter names that the runbook already uses. */
   constructor(existing: SystemFile | null = null, taken: readonly string[] = []) {
     this.existing = existing;
     this.#taken = new Set(taken);
   }
 
-  /** @returns the name that it has got */
+  /** Returns the name that was assigned to the entry. */
   add<S extends Section>(section: S, wanted: string, entry: Entries[S][string], more = ''): string {
     const present = { ...this.existing?.[section], ...this.entries[section] };
     const isFree = (name: string): boolean =>
@@ -53,7 +55,7 @@ export class SystemPlan {
     return name;
   }
 
-  /** The name of an equal entry; null without one. */
+  /** Returns the name of an identical entry, or null. */
   find<S extends Section>(section: S, entry: Entries[S][string]): string | null {
     const present = Object.entries({ ...this.existing?.[section], ...this.entries[section] });
     return present.find(([, other]) => isDeepStrictEqual(asWritten(other), asWritten(entry)))?.[0] ?? null;

@@ -1,4 +1,4 @@
-/** Puts the chosen checks to the newest copy, found as the runbook will find it. */
+/** Runs the selected checks against the latest backup, located the same way as in the runbook. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { KnownSecret, ProposedCheck } from '../../../contract/proposed-check.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
@@ -20,24 +20,27 @@ import { isWritable, toWritablePattern } from './writable-text.ts';
 
 export interface BackupToKeep extends Pick<ProofRequest, 'passphrase'> {
   proof: BackupProof;
-  /** Those that are not ticked are left out. */
+  /** Checks that are not ticked are ignored. */
   checks: readonly ProposedCheck[];
   knownSecret?: KnownSecret | undefined;
 }
 
 export type Progress = Pick<ProofRequest, 'signal' | 'onProgress'>;
 
-/** Its `proof` is the one with the checks, and its `checks` are those that were ticked. */
+/** `proof` is the restore test that included the checks, and `checks` contains only the ticked ones. */
 export interface TriedBackup extends BackupToKeep {
-  /** The proof that the person saw. */
+  /** The original restore test that the user saw. */
   asked: BackupProof;
-  /** The name of the database that was counted, if the dump creates it. */
+  /** Name of the tested database, if the dump creates it. */
   database: string | null;
   appKey: AppKeySource | undefined;
   questions: Pick<BackupSpec, 'assert' | 'key' | 'max_age' | 'holds'>;
 }
 
-/** A check that fails is a result. @throws EngineError `bad` when the copy does not restore, or the known secret is not found */
+/**
+ * A failed check is returned as a result.
+ * @throws EngineError `bad` if the restore fails or the canary is not found.
+ */
 export async function tryChecks(
   { proofs }: DataFolder,
   request: BackupToKeep & Progress,
@@ -51,7 +54,7 @@ export async function tryChecks(
   const holds = system.holds.length === 0 ? undefined : system.holds;
   const { source, engine } = first.backup;
   const pattern = toWritablePattern(first.backup.pattern);
-  // a given name would hide whether the dump creates its database by itself
+  // Passing a name would hide whether the dump creates its own database.
   const database =
     engine === 'postgres-plain' && first.evidence['databases'] === undefined ? undefined : source.database;
   const backup = await proofs.recognise({ ...source, database, at: pattern }, { passphrase, signal });
@@ -75,7 +78,7 @@ export async function tryChecks(
       assert,
       key,
       check: { max_age, rpo: system.rpo ?? undefined, holds },
-      isTimed: true, // for the time limits of the runbook's steps
+      isTimed: true, // The timing is used for the runbook's step budgets.
       whileRestored: async (query) => void names.push(await askDatabaseName(backup, query)),
     });
     const [named] = names;
@@ -84,7 +87,7 @@ export async function tryChecks(
       throw new EngineError('bad', `Nothing was saved: the planted value is not in ${knownSecret?.place ?? ''}.`, {
         hint: 'Check the place and the value. A row that you plant today is only in the next backup.',
       });
-    // the runbook finds its copies by the pattern that was asked here
+    // The runbook must find its backups with the same pattern that was tested here.
     return {
       proof: { ...proof, backup: { ...proof.backup, pattern } },
       ...{ asked: first, checks: ticked, appKey, passphrase, database: named },
@@ -97,13 +100,13 @@ export async function tryChecks(
 
 async function askDatabaseName({ engine }: BackupProof['backup'], query: RestoredQuery): Promise<string | null> {
   const client = engine === null ? undefined : FORMATS[engine].content.dialect?.client;
-  // An archive of pg_dump is restored under any name.
+  // A pg_dump archive can be restored under any name.
   if (client === undefined || engine === 'postgres-custom') return null;
   const name = await query(client.kind === 'mysql' ? 'SELECT database()' : 'SELECT current_database()');
   return UNNAMED.test(name) || !isWritable(name) ? null : name;
 }
 
-/** A backup without an age of its own may be as old as the system's RPO, and never older. */
+/** Returns an age limit only if it is stricter than the system's RPO, which applies by default. */
 function ageBelowRpo(checks: readonly ProposedCheck[], rpo: string | null): string | undefined {
   const hours = checks.find(({ kind }) => kind === 'copy-age')?.limit;
   return hours === undefined || (rpo !== null && hours * 3_600 >= durationSeconds(rpo))
@@ -123,7 +126,10 @@ function plantedRow(proof: BackupProof, secret: KnownSecret | undefined): NonNul
   });
 }
 
-/** Costs a restore of its own: how a value is encrypted shows only on the value. Puts the key among the request's secrets. */
+/**
+ * Needs an extra restore, because the cipher can only be detected from a stored value. Adds the key to the request's
+ * secrets.
+ */
 async function findKey(
   proofs: DataFolder['proofs'],
   request: ProofRequest,

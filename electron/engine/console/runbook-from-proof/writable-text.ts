@@ -12,7 +12,9 @@ function findRejected(text: string): { offset: number; what: string } | null {
 
 export const isWritable = (text: string): boolean => findRejected(text) === null;
 
-/** Puts a wildcard in place of each rejected character. `?` matches one UTF-16 unit, so a surrogate pair gets two. */
+/**
+ * Replaces each rejected character with a wildcard. `?` matches one UTF-16 code unit, so a surrogate pair needs two.
+ */
 export function toWritablePattern(pattern: string): string {
   const rejected = findRejected(pattern);
   if (rejected === null) return pattern;
@@ -20,8 +22,8 @@ export function toWritablePattern(pattern: string): string {
 }
 
 /**
- * @param label names the value in the message; nested fields are appended to it
- * @throws EngineError `refused` for the first text in `value` that has an invisible character
+ * @param label Identifies the value in the error message. Nested field names are appended to it.
+ * @throws EngineError `refused` for the first string in `value` that contains an invisible character.
  */
 export function requireWritable(label: string, value: unknown): void {
   if (typeof value === 'object' && value !== null)

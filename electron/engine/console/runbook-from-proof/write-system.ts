@@ -1,4 +1,4 @@
-/** The texts of a system's files: new ones, or those that are there with what a plan adds. */
+/** Generates the contents of a new system's files, or adds a plan to the existing files. */
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -16,31 +16,31 @@ import { type PlannedStep, SECTIONS, type SystemPlan } from './system-plan.ts';
 import { requireWritable } from './writable-text.ts';
 
 export interface SystemContent extends SystemFiles, Author {
-  /** For people. */
+  /** Display name. */
   name: string;
   plan: SystemPlan;
-  /** Null where nobody was asked, or the system exists. */
+  /** Null when saving without answers, or if the system already exists. */
   asked: { answers: SystemAnswers; service: ServicePlan } | null;
 }
 
-/** Which of the planned steps have not worked in a rehearsal, and why. */
+/** The planned steps that have not succeeded in a rehearsal, and the reason. */
 export interface Untried {
   steps: readonly string[];
   why: string;
 }
 
 export interface SystemTexts {
-  /** By path. */
+  /** File contents, keyed by path. */
   beside: Map<string, string>;
   runbook(untried: Untried | null): string;
 }
 
-/** Of runbooks that earlier versions saved. The `restore` step does their work. */
+/** Step ids from runbooks saved by earlier versions. The `restore` step replaces them. */
 const FORMER_STEPS =
   'find download decrypt import-key create folders empty roles accounts wal journal check-file count'.split(' ');
 const FORMER_VALUES = ['work', 'keyring'];
 
-/** Stands in the line that marks a draft, so that it goes with it. */
+/** Written as a comment on the `draft` line, so deleting that line removes it too. */
 const TO_FINISH =
   'Add `targets: { rto: 1h, rpo: 24h }`, the steps that start your application, and whom to notify. Then delete this line.';
 
@@ -86,7 +86,7 @@ function newSystemFile({ system, name, plan, asked }: SystemContent): string {
   return withEntries(withPlan(`${head}\n`, plan), 'works', asked?.service.works ?? {});
 }
 
-/** Command lines and answers files that were written for a runbook of `--save` keep working. */
+/** Keeps existing scripts and answers files for `--save` runbooks working. */
 function formerFile({ id, plan }: SystemContent): string {
   const unused = FORMER_VALUES.filter((name) => !(name in plan.entries.values)).map(
     (name) => [name, 'string'] as const,
@@ -101,7 +101,10 @@ function parseWith({ path }: SystemFiles, beside: SystemTexts['beside'], text: s
   return parseRunbook(Buffer.from(text), path, (file) => planned.get(file) ?? readBesideOnDisk(path)(file));
 }
 
-/** The new steps go beside the last restore, where a step waits for them and the recovery clock still runs. */
+/**
+ * Inserts the new steps next to the last restore step, so a later step depends on them and they count towards the
+ * recovery time.
+ */
 function extendRunbook(content: SystemContent, beside: SystemTexts['beside']): SystemTexts['runbook'] {
   const { path, plan, existing } = content;
   const old = readFileSync(path, 'utf8');
@@ -125,7 +128,10 @@ function extendRunbook(content: SystemContent, beside: SystemTexts['beside']): S
   });
 }
 
-/** @throws EngineError `refused` for texts that Blackstart would not read: a limit or a name can be more than the format takes */
+/**
+ * @throws EngineError `refused` if the generated files would be invalid, for example if a limit or name exceeds what
+ * the format allows.
+ */
 export function writeSystem(content: SystemContent): SystemTexts {
   const { systemPath, formerPath, plan, existing, asked } = content;
   if (existing === null) requireWritable('your name (--by)', content.owner);

@@ -1,4 +1,7 @@
-/** The first step of making an escrow: which key, and which backups it opens. Nothing is printed or enrolled yet. */
+/**
+ * The first step of creating an escrow: selects the key and the backups that it decrypts. Nothing is printed or
+ * enrolled yet.
+ */
 import { isAbsolute } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
 import { EscrowKeyId, type PlaceOptions } from '../../../contract/escrow-register.ts';
@@ -23,28 +26,31 @@ export type BackupsPlace = Omit<PlaceOptions, 'system'> & { at: string };
 
 export interface KeyChoice {
   key: string;
-  /** Default: that of the enrolled key, or one that is made of the id. */
+  /** Defaults to the enrolled key's title, or to one derived from the id. */
   title?: string | undefined;
   as: 'new' | 'rotate' | 'reshare';
-  /** The bytes are overwritten. */
+  /** The key bytes are wiped after use. */
   from: { given: Uint8Array } | { generate: NewKeyKind } | { shares: readonly ShareInput[] };
-  /** Null: those of the enrolled key, if it has any. */
+  /** If null, uses the enrolled key's backups, if any. */
   backups: BackupsPlace | null;
-  /** No backup was made with this key yet, so it is not tried. */
+  /** Skips the decryption test, because no backup uses this key yet. */
   isUnused?: boolean | undefined;
 }
 
 export interface ChosenKey extends Pick<KeyChoice, 'key' | 'as' | 'backups'> {
   title: string;
   secret: Buffer;
-  /** Of a key that was made here. */
+  /** Set if Blackstart generated the key. */
   made: { kind: NewKeyKind; recipient: string | null } | null;
   restore: StockRestore;
-  /** Sentences. */
+  /** Each warning is a full sentence. */
   warnings: string[];
 }
 
-/** @throws EngineError `bad` for a key that does not open the backups, `refused` or `usage` for one that does not fit the register */
+/**
+ * @throws EngineError `bad` if the key does not decrypt the backups, or `refused` or `usage` if it conflicts with the
+ * register.
+ */
 export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Promise<ChosenKey> {
   const { host } = folder.escrow;
   try {
@@ -75,7 +81,7 @@ export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Pr
   }
 }
 
-/** @returns the enrolled key that is split again or replaced */
+/** Returns the enrolled key that is being reshared or rotated, or null for a new key. */
 export function requireKeyPlace(
   host: EscrowRegisterHost,
   { key, as }: Pick<KeyChoice, 'key' | 'as'>,
@@ -171,7 +177,7 @@ function placeOfKey(key: RegisteredKey | null): BackupsPlace | null {
     : { at, endpoint: set?.endpoint, region: set?.region, credentials: set?.credentials, stanza: set?.stanza };
 }
 
-/** A wrong place would be printed on every sheet, so for a key that is in use it is an error. */
+/** A wrong location would be printed on every share sheet, so it is an error unless the key is unused. */
 async function recognise(
   folder: DataFolder,
   source: BackupSource,
@@ -190,7 +196,10 @@ async function recognise(
   }
 }
 
-/** Sheets of a wrong key would be printed and handed out for nothing. @returns warnings */
+/**
+ * Prevents printing and distributing share sheets for the wrong key.
+ * @returns Warnings for backups that the key did not decrypt.
+ */
 async function requireOpens({ backups }: EscrowRegisterHost, place: BackupsPlace, secret: Buffer): Promise<string[]> {
   const { copies } = await backups.tryKey(place, ['newest'], { secret });
   const refused = copies.find(({ verdict }) => verdict === 'refused');

@@ -1,4 +1,4 @@
-/** The end of a night: the runbook keeps what was learned, what is open becomes action items, and the report is signed. */
+/** Closes an incident: saves fixes to the runbook, turns open issues into action items and signs the report. */
 import type { NewActionItem } from '../../../contract/after-action.ts';
 import type { ClosingAnswers } from '../../../contract/closing.ts';
 import { EngineError } from '../../../contract/errors.ts';
@@ -20,11 +20,11 @@ import { setUsualValue } from './edit-system.ts';
 export interface OutageClosing {
   id: string;
   by: string;
-  /** With it, that person signs the report, if they were an operator of its last run. */
+  /** If set, the user also signs the report, provided they were an operator of the last run. */
   passphrase?: string | undefined;
   reason?: string | undefined;
   answers?: Omit<ClosingAnswers, 'kept' | 'unkept'> | undefined;
-  /** Ids of `listKeepOffers`. */
+  /** Ids from `listKeepOffers`. */
   keep?: readonly string[] | undefined;
 }
 
@@ -90,7 +90,7 @@ export async function closeOutage(
   return closed;
 }
 
-/** @returns whether it is signed afterwards */
+/** Returns whether the runbook is signed after the change. */
 async function keepInRunbook(
   folder: DataFolder,
   id: string,
@@ -101,7 +101,8 @@ async function keepInRunbook(
   const files = new OwnFiles(folder, folder.library.find(id));
   const { runbook } = files;
   const taken = new Set(runbook.steps.map((step) => step.id));
-  // A closing that was interrupted may have added steps already. No run of this outage has had those.
+  // An interrupted attempt to close the incident may already have added steps. Those appear in none of the incident's
+  // runs.
   const newer = new Set(taken);
   for (const run of runs) if (run.runbook.id === id) for (const step of run.steps) newer.delete(step.id);
   for (const offer of offers) {
@@ -109,7 +110,7 @@ async function keepInRunbook(
       setUsualValue(files, offer.value.name, offer.value.now);
       continue;
     }
-    // It was needed for the step that was at hand.
+    // Insert the command before the step that was active when it ran.
     const [before = runbook.steps.at(-1)?.id ?? ''] = offer.command.step?.split('/') ?? [];
     const sectionOf = (step: string): string => formatKeptStep(step, offer, runbook, before);
     files.edit(files.runbookFile, (text) => {

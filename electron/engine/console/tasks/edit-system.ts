@@ -1,4 +1,4 @@
-/** The usual edits of a system: its targets, how often it is rehearsed, the addresses of its places, whom to tell. */
+/** Common edits to a system: RTO and RPO, rehearsal interval, target addresses and contacts. */
 import { isMap, parseDocument } from 'yaml';
 import { EngineError } from '../../../contract/errors.ts';
 import { Contacts } from '../../../contract/runbook.ts';
@@ -17,7 +17,7 @@ import { defaultsOf, followHost, withAddress, WORKS_ADDRESS } from '../../runboo
 
 const invalid = (message: string, hint = 'Correct it.'): EngineError => new EngineError('usage', message, { hint });
 
-/** @returns whether the system is signed afterwards */
+/** Returns whether the system is signed after the edit. */
 export async function editSystem(
   folder: DataFolder,
   system: string,
@@ -38,7 +38,7 @@ export async function editSystem(
   return files.save(by);
 }
 
-/** Where the runbook does not say it itself, the system file does. */
+/** Writes to the runbook if it defines `targets`, otherwise to the system file. */
 function setTarget(files: OwnFiles, which: string, typed: string): void {
   const { system } = files.runbook;
   const duration = parseTypedDuration(typed);
@@ -53,7 +53,7 @@ function setTarget(files: OwnFiles, which: string, typed: string): void {
   if (system !== undefined && !isOwn) files.edit(system.file, (text) => withField(text, ['targets', which], duration));
 }
 
-/** @param index of the drill that is planned already; without one, a rehearsal is added */
+/** @param index Index of the existing scheduled exercise. If undefined, a rehearsal is added. */
 function setDrillPeriod(files: OwnFiles, index: number | undefined, typed: string): void {
   const every = parseTypedPeriod(typed);
   if (every === null)
@@ -67,7 +67,10 @@ function setDrillPeriod(files: OwnFiles, index: number | undefined, typed: strin
   );
 }
 
-/** What a run takes when nobody gives another value. @param name as a live run has it */
+/**
+ * Sets a parameter's default value.
+ * @param name The parameter name as used in a live run.
+ */
 export function setUsualValue(files: OwnFiles, name: string, value: string): void {
   const { front, system } = withOpenValues(files.runbook);
   const param = front.params?.[name];
@@ -118,7 +121,7 @@ function setHealthCheckAddress(files: OwnFiles, was: string, now: string): void 
   );
 }
 
-/** Into the first group of contacts that the runbook names. A runbook that names none gets one. */
+/** Adds the contact to the runbook's first contact group, and creates a group if there is none. */
 function setContact(files: OwnFiles, { name, phone, email }: NonNullable<SystemEdit['contact']>, now: Date): void {
   const named = files.runbook.audiences.find(({ people }) => people !== undefined)?.people;
   const [file = '', group = 'team'] = (named ?? 'contacts.yaml#team').split('#');

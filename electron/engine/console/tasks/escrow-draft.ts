@@ -1,4 +1,7 @@
-/** The sheets of an escrow, in memory. The register changes only after they were printed, so a printer that fails spoils nothing. */
+/**
+ * Holds an escrow's share sheets in memory. The register is only updated after printing, so a printer failure leaves it
+ * unchanged.
+ */
 import { EngineError } from '../../../contract/errors.ts';
 import { MOST_SHEETS, type SheetLayout, type SheetTarget } from '../../../contract/escrow-sheets.ts';
 import { KEY_LINE_DIGITS, SHARE_LINE_DIGITS } from '../../../contract/sheet-lines.ts';
@@ -24,7 +27,7 @@ import { parsePersonName } from '../../record/people/person-name.ts';
 import { escapeInvisible, joinLines } from '../../../contract/escape-invisible.ts';
 
 export interface SplitPlan {
-  /** 1, with one person, is a sealed copy. */
+  /** A threshold of 1 with one custodian is a sealed copy. */
   threshold: number;
   people: readonly string[];
   organisation: string | null;
@@ -66,7 +69,7 @@ export function requireSplitPlan(
   }
 }
 
-/** @throws EngineError as `requireSplitPlan`; `not-found` without ssss-split */
+/** @throws EngineError `not-found` if ssss-split is not installed, or any error from `requireSplitPlan`. */
 export async function draftEscrow(host: EscrowRegisterHost, chosen: ChosenKey, plan: SplitPlan): Promise<EscrowDraft> {
   requireSplitPlan(host, plan);
   const { secret: key } = chosen;
@@ -100,7 +103,9 @@ export class EscrowDraft {
     this.#sheets = secrets.map((secret, at) => sheetContent(facts, at + 1, secret));
   }
 
-  /** The QR codes, as they will be printed, must agree and give back every byte. */
+  /**
+   * Verifies that the QR codes, exactly as they will be printed, are consistent and reconstruct the key byte for byte.
+   */
   async requireRebuildsKey(): Promise<void> {
     const { key, verdict } = await obtainKey(
       this.#shareSet(),
@@ -116,23 +121,26 @@ export class EscrowDraft {
       });
   }
 
-  /** @param printer null for the default one @param only the number of a sheet that is printed again */
+  /**
+   * @param printer Null for the default printer.
+   * @param only The number of a single share sheet to reprint.
+   */
   print(printer: string | null, only?: number): void {
     sendToPrinter(this.#release('printer', printer, only), printer, this.#host.env);
   }
 
-  /** @returns the files */
+  /** Returns the paths of the written files. */
   writePages(folder: string): string[] {
     requireFolderForSheets(folder);
     return writeToFolder(this.#release('folder', folder), folder);
   }
 
-  /** For the shell, which makes a PDF of it. */
+  /** The Electron shell converts this HTML to a PDF. */
   asHtml(only?: number): string {
     return sheetsAsHtml(this.#release('pdf', null, only));
   }
 
-  /** From now on the sheets are shares of the register. None is verified before it is read back. */
+  /** Adds the shares to the register. Each share stays unverified until it is read back. */
   async enroll(): Promise<EnrolmentResult> {
     const [host, { key, title, as, secret, backups }, { people, by }] = [this.#host, this.chosen, this.plan];
     const before = requireKeyPlace(host, this.chosen);
@@ -156,7 +164,7 @@ export class EscrowDraft {
         });
   }
 
-  /** Null leaves it to the child, which takes scrypt for a key that a person may have made up. */
+  /** Null lets the child process decide. It uses scrypt, because a user-chosen key may have low entropy. */
   #method(): 'sha256' | null {
     return this.chosen.made !== null || isAgeIdentity(this.chosen.secret) ? 'sha256' : null;
   }
@@ -189,7 +197,7 @@ function layoutOf(secret: SheetSecret): SheetLayout {
   };
 }
 
-/** With invented names and digits. */
+/** Renders a share sheet with fictional names and digits. */
 export function sampleSheetHtml(now: number): string {
   const facts = {
     id: 'sample',

@@ -1,4 +1,4 @@
-/** Puts a key into escrow, whether it is held whole or in shares. */
+/** Enrolls a key in escrow, either unsplit or as shares. */
 import { isAbsolute } from 'node:path';
 import type { VerificationRecord } from '../../../contract/escrow-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
@@ -22,31 +22,31 @@ import { verifyKey } from '../../escrow/register/verify.ts';
 
 export interface EnrolmentRequest extends EnrolmentDetails {
   scheme: EscrowFormat;
-  /** Of a whole key, its one file. */
+  /** For an unsplit key, the single key file. */
   shares: readonly ShareInput[];
   passphrase?: Uint8Array | undefined;
-  /** Of a paperkey printout. */
+  /** Required for a paperkey printout. */
   publicKey?: Uint8Array | undefined;
-  /** Backups that the key is tried on at once, while it is still in memory. */
+  /** Backups to test the key against immediately, while it is still in memory. */
   backups?: string | undefined;
   threshold?: number | undefined;
-  /** Default: as many as are given. */
+  /** Defaults to the number of shares provided. */
   total?: number | undefined;
   diffusion: boolean;
-  /** The key has 128 random bits or more, so a fast hash is safe. */
+  /** True if the key has at least 128 bits of entropy, which makes a fast hash safe. */
   generated?: boolean | undefined;
   kms?: Parameters<typeof enrollKmsKey>[3];
   custodians?: readonly [label: string, custodian: string][] | undefined;
 }
 
 export interface FinishedEnrolment extends EnrolmentResult {
-  /** False for shares that nothing has checked. */
+  /** False if the shares have not been verified. */
   verified: boolean;
-  /** Null when none were named. */
+  /** Null if no backups were specified. */
   opens_backups: boolean | null;
 }
 
-/** The shares and the passphrase are overwritten in any case. */
+/** Always wipes the shares and the passphrase, even on failure. */
 export async function enrollEscrowKey(host: EscrowRegisterHost, request: EnrolmentRequest): Promise<FinishedEnrolment> {
   try {
     if (request.backups !== undefined && request.scheme === 'kms-wrapped')
@@ -76,7 +76,10 @@ export async function enrollEscrowKey(host: EscrowRegisterHost, request: Enrolme
   }
 }
 
-/** @throws EngineError `not-found` or `usage` for a place without backups, so that nothing is enrolled yet */
+/**
+ * Call this before enrolling, so a wrong location leaves the register unchanged.
+ * @throws EngineError `not-found` or `usage` if the location has no backups.
+ */
 export async function requireBackups(host: EscrowRegisterHost, at: string): Promise<void> {
   if (!isAbsolute(at) && !at.includes('://'))
     throw new EngineError('usage', `"${at}" is not a full path.`, { hint: 'Write the full path of the backup.' });
@@ -87,7 +90,7 @@ export async function requireBackups(host: EscrowRegisterHost, at: string): Prom
     });
 }
 
-/** The place becomes a set of the key, and the try a verification like any other. */
+/** Registers the location as a backup set for the key, and records the test as a regular verification. */
 async function tryAtEnrolment(
   host: EscrowRegisterHost,
   request: EnrolmentRequest,
@@ -114,7 +117,7 @@ function areGfsplitShares({ scheme, shares }: EnrolmentRequest): boolean {
   return scheme !== 'gfsplit' && shares.length > 0 && shares.every(({ label, bytes }) => isGfsplitShare(label, bytes));
 }
 
-/** Only the names of the files tell such shares from other random bytes. */
+/** gfsplit shares look like random bytes and can only be recognised by their file names. */
 function namingGfsplit(request: EnrolmentRequest, thrown: unknown): unknown {
   if (!(thrown instanceof EngineError) || thrown.code !== 'refused' || !areGfsplitShares(request)) return thrown;
   return new EngineError('refused', `${request.shares[0]?.label ?? ''} is not of the scheme ${request.scheme}.`, {

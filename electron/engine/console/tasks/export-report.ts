@@ -1,4 +1,4 @@
-/** Exports the report of a run, of this laptop or imported, or that of an incident. It only reads the data folder. */
+/** Exports the report of a local run, an imported run or an incident. Does not modify the data folder. */
 import type { ReportFormat } from '../../reports/run-report/render-report.ts';
 import type { ReportFile } from '../../reports/run-report/report-files.ts';
 import { writeReport } from '../../reports/run-report/write-report.ts';
@@ -11,7 +11,7 @@ interface ExportRequest {
   run: string;
   format: ReportFormat;
   revision?: number | undefined;
-  /** Without it, no file is written. */
+  /** If omitted, no file is written. */
   path?: string | undefined;
 }
 
@@ -29,7 +29,10 @@ export async function exportReport(
 
 type Reports = Pick<DataFolderReader, 'reports' | 'incidents'>;
 
-/** A live outage has one report: that of its last run, which tells of all. The short one is for the rest, and for programs. */
+/**
+ * A live incident uses the report of its last run, which covers all runs. The short report is used for other incidents
+ * and for JSON output.
+ */
 export function incidentReportText({ incidents, reports }: Reports, name: string, format: 'html' | 'json'): string {
   const report = incidents.report(name);
   if (format === 'json') return `${JSON.stringify(IncidentReport.parse(report), null, 2)}\n`;

@@ -1,4 +1,4 @@
-/** Which services are down, and which runbooks depend on them. */
+/** Service status: the services that are down and the runbooks that depend on them. */
 import type { OutageView } from '../../../contract/outage.ts';
 import { createOutageView, readOutageStatus, saveOutageStatus } from '../../record/outage/outage.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
@@ -8,7 +8,7 @@ export function viewOutage({ library, journal }: Pick<DataFolderReader, 'library
   return createOutageView(library.inUse.runbooks(), readOutageStatus(journal));
 }
 
-/** A service of a hidden example may be marked too: its runbook can still be run. */
+/** Services of hidden examples can also be marked as down, because their runbooks can still run. */
 export function markOutage(folder: DataFolder, down: readonly string[], by: string): OutageView {
   saveOutageStatus(folder.journal, folder.library.runbooks(), down, by);
   return viewOutage(folder);

@@ -1,7 +1,10 @@
-/** A run of this laptop before one of the same name that came from another. */
+/** Prefers a local run over an imported run with the same name. */
 import { EngineError } from '../../../contract/errors.ts';
 
-/** @param imported asked when `own` knows no such run; when it knows none either, the answer is `own`'s */
+/**
+ * @param imported Fallback for when `own` cannot find the run. If it also fails to find it, the error from `own` is
+ * thrown.
+ */
 export async function readOwnOrImported<T>(own: () => T, imported: () => Promise<T>): Promise<T> {
   try {
     return own();

@@ -1,4 +1,7 @@
-/** With this laptop and the paper alone, what comes back? People say where a secret is kept if Blackstart cannot know. */
+/**
+ * Determines which systems can be recovered with only this laptop and the printed shares. Users record the location of
+ * secrets that Blackstart cannot find.
+ */
 import { EngineError } from '../../../contract/errors.ts';
 import type { EscrowAlarm, EscrowKeyView, KeyVersionView } from '../../../contract/escrow-register.ts';
 import type { PaperAlone } from '../../../contract/paper-alone.ts';
@@ -17,7 +20,7 @@ export function viewPaperAlone({ dataDir, journal, library, credentials }: Folde
   const register = readRegister(journal);
   const keys = [...register.keys.values()].flatMap((key) => toPaperKey(keyView(register, key, now)));
   const stored = credentials.list();
-  // Nobody can say where the secrets of an example are kept.
+  // Exclude examples, because users cannot record a location for their secrets.
   const systems = listRecoveryNeeds(ownRunbooksIn(library.list()), {
     dataDir,
     isEscrowed: (key) => keys.some((one) => one.key === key),
@@ -27,7 +30,9 @@ export function viewPaperAlone({ dataDir, journal, library, credentials }: Folde
   return judgePaperAlone({ systems, keys });
 }
 
-/** What a key service holds is on no paper. Somebody who is away comes back; somebody who has left does not. */
+/**
+ * KMS-held keys have no printed shares. Shares of temporarily absent custodians still count, but revoked shares do not.
+ */
 function toPaperKey({ key, versions, alarms }: EscrowKeyView): PaperKey[] {
   const version = versions.find(({ state }) => state === 'current');
   if (version === undefined || version.kms !== null) return [];
@@ -51,7 +56,10 @@ function doubtOf({ version, quorum, sheets }: KeyVersionView, alarms: readonly E
   return has('never-proven', 'warning') || sheets?.is_proven === false ? 'it has not opened a backup yet' : null;
 }
 
-/** Without any keeper, the question is open again. @throws EngineError `not-found` */
+/**
+ * Records where a secret is stored. An empty list resets the location to unknown.
+ * @throws EngineError `not-found`
+ */
 export function sayWhereKept({ journal, library }: DataFolder, said: Whereabouts): void {
   const runbooks = library.inUse.runbooks().filter(({ front }) => front.system === said.system);
   if (runbooks.length === 0)

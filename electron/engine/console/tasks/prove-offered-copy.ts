@@ -1,4 +1,4 @@
-/** Proves a copy at the start of a recovery, before the run depends on it. */
+/** Tests a restore point at the start of a recovery, before the run depends on it. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
@@ -6,7 +6,10 @@ import { withRunbookSecrets } from '../data-folder/run-readiness-checks.ts';
 import { backupsOf } from '../nightly/own-backups.ts';
 import { proveCopy } from '../nightly/prove-copy.ts';
 
-/** With the checks of its runbook. @param copy its name */
+/**
+ * Applies the runbook's checks.
+ * @param copy The name of the restore point.
+ */
 export async function proveOfferedCopy(
   folder: DataFolder,
   { id, check, copy, by }: { id: string; check: string | null; copy: string; by: string },

@@ -1,4 +1,4 @@
-/** Proving a backup, and searching its older copies. Every restore is recorded as a proof. */
+/** Tests a backup and bisects its older restore points. Every restore is recorded as a restore test. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { CopySearch } from '../../../contract/nightly.ts';
 import type { BackupProof, CountedTable } from '../../../contract/prove.ts';
@@ -13,15 +13,15 @@ import { proveCopy, proveWithKeptChecks, type CopiesRequest } from '../nightly/p
 import { searchCopies, type SearchRequest } from '../nightly/search-copies.ts';
 
 export interface ProveRequest extends Omit<PickRequest, 'words'> {
-  /** An auditor's words choose the copy; else `copy` names it; else it is the newest. */
+  /** The auditor's seed, which selects the restore point. If omitted, `copy` is used, and then the latest. */
   words?: string | undefined;
   copy?: string | undefined;
-  /** Of a backup that is proven beside others. The caller judges them together afterwards. */
+  /** Set if the backup is tested as part of a group. The caller evaluates the group afterwards. */
   system?: ProvenSystem | undefined;
 }
 
 export async function proveBackup(folder: DataFolder, { system, ...request }: ProveRequest): Promise<AuditorPick> {
-  // Older copies of several backups are not of the same night.
+  // Older restore points of different backups may be from different days, so they cannot be evaluated together.
   if (system === undefined || (request.words ?? request.copy) !== undefined) return proveChosenCopy(folder, request);
   const taken: Inventory[] = [];
   const result = await proveChosenCopy(folder, {
@@ -39,8 +39,8 @@ async function proveChosenCopy(folder: DataFolder, { words, copy, ...request }: 
 }
 
 /**
- * Proves two copies, and holds the later against the earlier. They need not be of the same backup.
- * @returns both proofs; the later has no `comparison` if one of them was not proven
+ * Tests two backups and compares the later one with the earlier one. They can be from different series.
+ * @returns Both results. The later one has no `comparison` unless both were verified.
  */
 export async function compareTwoCopies(
   folder: DataFolder,
@@ -59,7 +59,7 @@ export function requireTable({ tables }: BackupProof, name: string): CountedTabl
   throw new EngineError('usage', `The backup has no table ${name}.`, { hint: 'Write its name as the proof lists it.' });
 }
 
-/** @param table asks only whether this one has rows, and not the checks of the backup's runbook */
+/** @param table If set, only checks that this table has rows, instead of running the runbook's checks. */
 export async function findSinceWhen(
   folder: DataFolder,
   request: CopiesRequest & Pick<SearchRequest, 'crossChecks' | 'onChecked'>,
@@ -83,7 +83,7 @@ export async function findSinceWhen(
     }),
   );
   const found = { ...search, runbook: own?.runbook.front.id ?? null };
-  // A job that has stopped leaves only good copies.
+  // A stalled backup job leaves only good backups, so check the age as well.
   for (const limit of [own?.check.max_age, own?.check.rpo]) {
     const age = judgeAge(newest.name, Date.parse(newest.made_at), folder.options.clock.now(), limit);
     if (found.answer === 'not-broken' && !age.ok && age.reason === 'too-old')

@@ -1,4 +1,4 @@
-/** Getting data out of a backup, into a place that stays. The record says what was asked before anything is written. */
+/** Restores a backup to a permanent target. The request is recorded in the audit log before anything is written. */
 import { randomBytes } from 'node:crypto';
 import { toEnvelope } from '../../../contract/errors.ts';
 import { BackupRestore } from '../../../contract/restore.ts';
@@ -7,8 +7,9 @@ import { checkTarget, type RestoreRequest, restoreToTarget } from '../../proof/p
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 
 /**
- * A damaged backup, a server that refuses the data and a restore that was stopped are results.
- * @throws EngineError when nothing was written because of the request: the place is taken, a password is needed, a table is not there
+ * A corrupt backup, a server that rejects the data and a cancelled restore are returned as results.
+ * @throws EngineError if the request is rejected before anything is written: the target is in use, a password is
+ * required or a table does not exist.
  */
 export async function restoreBackup({ proofs, journal }: DataFolder, request: RestoreRequest): Promise<BackupRestore> {
   const { backup, target, only = null, by } = request;
@@ -24,7 +25,7 @@ export async function restoreBackup({ proofs, journal }: DataFolder, request: Re
       record('restore.ended', { outcome: 'unknown', error: toEnvelope(thrown).code });
       throw thrown;
     });
-    // A newer copy that should be there matters to a restore as much as to a proof.
+    // A missing newer backup matters for a restore just as it does for a restore test.
     const missing = copy === backup.copies[0] ? (backup.warnings ?? []) : [];
     const outcome = missing.length > 0 && result.outcome === 'pass' ? 'warn' : result.outcome;
     record('restore.ended', { outcome, written: result.written });

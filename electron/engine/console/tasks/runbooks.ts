@@ -1,4 +1,4 @@
-/** Drafts of runbooks, and the list of those that are here. */
+/** Creates runbook drafts and lists the available runbooks. */
 import type { NewRunbookAnswers } from '../../../contract/new-runbook.ts';
 import { accountName } from '../../base/platform/account-name.ts';
 import { findKnownBackup } from '../../runbooks/authoring/known-backup.ts';
@@ -9,19 +9,19 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 
 export const currentAuthor = (): Author => ({ owner: accountName(), now: new Date() });
 
-/** @param open is called only if something lies at `backupPath` */
+/** @param open Only called if `backupPath` exists. */
 export async function composeRunbook(open: () => DataFolder, answers: NewRunbookAnswers, backupPath: string) {
   const known = await findKnownBackup(backupPath, (at) => open().proofs.recognise({ at }));
   return { ...writeNewRunbook(answers, currentAuthor(), known), known };
 }
 
 export async function importDraft(path: string, withPlaces = false) {
-  // Its parsers would slow down every start.
+  // Imported lazily, because its parsers would slow down startup.
   const { importRunbook } = await import('../../runbooks/authoring/import-runbook.ts');
   return importRunbook(path, currentAuthor(), withPlaces);
 }
 
-/** What cannot be read of a broken runbook is null. */
+/** Fields that cannot be read from an invalid runbook are null. */
 export function summariseRunbook(entry: LibraryEntry) {
   const { id, runbook, path, sha256, signature } = entry;
   return {

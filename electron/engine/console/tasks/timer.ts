@@ -1,4 +1,4 @@
-/** The timer that runs `prove --all` every night. */
+/** The schedule that runs `prove --all` every night. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { TimerSystem } from '../../../contract/nightly.ts';
 import { isFile } from '../../base/files/file-access.ts';
@@ -12,11 +12,11 @@ import { tryNight } from '../nightly/try-night.ts';
 export interface NightlyOptions extends ResultChannels {
   olderEvery?: number;
   skip?: string[];
-  /** Seconds. */
+  /** Time limit in seconds. */
   timeLimit?: number;
 }
 
-/** All paths are absolute, since a timer starts in any folder. */
+/** All paths are absolute, because a scheduled job can start in any working directory. */
 export interface TimerRequest extends NightlyOptions {
   at: string;
   system?: TimerSystem;
@@ -25,7 +25,7 @@ export interface TimerRequest extends NightlyOptions {
   vaultPassphraseFile?: string | undefined;
 }
 
-/** @param resolve makes a path of this person absolute */
+/** @param resolve Converts a user-supplied path to an absolute path. */
 export function resolveChannels(typed: ResultChannels, resolve: (path: string) => string): ResultChannels {
   const { prometheus, mail, webhookFile, webhookService, onlyProblems } = typed;
   if (webhookService !== undefined && webhookFile === undefined)
@@ -70,7 +70,10 @@ export async function composeTimer(host: DataFolderOptions, request: TimerReques
   return { system: request.system ?? (await detectTimerSystem(host)), job };
 }
 
-/** What cannot work is refused before anything is changed. What may be mended until the night is a warning. */
+/**
+ * Rejects an invalid configuration before changing anything. Problems that can be fixed before the next run are only
+ * warnings.
+ */
 export async function setNightlyTimer(
   host: DataFolderOptions,
   request: TimerRequest,
@@ -78,12 +81,12 @@ export async function setNightlyTimer(
   requireChannels(host, request);
   for (const file of [request.devicePassphraseFile, request.vaultPassphraseFile])
     if (file !== undefined && !isFile(file))
-      // It is not named, since people give the passphrase in its place.
+      // Omit the path from the message, because users sometimes pass the passphrase itself.
       throw new EngineError('refused', 'The file with the passphrase does not exist.', {
         hint: 'Save the passphrase in a file that only you can read, and name that file.',
       });
   const timer = await composeTimer(host, request);
-  previewTimer(host, timer); // A wrong time is refused before the slow trial.
+  previewTimer(host, timer); // Rejects an invalid time before the slow dry run.
   const warnings = await tryNight(host, timer, request);
   return { ...timer, ...(await setTimer(host, { ...timer, warnings })), warnings };
 }

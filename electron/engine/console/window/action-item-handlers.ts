@@ -1,11 +1,11 @@
-/** The page's calls about what runs leave to be done. The First drill keeps its own. */
+/** IPC handlers for action items. The demo's action items are stored separately. */
 import type { ImprovementPlan } from '../../../contract/after-action.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import type { Handlers } from './serve-page.ts';
 import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
 import { toImprovementPlan } from '../../record/action-items/action-items.ts';
 
-/** Each folder speaks for its own runbooks. */
+/** Each data folder provides the action items for its own runbooks. */
 export function createCombinedPlan(folders: RealAndDrillFolders, runbooks: readonly Runbook[]): ImprovementPlan {
   const findings = folders
     .all()
@@ -15,7 +15,7 @@ export function createCombinedPlan(folders: RealAndDrillFolders, runbooks: reado
   return toImprovementPlan(findings);
 }
 
-/** @param changed called with the runbook whose action items have changed */
+/** @param changed Called with the id of the runbook whose action items changed. */
 export function actionItemHandlers(folders: RealAndDrillFolders, changed: (runbook: string) => void) {
   return {
     'finding.plan': () => createCombinedPlan(folders, folders.real.library.inUse.runbooks()),

@@ -1,4 +1,4 @@
-/** The page's calls that write, import and edit a runbook. */
+/** IPC handlers for creating, importing and editing runbooks. */
 import { hash } from 'node:crypto';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { checkRunbookText, markReviewed, saveRunbook } from '../../runbooks/authoring/save-runbook.ts';
@@ -11,7 +11,8 @@ import { composeRunbook, importDraft } from '../tasks/runbooks.ts';
 export function authoringHandlers(folder: DataFolder, changed: () => void) {
   return {
     'runbook.compose': async (answers) => {
-      // Not before the next answer: a half-typed path names folders that nobody meant.
+      // Wait for the next answer before using the path, because a partially typed path may point to an unintended
+      // folder.
       const place = answers.onto === '' ? '' : answers.backup.trim();
       const { text } = await composeRunbook(() => folder, answers, place);
       return { text, ...checkRunbookText(text, null, new Date()) };
@@ -36,7 +37,7 @@ export function authoringHandlers(folder: DataFolder, changed: () => void) {
   } satisfies Partial<Handlers>;
 }
 
-/** The page's calls that add, update and remove a person's own runbooks. */
+/** IPC handlers for adding, updating and removing the user's runbooks. */
 export function addedRunbookHandlers({ added }: DataFolder, changed: () => void) {
   return {
     'runbook.added': () => ({ added: added.list() }),

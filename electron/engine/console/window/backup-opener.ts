@@ -1,4 +1,4 @@
-/** Opens backups for the window, and holds the passphrase of the last one, so that it is typed once. */
+/** Opens backups for the window, and caches the last passphrase so the user only enters it once. */
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { resolve } from 'node:path';
@@ -12,7 +12,7 @@ import type { BackupProofs } from '../../proof/prove/proofs.ts';
 
 const HOLD_MS = 30 * 60_000;
 
-/** A window has no working directory that people know of, so paths start from their home. */
+/** Resolves relative paths against the home folder, because the window has no meaningful working directory. */
 export function resolveTypedPath(typed: string): string {
   const text = existsSync(typed) ? typed : parseTypedPath(typed, homedir());
   return /^\w{2,}:\/\//u.test(text) ? (attempt(() => fileURLToPath(text)) ?? text) : resolve(homedir(), text);
@@ -36,7 +36,7 @@ export class BackupOpener {
     this.#proofs = proofs;
   }
 
-  /** @param typed is overwritten */
+  /** @param typed Wiped after use. */
   async recognise(given: BackupSource, typed: Uint8Array | undefined): Promise<RecognisedBackup> {
     try {
       const source = resolveSource(given);
@@ -55,7 +55,7 @@ export class BackupOpener {
     }
   }
 
-  /** The work has a passphrase of its own, which outlasts `forget`. */
+  /** `work` receives its own copy of the passphrase, which `forget` does not wipe. */
   async withBackup<T>(
     given: BackupSource,
     signal: AbortSignal,

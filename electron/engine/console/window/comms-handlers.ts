@@ -1,4 +1,7 @@
-/** The page's calls about messages and contacts: cards, files to export, the call tree on paper. Nothing here sends anything. */
+/**
+ * IPC handlers for messages and contacts: contact cards, file exports and the printed call tree. They never send
+ * anything.
+ */
 import { writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { AudienceContacts, ContactBook, OutgoingMessage } from '../../../contract/comms.ts';
@@ -20,7 +23,7 @@ import { hintForWriting } from '../../base/files/path-hint.ts';
 export interface CommsHandlerDeps {
   clock: Clock;
   library: Pick<DataFolder['library'], 'list'>;
-  /** EngineError `not-found` for a run of no folder. */
+  /** @throws EngineError `not-found` if no data folder contains the run. */
   runsOf(run: string): Pick<RunManager, 'stateOf'>;
 }
 
@@ -75,7 +78,10 @@ function peopleOf({ clock }: CommsHandlerDeps, runState: RunState, id: string, s
   return runState.mode === 'tabletop' ? redactContacts(contacts) : contacts;
 }
 
-/** What leaves in a drill is marked as one, whatever was done to the draft, and in a tabletop nobody is addressed. */
+/**
+ * Messages exported during an exercise are always marked as such, even if the draft was edited. Tabletop messages have
+ * no recipients.
+ */
 async function writeMessage(
   host: CommsHandlerDeps,
   { run, audience: id, step, format, subject, text, path }: OutgoingMessage,

@@ -1,9 +1,9 @@
-/** What a page may ask about the key of this laptop and the credentials that it keeps. Bytes that were typed are overwritten here. */
+/** IPC handlers for the device key and stored credentials. They wipe user-entered secrets after use. */
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { toActorId } from '../../record/people/people.ts';
 import type { Handlers } from './serve-page.ts';
 
-/** @param changed called when the state of the device key is another */
+/** @param changed Called when the state of the device key changes. */
 export function credentialHandlers(folder: Pick<DataFolder, 'credentials' | 'deviceKey'>, changed: () => void) {
   const { credentials } = folder;
   const device = async <T>(typed: readonly (Uint8Array | undefined)[], work: Promise<T>): Promise<T> => {

@@ -1,6 +1,6 @@
 /**
- * A promise that fails with nobody to hear it leaves the engine in a state that nobody knows. Node ends then; a utility process
- * of Electron 37 and newer only warns. So the engine ends itself in both, and the shell starts it again.
+ * An unhandled rejection leaves the engine in an undefined state. Node exits in that case, but utility processes in
+ * Electron 37 and later only log a warning. Exit explicitly in both, so the shell restarts the engine.
  */
 export function endOnUnhandledRejection(): void {
   process.on('unhandledRejection', (reason) => {

@@ -1,4 +1,6 @@
-/** The engine process: opens the data folder, and serves pages until the shell asks for an end. */
+/**
+ * Entry point of the engine process. Opens the data folder and serves renderers until the shell requests a shutdown.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { toEnvelope } from '../../../contract/errors.ts';
@@ -16,7 +18,7 @@ import { defaultRunbookDirs } from '../data-folder/folder-options.ts';
 function open(channel: ShellChannel, { dataDir, node }: EngineProcessOptions): ConsoleEngine {
   const installation = findInstallation(node);
   const awake = new Set<string>();
-  // Only a laptop that begins here: a data folder that is in use keeps showing what it showed.
+  // Hide the examples only on a new installation. An existing data folder keeps its setting.
   if (!existsSync(join(dataDir, 'journal.sqlite'))) setExamplesHidden(dataDir, true);
   return openConsoleEngine({
     dataDir,

@@ -1,4 +1,4 @@
-/** The window's side of the register: its methods, and the one ceremony that may be under way. */
+/** IPC handlers for the escrow register. At most one key ceremony is active at a time. */
 import type { CeremonyView, EscrowView } from '../../../contract/escrow-register.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import type { METHODS } from '../../../contract/methods.ts';
@@ -24,9 +24,9 @@ import { registerForPeople } from '../../escrow/register/view-register.ts';
 
 export type KeyTarget = { run: string; step: string } | { runbook: string; secret: string };
 
-/** Where a key that a ceremony released goes. */
+/** Receives a key that a ceremony has released. */
 export interface KeyReceiver {
-  /** Name of the secret that a run's step waits for. */
+  /** Returns the name of the secret that a step is waiting for. */
   findSecretName(run: string, step: string): string;
   receiveKey(to: KeyTarget, key: Uint8Array, source: string): Promise<void>;
 }
@@ -40,7 +40,7 @@ export class EscrowHandlers {
   readonly #changed: (view: EscrowView) => void;
   #ceremony: Ceremony | null = null;
 
-  /** @param changed is called after every change, with the view that pages get */
+  /** @param changed Called with the updated view after every change. */
   constructor(host: EscrowRegisterHost, receiver: KeyReceiver, changed: (view: EscrowView) => void) {
     this.#host = host;
     this.#receiver = receiver;

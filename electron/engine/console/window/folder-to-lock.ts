@@ -1,10 +1,16 @@
-/** Which calls of the page need the lock of a data folder. The window holds it only for these, and while a run is under way. */
+/**
+ * Decides which IPC calls need the data folder lock. The window only holds the lock during these calls and while a run
+ * is active.
+ */
 import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
 import type { MethodName } from '../../../contract/methods.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
 
-/** These only read, keep something in memory, write outside the data folder, or append what depends on no earlier entry. */
+/**
+ * These methods are read-only, change only memory, write outside the data folder, or append entries that do not depend
+ * on earlier ones.
+ */
 const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['app.echo', 'home.view', 'examples.set', 'drill.calendar'] as const),
   ...(['runbook.list', 'runbook.get', 'runbook.lint', 'runbook.added', 'runbook.look', 'runbook.compose'] as const),
@@ -31,7 +37,10 @@ const WITHOUT_LOCK: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['incident.list', 'incident.view', 'incident.runs', 'incident.report', 'incident.write'] as const),
 ]);
 
-/** @returns the folder whose lock the call needs: that of its run or runbook, else the laptop's own; null when it needs none */
+/**
+ * Returns the folder to lock, or null if the call needs no lock. This is the folder of the call's run or runbook, or
+ * the main data folder by default.
+ */
 export async function findFolderToLock(
   folders: RealAndDrillFolders,
   method: MethodName,

@@ -1,4 +1,4 @@
-/** The page's calls about incidents, and the one by which a run of another laptop is taken over. They live in the laptop's own record. */
+/** IPC handlers for incidents and for taking over a run from another laptop. Both use the main audit log. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
@@ -6,7 +6,7 @@ import type { Handlers } from './serve-page.ts';
 import { incidentReportText, writeIncidentReport } from '../tasks/export-report.ts';
 import { closeOutage } from '../tasks/close-outage.ts';
 
-/** @param changed called after each word about an incident */
+/** @param changed Called after every incident update. */
 export function incidentHandlers(folder: DataFolder, changed: () => void) {
   const { incidents, imported } = folder;
   const said = <T>(view: T): T => {

@@ -1,4 +1,4 @@
-/** The page's calls about the break-glass kit: its board, a look at one that is offered, its import. */
+/** IPC handlers for the recovery kit: overview, preview and import. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { InstalledKit } from '../../../contract/kit.ts';
 import { viewKit } from '../data-folder/kit-facts.ts';
@@ -8,7 +8,7 @@ import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
 
 type Request = Pick<Parameters<DataFolder['kits']['import']>[0], 'folder' | 'by' | 'older' | 'trust'>;
 
-/** One import at a time. */
+/** Allows only one import at a time. */
 class KitImport {
   readonly #folders: RealAndDrillFolders;
   readonly #say: EventPublisher;
@@ -19,7 +19,7 @@ class KitImport {
     this.#say = say;
   }
 
-  /** Steps under way may read from the kit in place, so it is not taken away under them. */
+  /** Rejects the import while a run is active, because running steps may be reading from the current kit. */
   async import(request: Request): Promise<InstalledKit> {
     const live = this.#folders.liveRuns().map(({ id }) => id);
     if (live.length > 0)
@@ -55,7 +55,7 @@ class KitImport {
   }
 }
 
-/** @returns the answers, and what ends an import that is under way */
+/** Returns the handlers and a function that cancels a running import. */
 export function kitHandlers(folders: RealAndDrillFolders, say: EventPublisher) {
   const { real } = folders;
   const importing = new KitImport(folders, say);

@@ -1,6 +1,6 @@
 /**
- * The engine as the window sees it: every method of the contract over the real data folder and, beside it, the First
- * drill's own. Which of the two a call means follows from its runbook or run.
+ * The engine API for the window. It implements every contract method over the main and demo data folders, and routes
+ * each call by its runbook or run.
  */
 import { statfs } from 'node:fs/promises';
 import { basename } from 'node:path';
@@ -58,7 +58,7 @@ import { SheetHandlers } from './sheet-handlers.ts';
 import { onlyOfSystem } from '../../../contract/paper-alone.ts';
 import { sayWhereKept, viewPaperAlone } from '../tasks/paper-alone.ts';
 
-/** @throws EngineError as `openDataFolder` does */
+/** Throws the same errors as `openDataFolder`. */
 export function openConsoleEngine(options: DataFolderOptions): ConsoleEngine {
   return new ConsoleEngine(options);
 }
@@ -120,7 +120,7 @@ export class ConsoleEngine implements PageEngine {
   }
 
   readonly around: PageEngine['around'] = async (method, params, answer) => {
-    // A record that cannot be followed is reported by the watch; the call may be the one that verifies it.
+    // Ignore errors here. The watcher reports an unreadable audit log, and this call may be the one that verifies it.
     attempt(() => this.#folders.catchUp());
     const folder = await findFolderToLock(this.#folders, method, params);
     return folder === null ? answer() : folder.exclusively(answer);
@@ -135,14 +135,14 @@ export class ConsoleEngine implements PageEngine {
     return () => {
       this.#listeners.delete(listener);
       if (this.#listeners.size > 0) return;
-      // nobody is left who gave them
+      // The last window has disconnected, so wipe the secrets that the user entered.
       this.#secrets.forgetAll();
       this.#sheets.forget();
       this.#prove.forget();
     };
   }
 
-  /** What the participants of an exercise may know; null when there is no such exercise. */
+  /** Returns the view that participants are allowed to see, or null if the exercise does not exist. */
   participants(run: string): ParticipantsView | null {
     const view = this.#folders.findRun(run)?.runs.view(run);
     if (view?.exercise === undefined) return null;
@@ -269,7 +269,7 @@ export class ConsoleEngine implements PageEngine {
     } satisfies Partial<Handlers>;
   }
 
-  /** A key that a ceremony released goes into a memory handle of a run or of checks. */
+  /** Passes a key released by a ceremony to a run or to the checks, as an in-memory handle. */
   async #takeKey(to: KeyTarget, key: Uint8Array, source: string): Promise<void> {
     if ('run' in to) {
       await this.#folders
@@ -281,7 +281,7 @@ export class ConsoleEngine implements PageEngine {
     keepSecret(this.#secrets, plan, to.secret, key, source);
   }
 
-  /** By the keyring, which may answer late or never; nothing waits for it. */
+  /** Unlocks the device key in the background, because the keyring may respond slowly or not at all. */
   async #unlockAtStart(): Promise<void> {
     const { real } = this.#folders;
     if (real.journal.device.locked === null) return;

@@ -1,4 +1,4 @@
-/** The page's calls that prove a backup, and that keep, search and print what a proof found. */
+/** IPC handlers for testing a backup, and for saving, bisecting and printing the results. */
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { isProven } from '../../../contract/nightly.ts';
@@ -62,7 +62,7 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
       const [proof, into] = [proofs.get(id), resolveTypedPath(typed)];
       const knownSecret = secret && { ...secret, key_file: secret.key_file && resolveTypedPath(secret.key_file) };
       const request = { name, into, answers, rehearse, backups: [{ proof, checks, knownSecret }] };
-      checkKeepRequest(folder, request); // a name that is taken is refused while the form is still open
+      checkKeepRequest(folder, request); // Reject a duplicate name while the form is still open.
       worker.start({ task: 'keep', ...about(proof) }, async (task) => {
         const backups = [{ proof, checks, knownSecret, passphrase: task.passphrase }];
         const runbook = await keepProofs(folder, { ...task, ...request, backups });
@@ -133,7 +133,7 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
     'prove.starter': ({ id, name, into }) => {
       const [{ by, backup }, starter] = [proofs.get(id), readStarter(name)];
       const backups = takesBackup(starter, backup) ? backup.pattern : null;
-      // The runbook that is kept of the same proof may have the starter's own id and file name.
+      // A runbook saved from the same restore test may already use the template's default id and file name.
       const ownId = `${starter.name}-recovery`;
       const path = join(into, `${ownId}${RUNBOOK_SUFFIX}`);
       saveStarter(starter, { path, id: ownId, author: { owner: by, now: new Date(clock.now()) }, backups });

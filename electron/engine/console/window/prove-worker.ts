@@ -1,4 +1,4 @@
-/** Runs one restore at a time for the window, whichever screen is open. */
+/** Runs one restore at a time for the window, independently of the current screen. */
 import { EngineError, toEnvelope } from '../../../contract/errors.ts';
 import type { ProveActivity } from '../../../contract/prove-methods.ts';
 import type { ProofProgress, RecognisedBackup } from '../../../contract/prove.ts';
@@ -35,7 +35,7 @@ export class ProveWorker {
     return this.#activity;
   }
 
-  /** @param work answers with the id of the proof to show */
+  /** @param work Resolves to the id of the restore test to show. */
   start(
     about: Pick<ProveActivity, 'task' | 'name' | 'source' | 'proof'>,
     work: (task: ProveTask) => Promise<string>,
@@ -71,7 +71,7 @@ export class ProveWorker {
       .finally(() => this.#publisher.emitWithHomeChange({ event: 'prove.changed' }));
   }
 
-  /** Answers when the scratch data is removed. */
+  /** Resolves after the temporary data has been removed. */
   async stop(): Promise<void> {
     if (this.#activity?.state === 'running') this.#update({ state: 'stopping', was_stopped: true });
     this.#stop.abort();

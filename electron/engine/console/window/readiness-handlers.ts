@@ -1,4 +1,4 @@
-/** The page's calls about readiness: checks, what a person says in their place, and the secrets that are held for them. */
+/** IPC handlers for readiness: checks, overrides, attestations and cached secrets. */
 import { EngineError, describeError } from '../../../contract/errors.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { runReadinessChecks, type CheckRequest } from '../data-folder/run-readiness-checks.ts';
@@ -53,7 +53,7 @@ export function readinessHandlers(host: ReadinessHandlerDeps) {
   } satisfies Partial<Handlers>;
 }
 
-/** Results come as events; what goes wrong around the checks is reported as a notice. */
+/** Results are published as events. Errors outside the checks themselves are published as notices. */
 async function check(
   { secrets, publisher }: ReadinessHandlerDeps,
   folder: DataFolder,
@@ -71,7 +71,7 @@ async function check(
   }
 }
 
-/** Holds a secret for the checks of a runbook. */
+/** Caches a secret for a runbook's checks. */
 export function keepSecret(cache: SecretCache, plan: CheckPlan, name: string, value: Uint8Array, source: string): void {
   const { front } = withCalledSecrets(plan);
   const spec = front.secrets?.[name];

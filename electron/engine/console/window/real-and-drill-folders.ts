@@ -1,4 +1,7 @@
-/** The two data folders behind a page: the laptop's own and, from its first use on, the First drill's. Which one is meant follows from a runbook or a run. */
+/**
+ * Manages the main data folder and the demo's, which is opened on first use. The runbook or run determines which one
+ * applies.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -17,14 +20,14 @@ export class RealAndDrillFolders {
   readonly real: DataFolder;
   readonly #options: DataFolderOptions;
   readonly #opened: (folder: DataFolder) => void;
-  /** How many entries other processes have appended since the window opened. */
+  /** The number of entries that other processes have appended since the window opened. */
   entriesOfOthers = 0;
   #drill: DataFolder | null = null;
   #openingDrill: Promise<DataFolder> | null = null;
 
   /**
-   * @param opened called with each folder as it is opened
-   * @throws EngineError as `openDataFolder` does
+   * Throws the same errors as `openDataFolder`.
+   * @param opened Called with each folder when it is opened.
    */
   constructor(options: DataFolderOptions, opened: (folder: DataFolder) => void) {
     this.#options = options;
@@ -38,17 +41,17 @@ export class RealAndDrillFolders {
     return this.#drill === null ? [this.real] : [this.real, this.#drill];
   }
 
-  /** Reads what other processes have appended. */
+  /** Reads the entries that other processes have appended. */
   catchUp(): void {
     for (const { journal } of this.all()) journal.catchUp();
   }
 
-  /** To read: the laptop's own stands in for a drill that was never opened. */
+  /** Returns the folder to read from. Falls back to the main folder if the demo has never been opened. */
   ofRunbook(id: string): DataFolder {
     return id === FIRST_DRILL_ID ? (this.all()[1] ?? this.real) : this.real;
   }
 
-  /** To write: the First drill's is made where it is not there yet, and only once, however many ask at the same time. */
+  /** Returns the folder to write to. Creates the demo folder if needed, exactly once even with concurrent calls. */
   async openForWrite(id: string): Promise<DataFolder> {
     if (id !== FIRST_DRILL_ID) return this.real;
     const opened = this.all()[1];
@@ -69,7 +72,7 @@ export class RealAndDrillFolders {
     return found;
   }
 
-  /** @throws EngineError `not-found`, `refused` */
+  /** @throws EngineError `not-found` or `refused` */
   findRunbook(id: string): LibraryEntry & { runbook: Runbook } {
     return this.real.library.find(id);
   }
@@ -78,21 +81,21 @@ export class RealAndDrillFolders {
     return this.real.library.runbooks();
   }
 
-  /** Newest first. */
+  /** Sorted latest first. */
   listRunSummaries(): RunSummary[] {
     return this.all()
       .flatMap(({ runs }) => runs.summaries())
       .sort((a, b) => compareCodeUnits(b.id, a.id));
   }
 
-  /** Newest first; see `RunManager.latestSummaries`. */
+  /** Sorted latest first. See `RunManager.latestSummaries`. */
   listLatestRunSummaries(): RunSummary[] {
     return this.all()
       .flatMap(({ runs }) => runs.latestSummaries())
       .sort((a, b) => compareCodeUnits(b.id, a.id));
   }
 
-  /** Runs that this process owns. */
+  /** Returns the runs that this process owns. */
   liveRuns(): LiveRun[] {
     return this.all().flatMap(({ runs }) => runs.liveRuns());
   }

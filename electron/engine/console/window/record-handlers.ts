@@ -1,4 +1,4 @@
-/** The page's calls about the record and its reports, over the data folders that it can see and the runs that came from elsewhere. */
+/** IPC handlers for the audit log and reports, across all open data folders and imported runs. */
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { RecordMatch } from '../../../contract/record.ts';
@@ -15,18 +15,18 @@ import { renderReport } from '../../reports/run-report/render-report.ts';
 export interface RecordHandlerDeps {
   real: DataFolder;
   clock: Clock;
-  /** Null for a run of none of them: it may have come from another laptop. */
+  /** Returns null if no data folder contains the run, for example because it was imported from another laptop. */
   folderOfRun(run: string): DataFolder | null;
-  /** The laptop's own first, then the First drill's. */
+  /** Returns the main folder first, then the demo's. */
   folders(): readonly DataFolder[];
-  /** While the record is copied elsewhere. */
+  /** Reports progress while the audit log is being replicated. */
   onReplication(progress: ReplicationProgress): void;
-  /** Aborts when the console closes, which then waits for what is under way. */
+  /** Aborted on shutdown. The engine then waits for work in progress. */
   closing: AbortSignal;
   underWay(work: Promise<unknown>): void;
 }
 
-/** One replication at a time; it is the laptop's own record that is copied, never the First drill's. */
+/** Allows one replication at a time. Only the main audit log is replicated, never the demo's. */
 function replicationHandlers({ real, onReplication, closing, underWay }: RecordHandlerDeps) {
   let stop: AbortController | null = null;
   return {
@@ -93,7 +93,7 @@ export function recordHandlers(host: RecordHandlerDeps) {
   } satisfies Partial<Handlers>;
 }
 
-/** The First drill keeps a record of its own: a paper may be from either. */
+/** The demo has its own audit log, so a printed checkpoint may belong to either one. */
 async function matchAny({ folders }: RecordHandlerDeps, text: string): Promise<RecordMatch> {
   const matches: RecordMatch[] = [];
   for (const folder of folders()) {

@@ -1,6 +1,6 @@
 /**
- * Runs that are not over and that no process works on: begun in a terminal, left when a window closed, or cut off. The page
- * shows them as such, and what a person does there goes on with them.
+ * Handles unfinished runs that no process owns, because they were started in a terminal, left open in a closed window
+ * or interrupted. The window shows them as paused, and resumes them when the user acts on them.
  */
 import { EngineError } from '../../../contract/errors.ts';
 import type { RunView } from '../../../contract/run.ts';
@@ -22,8 +22,8 @@ export function createPageRunView(runs: ResumableRuns, run: string): RunView {
 }
 
 /**
- * Before a command: goes on with a run that nobody works on.
- * @throws EngineError `waiting` for a live one: somebody has to say first who operates it
+ * Resumes an unowned run before a command is executed.
+ * @throws EngineError `waiting` for a live run, because the operator must be identified first.
  */
 export async function resumeBeforeCommand(runs: ResumableRuns, run: string): Promise<void> {
   const view = runs.view(run);

@@ -1,4 +1,4 @@
-/** The page's calls about runs and the people who operate them. */
+/** IPC handlers for runs and operators. */
 import { readStockInjects } from '../../recovery/tabletop/stock-injects.ts';
 import { resumeBeforeCommand, createPageRunView } from './resume-run.ts';
 import type { Handlers } from './serve-page.ts';

@@ -1,18 +1,18 @@
-/** What pages are told of runs under way: output at once, views once a frame, and forecasts that move with the clock. */
+/** Publishes updates for active runs: output immediately, views once per frame, and forecasts periodically. */
 import type { RunView } from '../../../contract/run.ts';
 import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import type { EventPublisher } from './serve-page.ts';
 
-/** How soon after an event a page gets the new view: one frame, however many events come in it. */
+/** View updates are coalesced to one per frame. */
 const VIEW_MS = 16;
-/** How soon after output a page learns when it came. */
+/** Maximum delay before the view shows the time of the latest output. */
 const HEARD_MS = 1_000;
-/** How often the views of runs under way are made again, so that forecasts move with the clock. */
+/** Refresh interval for the views of active runs, which keeps their forecasts current. */
 const REFRESH_MS = 10_000;
 
 export interface RunPublisherDeps {
   view(run: string): RunView;
-  /** Runs whose views are to be refreshed now and then. */
+  /** Returns the runs whose views need periodic refreshing. */
   activeRunIds(): readonly string[];
   publisher: EventPublisher;
 }
@@ -45,7 +45,7 @@ export class RunPublisher {
         this.#heard(news.run);
       }
       if (news.kind === 'fault') this.#host.publisher.emit({ event: 'notice', level: 'alarm', text: news.message });
-      if (news.kind !== 'output') this.#markStale(news.run); // what went wrong stands in the view as well
+      if (news.kind !== 'output') this.#markStale(news.run); // Errors are also part of the view.
     });
   }
 
@@ -56,7 +56,7 @@ export class RunPublisher {
     clearInterval(this.#refresh);
   }
 
-  /** The view says when a tool last printed something; a flood of output makes it again once a second. */
+  /** The view shows when a tool last produced output. Continuous output refreshes it at most once per second. */
   #heard(run: string): void {
     if (this.#talking.has(run)) return;
     this.#talking.set(
@@ -69,7 +69,7 @@ export class RunPublisher {
   }
 
   #markStale(run: string): void {
-    if (this.#isClosed) return; // runs that are parked at the end have nobody to be shown to
+    if (this.#isClosed) return; // Runs are parked during shutdown, when no window is left to notify.
     this.#stale.add(run);
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;

@@ -1,4 +1,4 @@
-/** The page's calls about planning a tabletop. */
+/** IPC handlers for planning a tabletop exercise. */
 import { renderExercisePaper } from '../../recovery/tabletop/exercise-papers.ts';
 import { toPaperSource } from '../../recovery/tabletop/scenario/scenario-exercise.ts';
 import {

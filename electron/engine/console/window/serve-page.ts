@@ -1,6 +1,6 @@
 /**
- * The engine's side of a page's port: calls are read by the contract's schemas and answered, events go out in batches.
- * A page is not trusted: whatever is invalid is refused with a plain error, and the engine goes on.
+ * The engine's end of a renderer's message port. It validates calls against the contract schemas and sends events in
+ * batches. The renderer is untrusted, so invalid input returns an error and never crashes the engine.
  */
 import type { z } from 'zod';
 import { EngineError, toEnvelope } from '../../../contract/errors.ts';
@@ -11,34 +11,34 @@ import { Request, type Port } from '../../../contract/rpc.ts';
 type Params = { [M in MethodName]: z.output<(typeof METHODS)[M]['params']> };
 type Result<M extends MethodName> = z.input<(typeof METHODS)[M]['result']>;
 
-/** For each method of the contract, the function that answers it. */
+/** One handler per contract method. */
 export type Handlers = { readonly [M in MethodName]: (params: Params[M]) => Result<M> | Promise<Result<M>> };
 
-/** What a page can reach. */
+/** The engine API that is exposed to a renderer. */
 export interface PageEngine {
   readonly handlers: Handlers;
-  /** Runs the handler of a call: up to date with other processes, and under the lock if it needs that. */
+  /** Wraps each handler call. Catches up with other processes first, and takes the lock if the call needs it. */
   readonly around: (method: MethodName, params: object, answer: () => unknown) => Promise<unknown>;
-  /** What a page is told before it asks. */
+  /** Returns the initial state that is sent to a renderer when it connects. */
   greeting(): Promise<Greeting>;
   subscribe(listener: (event: EngineEvent) => void): () => void;
 }
 
-/** How pages are told what happens. */
+/** Publishes events to renderers. */
 export interface EventPublisher {
   emit(event: EngineEvent): void;
-  /** An event that changes Home as well. */
+  /** Emits an event that also affects the home view. */
   emitWithHomeChange(event: EngineEvent): void;
 }
 
-/** Calls in flight of one page; a page that asks more than that has lost its mind. */
+/** Maximum number of concurrent calls per renderer. Exceeding it indicates a runaway renderer. */
 const MAX_IN_FLIGHT = 256;
-/** Output bytes per batch; the page fetches what it misses by offset. */
+/** Maximum output bytes per batch. The renderer fetches any missed output by offset. */
 const MAX_OUTPUT = 256 * 1024;
-/** One batch a frame. */
+/** Events are sent in one batch per frame. */
 const FRAME_MS = 16;
 
-/** Invalid parameters are refused before the handler is called. */
+/** Validates the parameters before calling the handler. */
 export async function callHandler<M extends MethodName>(
   handlers: Pick<Handlers, M>,
   method: M,
@@ -59,7 +59,7 @@ function isMethod(name: string): name is MethodName {
   return Object.hasOwn(METHODS, name);
 }
 
-/** Serves one page until `closed` aborts. */
+/** Serves one renderer until `closed` is aborted. */
 export function servePage(port: Port, closed: AbortSignal, engine: PageEngine): void {
   let inFlight = 0;
   const post = (frame: Parameters<Port['post']>[0]): void => {
@@ -67,7 +67,7 @@ export function servePage(port: Port, closed: AbortSignal, engine: PageEngine): 
   };
   port.onFrame((frame) => {
     const request = Request.safeParse(frame);
-    if (!request.success) return; // it has no id, so nobody waits for an answer
+    if (!request.success) return; // Without a request id, there is no way to reply.
     const { id, method, params } = request.data;
     if (inFlight >= MAX_IN_FLIGHT) {
       post({
@@ -102,7 +102,7 @@ async function reply(engine: PageEngine, method: string, params: unknown): Promi
   return callHandler(engine.handlers, method, params, engine.around);
 }
 
-/** Collects events for one frame; of several views of the same thing only the newest travels. */
+/** Batches events per frame. Only the latest update for each view is sent. */
 function batchEvents(engine: PageEngine, send: (events: EngineEvent[]) => void): () => void {
   let batch = new Map<string, EngineEvent>();
   let timer: NodeJS.Timeout | undefined;
@@ -125,7 +125,7 @@ function batchEvents(engine: PageEngine, send: (events: EngineEvent[]) => void):
 function addToBatch(batch: Map<string, EngineEvent>, event: EngineEvent): void {
   const key = keyOf(event, batch.size);
   const earlier = batch.get(key);
-  batch.delete(key); // so that the newest stands last
+  batch.delete(key); // Reinserting moves the key to the end of the batch.
   batch.set(key, earlier?.event === 'run.output' && event.event === 'run.output' ? joined(earlier, event) : event);
 }
 
@@ -155,7 +155,9 @@ function keyOf(event: EngineEvent, place: number): string {
 
 type Output = Extract<EngineEvent, { event: 'run.output' }>;
 
-/** Two pieces of one output as one; under a flood the older part is left out, and the offset says so. */
+/**
+ * Merges two output chunks. If the result is too large, the oldest bytes are dropped and the offset reflects the gap.
+ */
 function joined(earlier: Output, later: Output): Output {
   if (earlier.offset + earlier.bytes.length !== later.offset) return later;
   const bytes = new Uint8Array(earlier.bytes.length + later.bytes.length);

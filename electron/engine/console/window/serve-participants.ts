@@ -1,20 +1,22 @@
-/** The participants' page of one run: it is told what it may know whenever that changes, and nothing that it says is read. */
+/**
+ * Serves the participants' window for one run. It pushes the permitted view on every change and ignores all incoming
+ * messages.
+ */
 import type { Port } from '../../../contract/rpc.ts';
 import type { ParticipantsView } from '../../../contract/tabletop/view.ts';
 
-/** What this page is made of. */
 export interface ParticipantsSource {
-  /** Null for a run that is no exercise, or that is not there. */
+  /** Returns null if the run does not exist or is not an exercise. */
   participants(run: string): ParticipantsView | null;
   subscribe(listener: (event: { event: string; run?: string }) => void): () => void;
 }
 
-/** One view a frame, however many events come in it. */
+/** View updates are coalesced to one per frame. */
 const FRAME_MS = 16;
 
-/** Until `closed` aborts. */
+/** Serves the window until `closed` is aborted. */
 export function serveParticipants(port: Port, closed: AbortSignal, engine: ParticipantsSource, run: string): void {
-  port.onFrame(() => undefined); // whatever such a page sends goes nowhere
+  port.onFrame(() => undefined); // Discard all incoming messages.
   let timer: NodeJS.Timeout | undefined;
   const send = (): void => {
     timer = undefined;

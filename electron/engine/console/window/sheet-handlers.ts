@@ -1,4 +1,6 @@
-/** The window's side of making an escrow: one at a time, and forgotten when nobody has touched it for an hour. */
+/**
+ * IPC handlers for creating an escrow. Only one draft exists at a time, and it is wiped after an hour of inactivity.
+ */
 import { describeError, EngineError } from '../../../contract/errors.ts';
 import type { SheetTarget } from '../../../contract/escrow-sheets.ts';
 import type { MakingView, SHEET_METHODS } from '../../../contract/sheet-methods.ts';
@@ -22,7 +24,7 @@ export class SheetHandlers {
   #readBack: SheetReadBack | null = null;
   #idle = new AbortController();
 
-  /** @param changed is called after each change of the register */
+  /** @param changed Called after every change to the register. */
   constructor(folder: DataFolder, changed: () => void) {
     this.#folder = folder;
     const { host } = folder.escrow;

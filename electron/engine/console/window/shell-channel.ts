@@ -1,19 +1,24 @@
-/** The engine process's end of its channel to the shell: the parent port of Electron's utility process. */
+/** The engine's end of the channel to the shell, built on the parent port of Electron's utility process. */
 import { z } from 'zod';
 import { ShellToEngineMessage, type ShellNotice } from '../../../contract/shell-engine-messages.ts';
 import type { Port } from '../../../contract/rpc.ts';
 
 export interface ShellChannel {
-  /** A page connected. `closed` aborts when it went away: then the port leads nowhere and posts are dropped. */
+  /**
+   * Registers a listener for renderer connections. `closed` is aborted on disconnect, and later messages are dropped.
+   */
   onPage(listener: PageListener): void;
-  /** The shell asks for an orderly end. When the shell is killed, Electron ends this process without a word. */
+  /**
+   * Registers a listener for graceful shutdown. If the shell is killed, Electron terminates this process without
+   * notice.
+   */
   onEnd(listener: () => void): void;
   notifyShell(notice: ShellNotice): void;
 }
 
-/** @param watch the run whose participants' view the page may listen to; null for the console's own page */
+/** @param watch The run whose participant view the renderer may receive, or null for the main window. */
 export type PageListener = (port: Port, closed: AbortSignal, watch: string | null) => void;
-/** The part of Electron's MessagePortMain that is used here. */
+/** The subset of Electron's MessagePortMain that this module uses. */
 interface MessagePortLike {
   postMessage(message: unknown): void;
   on(event: 'message', listener: (event: { data: unknown }) => void): unknown;
@@ -27,7 +32,7 @@ const ParentPort = z.custom<{
   on(event: 'message', listener: (event: { data: unknown; ports: MessagePortLike[] }) => void): unknown;
 }>((value) => z.looseObject({ postMessage: isCallable, on: isCallable }).safeParse(value).success);
 
-/** Frames wait in the port until somebody listens. */
+/** The port queues frames until a listener is attached. */
 function toPort(port: MessagePortLike, closed: AbortSignal): Port {
   closed.addEventListener('abort', () => port.close());
   return {
@@ -39,7 +44,10 @@ function toPort(port: MessagePortLike, closed: AbortSignal): Port {
   };
 }
 
-/** The shell connects pages only after the notice `ready`. @returns null when no shell started this process */
+/**
+ * The shell only connects renderers after it receives the `ready` notice.
+ * @returns Null if this process was not started by the shell.
+ */
 export function openShellChannel(): ShellChannel | null {
   const { data: parent } = ParentPort.safeParse(Reflect.get(process, 'parentPort'));
   if (parent === undefined) return null;
@@ -47,7 +55,7 @@ export function openShellChannel(): ShellChannel | null {
   let onPage: PageListener | undefined;
   let onEnd: (() => void) | undefined;
   parent.on('message', ({ data, ports: [port] }) => {
-    // The shell is ours; what does not parse is a fault and must not be swallowed.
+    // The shell is trusted, so a parse error is a bug and must not be swallowed.
     const message = ShellToEngineMessage.parse(data);
     if ('end' in message) onEnd?.();
     else if (message.state === 'closed') {

@@ -1,4 +1,4 @@
-/** The page's calls that set and remove the nightly timer. */
+/** IPC handlers for installing and removing the nightly schedule. */
 import { formatCommand } from '../../../contract/describe-assertion.ts';
 import type { DataFolderOptions } from '../data-folder/folder-options.ts';
 import { hasLauncher, isTimerActive, previewTimer, readTimer, removeTimer } from '../nightly/timer.ts';

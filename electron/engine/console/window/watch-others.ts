@@ -1,4 +1,4 @@
-/** Notices what commands and the timer do to the data folders while the window is open. */
+/** Detects changes that commands and scheduled runs make to the data folders while the window is open. */
 import { statSync } from 'node:fs';
 import { describeError } from '../../../contract/errors.ts';
 import type { RealAndDrillFolders } from './real-and-drill-folders.ts';
@@ -6,9 +6,10 @@ import type { EventPublisher } from './serve-page.ts';
 
 const LOOK_MS = 1_000;
 
-/** @returns what ends the watch */
+/** Returns a function that stops watching. */
 export function watchOthers(folders: RealAndDrillFolders, publisher: EventPublisher): () => void {
-  // The timer's files and the choice of examples are not in the journal. A run whose process was killed leaves no entry.
+  // The journal does not reflect changes to the schedule files or the examples setting, or a run whose process was
+  // killed.
   const readState = (): string =>
     JSON.stringify([
       statSync(folders.real.dataDir).mtimeMs,

@@ -1,10 +1,12 @@
-/** Processes that a crash left behind end by themselves as well: then nobody is asked about them any more, and the step can go on. */
+/**
+ * Polls processes that survived a crash. Once they exit, the prompt about them is dismissed and the step can continue.
+ */
 import type { LiveRun } from '../../recovery/run/manager/live-run.ts';
 import { handleSurvivors, findStepSurvivors } from '../../recovery/run/manager/resume.ts';
 
 const LOOK_MS = 1_000;
 
-/** @returns what ends the watch */
+/** Returns a function that stops watching. */
 export function watchSurvivors(liveRuns: () => readonly LiveRun[]): () => void {
   const timer = setInterval(() => {
     for (const run of liveRuns()) {

@@ -1,4 +1,4 @@
-/** The tests of a period, and what is missing among them. Pure. */
+/** Collects the tests in a reporting period and finds the gaps. No side effects. */
 import type { Runbook } from '../../../contract/runbook.ts';
 import { addPeriod } from '../../../contract/scalars.ts';
 import type { RecordedTest, TestKind, YearReport } from '../../../contract/year.ts';
@@ -14,13 +14,13 @@ export const dayOf = ({ at }: RecordedTest): string => at.slice(0, 10);
 export const isCounted = ({ not_counted }: RecordedTest): boolean => not_counted === null;
 const systemsOf = ({ system, systems }: RecordedTest): string[] => systems ?? [system];
 
-/** @param all the oldest first */
+/** @param all Sorted oldest first. */
 export function buildYear(all: readonly RecordedTest[], own: readonly Runbook[], period: ReportPeriod): YearReport {
   const soFar = all.filter((test) => dayOf(test) <= period.to);
   const tests = soFar.filter((test) => dayOf(test) >= period.from);
   const counted = tests.filter(isCounted);
   const passed = counted.filter(({ result }) => result === 'passed');
-  // Also those that were tested only before the period.
+  // Include systems that were only tested before the period.
   const tested = soFar.filter(({ kind, not_counted }) => kind !== 'key' && not_counted !== 'example');
   const systems = [...new Set([...own.map(({ front }) => front.system), ...tested.flatMap(systemsOf)])].sort();
   const untested = REQUIRED_KINDS.flatMap((kind) =>
@@ -58,7 +58,7 @@ function missedDrills(runbook: Runbook, passed: readonly RecordedTest[], { from,
     const { every, title } = drill;
     const kind: TestKind = KIND_OF_DRILL[drill.kind];
     if (every === undefined || kind === 'key') return [];
-    // As in the calendar, a rehearsal also holds a restore test.
+    // As in the exercise schedule, a rehearsal also counts as a restore test.
     const held = passed.filter((test) =>
       test.kind === 'restore'
         ? kind === 'restore' && test.system === front.system

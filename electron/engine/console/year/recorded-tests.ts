@@ -1,4 +1,4 @@
-/** Every test that this laptop knows of, in one shape. */
+/** Normalises all tests recorded on this laptop to one format. */
 import { join, sep } from 'node:path';
 import { z } from 'zod';
 import { FIRST_DRILL_ID } from '../../../contract/drill.ts';
@@ -41,7 +41,7 @@ interface Sources {
   folder: DataFolderReader;
   clock: Clock;
   own: Runbook[];
-  /** By id too, because an earlier version may have been installed in another folder. */
+  /** Examples are also matched by id, because an earlier version may have been installed in a different folder. */
   exampleIds: ReadonlySet<string>;
 }
 
@@ -65,7 +65,7 @@ function resultOf(outcome: string | undefined, level: unknown): RecordedTest['re
   return (outcome === 'pass' || outcome === 'warn') && isRestoredLevel(level) ? 'passed' : 'inconclusive';
 }
 
-/** Proofs by their starts, so that one that was stopped is listed too. */
+/** Uses start events, so cancelled restore tests are listed too. */
 function restores({ folder, own, exampleIds }: Sources): RecordedTest[] {
   const systemOf = (id: string | undefined): string | undefined =>
     own.find(({ front }) => front.id === id)?.front.system;
@@ -78,7 +78,7 @@ function restores({ folder, own, exampleIds }: Sources): RecordedTest[] {
     ...event,
     ...CheckRecorded.parse(event.data),
   }));
-  // The first proof of a backup comes before its runbook.
+  // The first restore test of a backup predates its runbook.
   const runbookOf = new Map(starts.flatMap(({ at, runbook }) => (runbook === null ? [] : [[at, runbook] as const])));
   const patternOf = new Map<string, string>();
   for (const { runbook, check, evidence } of checks) {
@@ -121,7 +121,7 @@ function restores({ folder, own, exampleIds }: Sources): RecordedTest[] {
 }
 
 function ofRun(view: RunView, { folder, clock, exampleIds }: Sources): RecordedTest {
-  // The runbook as it was then: a later edit does not make an emulation count.
+  // Use the runbook as it was during the run, so a later edit cannot make an emulated run count.
   const { runbook, events } = readReportedRun(
     { reader: folder.journal, dataDir: folder.dataDir, clock, device: null },
     view,
@@ -158,13 +158,13 @@ function judgeRecovery({ state, rto, steps }: RunView, { results, execution }: R
   return { result: hasFailed ? 'failed' : isCarriedOut ? 'passed' : 'inconclusive', detail: results.verdict };
 }
 
-/** Not by its report: one that an earlier version signed may say "met" whatever became of the objectives. */
+/** Does not use the report, because reports signed by earlier versions may say "met" regardless of the objectives. */
 function judgeTabletop(result: ExerciseResult): Judgement {
   const passed = isPassed(result.outcome);
   return { result: passed === null ? 'inconclusive' : passed ? 'passed' : 'failed', detail: describeResult(result) };
 }
 
-/** Saving a proof rehearses its draft by itself, which is no test of a recovery plan. */
+/** Saving a restore test automatically rehearses the draft runbook, which does not count as testing a recovery plan. */
 function whyOnlyPractice({ mode }: RunView, { front }: Runbook): RecordedTest['not_counted'] {
   if (mode !== 'rehearsal') return null;
   if (front.rehearsal_emulates !== undefined) return 'emulated';

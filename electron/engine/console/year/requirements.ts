@@ -1,4 +1,4 @@
-/** The clauses that ask for recovery tests, in our own words. docs/records.md names the texts. */
+/** Paraphrases of the clauses that require recovery tests. See docs/records.md for the sources. */
 import type { Requirement, TestKind } from '../../../contract/year.ts';
 
 const CLAUSES: readonly (readonly [TestKind, string, string, string])[] = [

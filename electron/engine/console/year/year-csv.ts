@@ -1,4 +1,4 @@
-/** A row for each requirement with each of its tests and gaps; then the tests that stand under none. */
+/** Writes one row per requirement and matching test or gap, followed by the tests that match no requirement. */
 import { stringify } from 'csv-stringify/sync';
 import type { YearReport } from '../../../contract/year.ts';
 import { isCounted } from './build-year.ts';

@@ -1,4 +1,7 @@
-/** The year as a signed page: requirements, months and gaps on the first sheet, the tests after it. */
+/**
+ * Renders the signed annual report. The first page has the requirements, monthly results and gaps, and the test list
+ * follows.
+ */
 import type { Element } from 'hast';
 import { h } from 'hastscript';
 import { capitalize, pluralize } from '../../../contract/wording.ts';
@@ -19,7 +22,7 @@ const CSS = `
 `;
 const TONES = { passed: 'good', failed: 'bad', inconclusive: 'care' } as const;
 const MOST_GAPS = 7;
-/** A year that does not begin on the first of a month touches thirteen. */
+/** A year that does not start on the first of a month spans thirteen calendar months. */
 const MOST_MONTHS = 13;
 
 export function summariseYear({ tests, systems, gaps }: YearReport): string {
@@ -33,7 +36,7 @@ export function summariseYear({ tests, systems, gaps }: YearReport): string {
   return `${pluralize(counted.length, 'test', 'tests')} of ${pluralize(systems.length, 'system', 'systems')}: ${results.join(', ')}. ${pluralize(gaps.length, 'gap', 'gaps')}.${left.length === 0 ? '' : ` Not counted: ${left.join(', ')}.`}`;
 }
 
-/** @throws EngineError `waiting` while this laptop's key is locked */
+/** @throws EngineError `waiting` while the device key is locked. */
 export function signYearPage(journal: Journal, year: YearReport): string {
   const title = `Recovery tests, ${year.from} to ${year.to}`;
   const gaps = [...Map.groupBy(year.gaps, ({ text }) => text)].map(([text, same]) => [
@@ -125,7 +128,7 @@ function monthTable({ from, to, tests }: YearReport): Element {
   );
 }
 
-/** The restores of a backup that passed in one month are one row, or nightly proofs would fill many sheets. */
+/** Groups a backup's passed restore tests by month. Otherwise nightly tests would fill many pages. */
 function testList(title: string, tests: readonly RecordedTest[]): Element[] {
   const groups = Map.groupBy(tests, (test) =>
     test.kind === 'restore' && test.result === 'passed' ? `${test.subject} ${test.by} ${test.at.slice(0, 7)}` : test,

@@ -1,4 +1,4 @@
-/** What holds the application: a view of the file system for a command, or containers. */
+/** The isolated environment that runs the application: a restricted file system view for a command, or containers. */
 import { lstatSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -7,13 +7,16 @@ import type { ProgramAnswer } from '../../base/tool/start-attached.ts';
 import type { Order } from './order.ts';
 
 export interface Box {
-  /** Where it answers; null when `works` has no address. */
+  /** The port that the application listens on, or null if `works` has no URL. */
   port: number | null;
-  /** Tries the isolation, and starts nothing of the application. @throws Lacking */
+  /**
+   * Verifies that isolation works, without starting the application.
+   * @throws MissingPrerequisiteError
+   */
   check(): Promise<void>;
-  /** @returns `ended` says, in a sentence, how it ended by itself */
+  /** @returns `ended`, which resolves to a message when the application exits on its own. */
   start(): Promise<{ ended: Promise<string> }>;
-  /** A program beside the application. */
+  /** Runs a command in the application's environment. */
   run(argv: readonly string[], service: string | undefined): Promise<ProgramAnswer>;
   stop(): Promise<void>;
 }
@@ -23,13 +26,16 @@ export function livePortOf({ address }: Order): number | null {
   return Number(address.port) || (address.protocol === 'https:' ? 443 : 80);
 }
 
-/** The rest of `path` below `folder`: empty for the folder itself, null when it is not in it. */
+/** Returns `path` relative to `folder`: an empty string for the folder itself, or null if the path is outside it. */
 export function restBelow(folder: string, path: string): string | null {
   const rest = posix.relative(posix.resolve('/', folder), posix.resolve('/', path));
   return rest === '..' || rest.startsWith('../') ? null : rest;
 }
 
-/** A link in a backup could lead to any file of this laptop. @throws EngineError `bad` when the way leaves the copy */
+/**
+ * A symlink in a backup could point to any file on this laptop.
+ * @throws EngineError `bad` if the path escapes the restored files.
+ */
 export function pathInCopy(copy: string, rest: string): string {
   return ['', ...rest.split('/')].reduce((above, name) => {
     const path = join(above, name);

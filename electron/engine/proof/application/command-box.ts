@@ -1,4 +1,7 @@
-/** An application that is a command. It sees the installed programs, and its restored files at their live paths. It can write nowhere else. */
+/**
+ * Runs an application defined by a command. It can see the installed programs, and its restored files at their
+ * production paths. It cannot write anywhere else.
+ */
 import { existsSync, lstatSync, readFileSync, readlinkSync, realpathSync, statSync, writeFileSync } from 'node:fs';
 import { homedir, hostname } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -63,7 +66,10 @@ export function commandBox(order: Order): Box {
   };
 }
 
-/** Nothing for a program among the restored files. @throws Lacking */
+/**
+ * Returns an empty list if the program is one of the restored files.
+ * @throws MissingPrerequisiteError
+ */
 function findOnLaptop(name: string, order: Order, files: readonly Mount[]): string[] {
   const isRestored = !name.startsWith('/') || files.some(({ to }) => restBelow(to, name) !== null);
   if (name.includes('/') && isRestored) return [];
@@ -73,7 +79,7 @@ function findOnLaptop(name: string, order: Order, files: readonly Mount[]): stri
   return [path];
 }
 
-/** With `PREFIX/bin/NAME` come the libraries of that prefix, but never the home folder or the data folder. */
+/** For `PREFIX/bin/NAME`, exposes the whole prefix for its libraries, but never the home folder or the data folder. */
 function installationOf(program: string, { folder }: Order): string[] {
   const isPrivate = (path: string): boolean => [homedir(), folder].some((one) => restBelow(path, one) !== null);
   return [program, realpathSync(program)].map((path) => {
@@ -82,7 +88,7 @@ function installationOf(program: string, { folder }: Order): string[] {
   });
 }
 
-/** A folder that is bound read-only takes no new name, so one that gets a mount is bound entry by entry. */
+/** Mount points cannot be created in a read-only bind mount, so a folder that needs one is bound entry by entry. */
 function readOnly(paths: readonly string[], mounts: readonly Mount[]): string[] {
   const isCovered = (path: string): boolean => mounts.some(({ to }) => restBelow(to, path) !== null);
   const bind = (path: string, isEntry: boolean): string[] => {
@@ -101,7 +107,10 @@ function readOnly(paths: readonly string[], mounts: readonly Mount[]): string[] 
   return [...tops.flatMap((path) => bind(path, false)), ...sockets.flatMap((path) => ['--ro-bind', '/dev/null', path])];
 }
 
-/** A socket answers also in a folder that is read-only. The parent of this process is in the network of the laptop, which lists them. */
+/**
+ * Unix sockets accept connections even on a read-only mount. They are listed through the parent process, which is in
+ * the host's network namespace.
+ */
 function socketsOfLaptop(): string[] {
   const listed = readFileSync(`/proc/${process.ppid}/net/unix`, 'utf8').match(/(?<= )\/.*$/gmu) ?? [];
   return [...new Set(listed)].flatMap(
@@ -124,7 +133,7 @@ function writeOwnFiles({ folder, hosts }: Order, user: string, home: string): Mo
   ];
 }
 
-/** Root restores files under their old owners; the application has one account. */
+/** Restoring as root preserves the original owners, but the application runs as a single user. */
 async function takeOver(files: readonly Mount[], { tools }: Order): Promise<Mount[]> {
   const tops = files.filter(({ from }) => !files.some((other) => (restBelow(other.from, from) ?? '') !== ''));
   for (const { from, to } of tops) {

@@ -1,4 +1,4 @@
-/** An application that is a Compose file: its services run under Podman, all in the network of this process. */
+/** Runs an application defined by a Compose file. All services run under Podman in this process's network namespace. */
 import { writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
@@ -14,7 +14,10 @@ import { SOCKET_FOLDERS } from './database-bridge.ts';
 import { Lacking, type Order, requireProgram } from './order.ts';
 
 const PREFIX = 'bs-app';
-/** `$1` is Podman and `$2` the start of the names. The other words are folders, which the accounts of containers must give back. */
+/**
+ * `$1` is the Podman binary and `$2` is the name prefix. The remaining arguments are folders whose ownership is
+ * reclaimed from container users.
+ */
 const REMOVE = `podman="$1"; name="$2"; shift 2
 "$podman" ps --all --quiet --filter "name=^$name" | xargs -r "$podman" rm --force --time 0 --volumes
 "$podman" volume ls --quiet | grep "^$name" | xargs -r "$podman" volume rm --force
@@ -31,12 +34,12 @@ export class ComposeBox implements Box {
   readonly #name = `${PREFIX}-${ownedFolderMark()}`;
   readonly #names: string[];
   readonly #services: ComposeService[];
-  /** The one that answers at the port. */
+  /** The service that listens on the port. */
   readonly #front: ComposeService | undefined;
   readonly #ends = new Map<string, Promise<number>>();
   #remove: (() => Promise<number>) | null = null;
 
-  /** @throws Lacking */
+  /** @throws MissingPrerequisiteError */
   constructor(order: Order, compose: NonNullable<Order['compose']>) {
     this.#order = order;
     this.#podman = [requireProgram(order, 'podman', 'podman')];
@@ -81,7 +84,7 @@ export class ComposeBox implements Box {
     return askProgram([...this.#podman, ...words], this.#order.tools);
   }
 
-  /** No port is published, and nothing is downloaded. */
+  /** Publishes no ports and never pulls images. */
   #isolation(name: string): string[] {
     const network = [`--network=ns:/proc/${process.pid}/ns/net`, '--no-hosts', '--http-proxy=false'];
     return [`--name=${this.#name}-${name}`, ...network, '--pull=never', '--security-opt=no-new-privileges'];
@@ -98,7 +101,7 @@ export class ComposeBox implements Box {
   }
 
   #removeAtEnd(name: string, folders: readonly string[]): () => Promise<number> {
-    // Without the marker of the step, the shell is not ended with it.
+    // Remove the step's marker, so the cleanup shell is not killed together with the step.
     const env = { ...this.#order.tools, [MARKER_NAME]: undefined };
     return runAtEnd(REMOVE, [...this.#podman, `${name}-`, ...folders], env);
   }
@@ -121,7 +124,7 @@ export class ComposeBox implements Box {
       throw new Lacking(`A Podman that can start the service ${first.name}. Here it says: ${lastLineOf(tried)}`);
   }
 
-  /** What a power cut has left. */
+  /** Removes containers and volumes left behind by a power failure. */
   async #removeLeftovers(): Promise<void> {
     const containers = await this.#ask('ps', '--all', '--format={{.Names}}');
     if (containers.status !== 0) throw new Lacking(`A Podman that works. Here it says: ${lastLineOf(containers)}`);
@@ -140,7 +143,8 @@ export class ComposeBox implements Box {
     this.#remove = this.#removeAtEnd(this.#name, copies);
     writeFileSync(join(folder, 'hosts'), hostsFile(this.#names), { mode: 0o644 });
     const commands = new Map(this.#services.map((service) => [service, this.#commandOf(service)]));
-    // Nobody knows which accounts the containers use. The folder above stays closed to the other accounts of the laptop.
+    // The containers' UIDs are unknown, so grant access to all. The parent folder remains inaccessible to other local
+    // users.
     for (const copy of copies) await askProgram(['chmod', '-R', 'a+rwX,ug-s', pathInCopy(copy, '')], tools);
     for (const service of this.#services) await this.#startService(service, commands, []);
     const front = this.#ends.get(this.#front?.name ?? '');

@@ -1,4 +1,4 @@
-/** What a service of a Compose file gets of the restored files. Every other path of a host is left out. */
+/** Maps restored files into a Compose service. All other host paths are skipped. */
 import { existsSync, mkdirSync } from 'node:fs';
 import { posix } from 'node:path';
 import { parseEnv } from 'node:util';
@@ -11,7 +11,10 @@ import type { Order, RestoredFiles } from './order.ts';
 
 type LeaveOut = (what: string) => void;
 
-/** @param prefix of the names of scratch volumes @returns the values of `--volume` */
+/**
+ * @param prefix Name prefix for temporary volumes.
+ * @returns The values for `--volume`.
+ */
 export function volumesOf(service: ComposeService, order: Order, prefix: string, leaveOut: LeaveOut): string[] {
   const mounts = new Map<string, string>();
   for (const volume of service.volumes) {
@@ -37,20 +40,23 @@ function bind(from: string, to: string, isReadOnly: boolean): string {
 
 const onMachines = ({ files }: Order): RestoredFiles[] => files.filter(({ service }) => service === '');
 
-/** A place is a volume when it has its name, or the path at which an engine keeps it. */
+/**
+ * A target matches a volume if it has the same name, or if its path is the container engine's storage path for that
+ * volume.
+ */
 function volumePath(volume: string, order: Order): string | undefined {
   const keptAs = (live: string): string => /\/volumes\/([^/]+)\/_data\/?$/u.exec(live)?.[1] ?? '';
   return onMachines(order).find(({ place, live }) => place === volume || `_${keptAs(live)}`.endsWith(`_${volume}`))
     ?.live;
 }
 
-/** Without a place for the project, a relative path is the place whose path ends so. */
+/** If the project has no target, a relative path matches the target whose path ends with it. */
 function hostPath(source: string, order: Order): string | undefined {
   if (posix.isAbsolute(source) || order.project !== undefined) return posix.resolve('/', order.project ?? '', source);
   return onMachines(order).find(({ live }) => posix.resolve('/', live).endsWith(posix.resolve('/', source)))?.live;
 }
 
-/** The copy that holds this live path, and the copies that lie below it. */
+/** Returns the restored folder that contains this production path, and any restored folders below it. */
 function restoredAt(path: string | undefined, order: Order): { from: string; below: string }[] {
   if (path === undefined) return [];
   return onMachines(order)
@@ -63,7 +69,10 @@ function restoredAt(path: string | undefined, order: Order): { from: string; bel
     });
 }
 
-/** Restored settings give the values of variables, and decide nothing else. @returns the lines of a file for `--env-file` */
+/**
+ * Restored configuration only supplies variable values and controls nothing else.
+ * @returns The contents of a file for `--env-file`.
+ */
 export function environmentOf(service: ComposeService, order: Order, leaveOut: LeaveOut): string {
   const read = (name: string): Record<string, string | undefined> | null => {
     const file = restoredAt(hostPath(name, order), order).findLast(({ below }) => below === '')?.from;

@@ -1,4 +1,4 @@
-/** The part of a Compose file that a rehearsal follows. It reads the fields that it knows; no other field reaches the engine. */
+/** Parses the subset of a Compose file that rehearsals support. Unknown fields never reach the container engine. */
 import { hash } from 'node:crypto';
 import { basename } from 'node:path';
 import { parse } from 'yaml';
@@ -62,13 +62,16 @@ const Service = z.object({
 });
 export type ComposeService = z.infer<typeof Service> & { name: string; leftOut: string[] };
 
-/** They change nothing for one short start. */
+/** These fields have no effect on a single short-lived start. */
 const WITHOUT_EFFECT = /^(?:x-.*|restart|networks|links|labels|logging|build|deploy|pull_policy|stop_\w+|init|tty)$/u;
 const ComposeFile = z.looseObject({
   services: z.record(z.string().regex(/^\w[\w.-]*$/u), z.record(z.string(), z.unknown())),
 });
 
-/** Services of a profile are not among them. @throws Lacking */
+/**
+ * Excludes services that belong to a profile.
+ * @throws MissingPrerequisiteError
+ */
 export function readComposeFile({ file, sha256 }: { file: string; sha256: string }): ComposeService[] {
   const needed = (what: string): Lacking => new Lacking(`A Compose file ${basename(file)} ${what}`);
   const bytes = attempt(() => readNamedFile(file, SIZE_LIMITS.runbook));
@@ -101,12 +104,12 @@ function readYaml(text: string, needed: (what: string) => Lacking): unknown {
   try {
     return parse(text, { merge: true, logLevel: 'error' });
   } catch (thrown) {
-    // The further lines of the message quote the file, which may hold passwords.
+    // Use only the first line of the error. The rest quotes the file, which may contain passwords.
     throw needed(`that is valid YAML: ${errorMessage(thrown).split('\n')[0] ?? ''}`);
   }
 }
 
-/** `$NAME`, `${NAME}`, and that with a default. */
+/** Expands `$NAME` and `${NAME}`, including the forms with a default value. */
 export function interpolate(text: string, variables: Readonly<Record<string, string | undefined>>): string {
   return text.replace(
     /\$(?:\$|([A-Za-z_]\w*)|\{(\w+)(?:(:?)([-?+])((?:\$\{[^}]*\}|[^}])*))?\})/gu,

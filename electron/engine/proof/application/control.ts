@@ -1,4 +1,4 @@
-/** The one way into the application's network: a socket in its folder, which the application does not see. */
+/** The control socket is the only way into the application's network namespace. The application cannot see it. */
 import { connect, createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { z } from 'zod';
@@ -6,7 +6,7 @@ import { parseJson } from '../../base/platform/attempt.ts';
 import type { ProgramAnswer } from '../../base/tool/start-attached.ts';
 import { listenOn, readToEnd } from './sockets.ts';
 
-/** In the working folder: the whole path may be too long for a socket. */
+/** Relative to the working directory, because the absolute path may exceed the socket path limit. */
 const SOCKET = 'control';
 
 const Request = z.discriminatedUnion('do', [
@@ -26,7 +26,10 @@ export function takeRequests(answer: (request: ControlRequest) => Promise<Progra
   return listenOn(server, { path: SOCKET });
 }
 
-/** Changes the working folder. @returns null when nobody answers there */
+/**
+ * Changes the process's working directory.
+ * @returns Null if nothing responds on the socket.
+ */
 export async function sendRequest(folder: string, request: ControlRequest): Promise<ProgramAnswer | null> {
   try {
     process.chdir(folder);

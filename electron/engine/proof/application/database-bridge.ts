@@ -1,4 +1,7 @@
-/** Inside the application's network, the temporary databases answer where the live ones do, and take any password. */
+/**
+ * Exposes the temporary databases at their production addresses inside the application's network namespace. Any
+ * password is accepted.
+ */
 import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { dirname, join } from 'node:path';
@@ -8,18 +11,18 @@ import { listenOn, readBytes } from './sockets.ts';
 import { logInAsRoot } from './mysql-login.ts';
 import type { Order, RestoredDatabase } from './order.ts';
 
-/** Below `/run`, where clients look for `localhost`. */
+/** Folders under `/run` where clients look for the `localhost` socket. */
 export const SOCKET_FOLDERS = ['postgresql', 'mysqld'] as const;
-/** The first word of a request for TLS or GSSAPI. */
+/** The request codes for TLS and GSSAPI encryption. */
 const ENCRYPTION_REQUESTS = [80_877_103, 80_877_104];
 const LARGEST_START = 10_000;
-/** A dump does not say which roles log in. */
+/** A dump does not record which roles can log in. */
 const LET_ROLES_IN = `DO $$ DECLARE name text; BEGIN
   FOR name IN SELECT rolname FROM pg_roles WHERE NOT rolcanlogin AND rolname !~ '^pg_' LOOP
     EXECUTE format('ALTER ROLE %I LOGIN', name);
   END LOOP; END $$`;
 
-/** The working folder must be that of the order: a socket's whole path may be too long. */
+/** The working directory must be the spec's `folder`, because an absolute socket path may be too long. */
 export async function bridgeDatabases({ postgres, mysql }: Order): Promise<void> {
   for (const name of SOCKET_FOLDERS) mkdirSync(name, { recursive: true });
   for (const { server } of postgres) {
@@ -44,12 +47,12 @@ async function serve(port: number, path: string, join: (client: Socket) => Promi
     });
     await listenOn(server, at);
   }
-  // Containers have accounts of their own. The folder above stays closed to the other accounts of the laptop.
+  // Containers run as different users. The parent folder remains inaccessible to other local users.
   chmodSync(dirname(path), 0o755);
   chmodSync(path, 0o777);
 }
 
-/** Each database has a temporary server of its own, also where the live ones share one. */
+/** Each database has its own temporary server, even if they share one in production. */
 async function joinPostgres(client: Socket, databases: readonly RestoredDatabase[]): Promise<void> {
   const head = await readBytes(client, 8);
   if (ENCRYPTION_REQUESTS.includes(head.readUInt32BE(4))) {

@@ -1,4 +1,4 @@
-/** `blackstart isolated`: the program of the steps that start and ask an application in a rehearsal. */
+/** Implements `blackstart isolated`, which rehearsal steps use to start and query an application. */
 import { describeError } from '../../../contract/errors.ts';
 import type { ProgramAnswer } from '../../base/tool/start-attached.ts';
 import { sendRequest } from './control.ts';
@@ -6,7 +6,10 @@ import { Lacking, type Order, readOrder, requireProgram } from './order.ts';
 
 const DONE: ProgramAnswer = { status: 0, stdout: '', stderr: '' };
 
-/** `check` takes the words of `start`. It fails, with one line that says what is lacking, where `start` could not isolate. */
+/**
+ * `check` takes the same arguments as `start`. If isolation is not possible, it fails with one line that names the
+ * missing prerequisite.
+ */
 export async function runIsolatedTool(
   [verb, ...words]: readonly string[],
   env: Readonly<Record<string, string | undefined>>,
@@ -30,7 +33,7 @@ export async function runIsolatedTool(
 
 const failure = (why: string): ProgramAnswer => ({ status: 1, stdout: '', stderr: `${why}\n` });
 
-/** What only a start needs is loaded here, since `ask` runs again and again. */
+/** Imports the startup modules lazily, because `ask` runs frequently and does not need them. */
 async function isolate(order: Order, verb: 'start' | 'check'): Promise<void> {
   await (await import('./own-network.ts')).enterOwnNetwork(order);
   if (order.mysql.length > 1) throw new Lacking('An application with one MySQL database. Name it in application.data.');

@@ -1,4 +1,7 @@
-/** A dump of one database has no accounts. So whatever login the application sends becomes that of the temporary server. */
+/**
+ * A single-database dump contains no users, so any login from the application is rewritten to the temporary server's
+ * login.
+ */
 import type { Socket } from 'node:net';
 import { readBytes } from './sockets.ts';
 
@@ -7,13 +10,13 @@ const TLS = 0x800;
 const NAMES_PLUGIN = 0x8_0000;
 const WITH_ATTRIBUTES = 0x10_0000;
 const LONG_PASSWORDS = 0x20_0000;
-/** Flags, the largest packet, the character set and a filler. */
+/** Capability flags, maximum packet size, character set and filler. */
 const FIXED_BYTES = 32;
 
-/** Passes the first packet of each side. */
+/** Relays the first packet in each direction. */
 export async function logInAsRoot(client: Socket, server: Socket): Promise<void> {
   const greeting = await readPacket(server);
-  // The flags follow the version, the id of the connection and the first part of the challenge.
+  // The flags follow the server version, the connection id and the first part of the challenge.
   const flagsAt = greeting.indexOf(0, 1) + 14;
   greeting.writeUInt16LE(greeting.readUInt16LE(flagsAt) & ~TLS, flagsAt);
   client.write(toPacket(greeting, 0));

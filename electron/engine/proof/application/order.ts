@@ -1,9 +1,9 @@
-/** What `blackstart isolated` is told. The words come from `runbooks/format/system/application-order.ts`. */
+/** Parses the arguments of `blackstart isolated`, which `runbooks/format/system/application-order.ts` generates. */
 import { VARIABLE_PREFIX } from '../../../contract/application.ts';
 import { EngineError } from '../../../contract/errors.ts';
 import { findProgramPath } from '../../base/tool/find-program.ts';
 
-/** Each option with the number of words that follow it. */
+/** Maps each option to the number of arguments that it takes. */
 const OPTIONS: Readonly<Record<string, number>> = {
   ...{ '--in': 1, '--address': 1, '--port': 1, '--host': 1, '--instead-of': 1, '--http': 0, '--service': 1 },
   ...{ '--files': 4, '--postgres': 3, '--mysql': 3, '--compose': 2, '--project': 1 },
@@ -12,7 +12,7 @@ const OPTIONS: Readonly<Record<string, number>> = {
 
 export interface RestoredFiles {
   place: string;
-  /** The container in which the live path lies; empty for a machine. */
+  /** The container that has the production path, or empty for a path on a host. */
   service: string;
   live: string;
   copy: string;
@@ -21,7 +21,7 @@ export interface RestoredFiles {
 export interface RestoredDatabase {
   name: string;
   port: number;
-  /** Of PostgreSQL the folder of its socket, of MariaDB its option file. */
+  /** The socket folder for PostgreSQL, or the option file for MariaDB. */
   server: string;
 }
 
@@ -39,13 +39,13 @@ export function readOrder(words: readonly string[], environment: Readonly<Record
   const own = entries.filter(([name]) => name.startsWith(VARIABLE_PREFIX));
   return {
     argv,
-    /** For its sockets and its generated files. */
+    /** Working folder for sockets and generated files. */
     folder: one('--in') ?? '',
     address: URL.parse(one('--address') ?? ''),
     port: Number(one('--port')) || null,
-    /** Names and addresses under which it may look for its database. */
+    /** Host names and addresses that the application may use for its database. */
     hosts: all('--host').flat(),
-    /** Services of its Compose file for which a temporary database stands in. */
+    /** Compose services that are replaced by a temporary database. */
     replaced: all('--instead-of').flat(),
     files: all('--files').map(([place = '', service = '', live = '', copy = '']): RestoredFiles => ({
       place,
@@ -60,12 +60,12 @@ export function readOrder(words: readonly string[], environment: Readonly<Record
     user: one('--user'),
     cwd: one('--cwd'),
     reads: all('--reads').flat(),
-    /** What `works` runs beside it. */
+    /** Programs that the `works` health check runs in the application's environment. */
     programs: all('--program').flat(),
     isHttp: all('--http').length > 0,
     service: one('--service'),
     variables: Object.fromEntries(own.map(([name, value]) => [name.slice(VARIABLE_PREFIX.length), value])),
-    /** For the programs that isolate it. */
+    /** Environment for the isolation tools. */
     tools: Object.fromEntries(entries.filter((entry) => !own.includes(entry))),
   };
 }
@@ -83,12 +83,12 @@ function splitOptions(words: readonly string[]): { given: string[][]; argv: stri
   return { given, argv: words.slice(at + 1) };
 }
 
-/** This laptop cannot start the application in isolation. The message says what would make that possible. */
+/** Thrown if this laptop cannot start the application in isolation. The message names the missing prerequisite. */
 export class Lacking extends Error {
   override readonly name = 'Lacking';
 }
 
-/** @throws Lacking */
+/** @throws MissingPrerequisiteError */
 export function requireProgram({ tools }: Order, name: string, inPackage: string): string {
   const path = findProgramPath(name, { ...tools, PATH: `${tools['PATH'] ?? ''}:/usr/sbin:/sbin` });
   if (path === null) throw new Lacking(`The program ${name} on this laptop. Install ${inPackage}.`);

@@ -1,4 +1,4 @@
-/** A network in which there is nothing but this process and what it starts. */
+/** Creates a network namespace that contains only this process and its children. */
 import { readlinkSync } from 'node:fs';
 import { isIPv4 } from 'node:net';
 import { networkInterfaces } from 'node:os';
@@ -7,10 +7,13 @@ import { askProgram } from '../../base/tool/start-attached.ts';
 import { lastLineOf } from './box.ts';
 import { Lacking, type Order, requireProgram } from './order.ts';
 
-/** Holds the name of the network that this program has left. */
+/** This variable holds the id of the original network namespace. */
 const LEFT = 'BLACKSTART_LEFT_NETWORK';
 
-/** Returns only in such a network: outside of it, this program starts again inside. @throws Lacking */
+/**
+ * Only returns inside the new namespace. Outside it, the process re-executes itself in one.
+ * @throws MissingPrerequisiteError
+ */
 export async function enterOwnNetwork(order: Order): Promise<void> {
   const [here, left] = [readlinkSync('/proc/self/ns/net'), order.tools[LEFT]];
   const ip = requireProgram(order, 'ip', 'iproute2');
@@ -32,11 +35,11 @@ export async function enterOwnNetwork(order: Order): Promise<void> {
     if (done.status !== 0)
       throw new Lacking(`A laptop that lets this account set up a network. Here it says: ${lastLineOf(done)}`);
   }
-  // The application has no privileges, and may still use the port 80.
+  // Let the unprivileged application bind to low ports such as 80.
   await askProgram(['/bin/sh', '-c', 'echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start'], {});
 }
 
-/** Podman can join only a network that belongs to its own view of the accounts. */
+/** Podman can only join a network namespace that belongs to its own user namespace. */
 function wayIn(order: Order): string[] {
   const unshare = requireProgram(order, 'unshare', 'util-linux');
   if (process.getuid?.() === 0) return [unshare, '--net', '--'];

@@ -1,13 +1,13 @@
-/** Sockets as promises. */
+/** Promise wrappers for sockets. */
 import type { ListenOptions, Server, Socket } from 'node:net';
 
 export function listenOn(server: Server, at: ListenOptions): Promise<void> {
   return new Promise((resolve, reject) => server.once('error', reject).listen(at, resolve));
 }
 
-/** Exactly so many; what follows stays in the socket. Rejects when it closes before. */
+/** Reads exactly `count` bytes and leaves the rest buffered. Rejects if the socket closes first. */
 export function readBytes(socket: Socket, count: number): Promise<Buffer> {
-  // A socket never answers a request for no bytes.
+  // A zero-byte read would never resolve.
   if (count <= 0) return Promise.resolve(Buffer.alloc(0));
   return new Promise((resolve, reject) => {
     const fail = (): void => reject(new Error('The connection was closed.'));
@@ -23,14 +23,14 @@ export function readBytes(socket: Socket, count: number): Promise<Buffer> {
   });
 }
 
-/** The socket stays open for an answer. */
+/** Leaves the socket open for a reply. */
 export function readToEnd(socket: Socket): Promise<string> {
   let text = '';
   socket.setEncoding('utf8').on('data', (piece: string) => (text += piece));
   return new Promise((resolve, reject) => socket.on('error', reject).once('end', () => resolve(text)));
 }
 
-/** Whether the socket gets so far within a few seconds. It is closed afterwards. */
+/** Returns whether the socket emits `event` within a few seconds, then closes it. */
 export async function reaches(socket: Socket, event: 'connect' | 'secureConnect'): Promise<boolean> {
   const isReached = await new Promise<boolean>((resolve) => {
     socket.setTimeout(5_000, () => resolve(false));

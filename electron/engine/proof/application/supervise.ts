@@ -1,4 +1,4 @@
-/** Keeps the application from its start to its end, inside its network. It ends with the process that owns its folder. */
+/** Supervises the application inside its network namespace. Exits when the process that owns its folder exits. */
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
@@ -14,10 +14,10 @@ import { bridgeDatabases } from './database-bridge.ts';
 import type { Order } from './order.ts';
 import { reaches } from './sockets.ts';
 
-/** @throws EngineError `bad` when the application ends by itself */
+/** @throws EngineError `bad` if the application exits on its own. */
 export async function supervise(order: Order, box: Box): Promise<void> {
   const scratch = dirname(order.folder);
-  // One that an earlier step has started works on the same data.
+  // Stop any instance from an earlier step, because it uses the same data.
   for (const name of namesInFolder(scratch)) await sendRequest(join(scratch, name), { do: 'stop' });
   rmSync(order.folder, { recursive: true, force: true });
   mkdirSync(order.folder, { mode: 0o700 });
@@ -45,7 +45,7 @@ export async function supervise(order: Order, box: Box): Promise<void> {
   }
 }
 
-/** @returns how it ended */
+/** Returns a message that describes how the application exited. */
 async function runApplication(order: Order, box: Box): Promise<string> {
   await bridgeDatabases(order);
   const { ended } = await box.start();
@@ -64,7 +64,10 @@ async function untilAskedOrOrphaned(scratch: string, signal: AbortSignal): Promi
   return null;
 }
 
-/** The page keeps its live name, so that the application knows it. Where the live TLS ends at a proxy, this does what the proxy does. */
+/**
+ * Keeps the production host name in the request, so the application recognises it. Emulates the proxy if production
+ * terminates TLS at one.
+ */
 async function askAddress(curl: readonly string[], { tools }: Order, { port }: Box): Promise<ProgramAnswer> {
   const address = curl.at(-1) ?? '';
   const isSecure = address.startsWith('https:');

@@ -1,4 +1,4 @@
-/** What the readers of backups need, for a backup that no runbook describes: its secrets, the toolbox and a scratch folder. */
+/** Provides the secrets, toolbox and temporary folder that are needed to read a backup without a runbook. */
 import { join, resolve } from 'node:path';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { BackupSource } from '../../../contract/prove.ts';
@@ -31,15 +31,15 @@ export interface ProofDeps {
   journal: Journal;
   dataDir: string;
   nodePath: string;
-  /** The engine's own environment. */
+  /** The engine process's environment. */
   env: Readonly<Record<string, string | undefined>>;
   keychain: Keychain;
 }
 
 export interface BackupAccess {
-  /** A passphrase, or the text of a key. It is copied; the caller overwrites its own. */
+  /** A passphrase or key text. It is copied, so the caller must wipe its own buffer. */
   passphrase?: Uint8Array | string | undefined;
-  /** Those that `key` and `source.credentials` name. */
+  /** The secrets that `key` and `source.credentials` refer to. */
   secrets?: SecretStore | undefined;
   signal?: AbortSignal | undefined;
 }
@@ -73,7 +73,8 @@ export async function withProofContext<T>(
       progress: () => {},
       signal: access.signal ?? new AbortController().signal,
     };
-    // the empty folder tells the next start that a proof did not end, wherever its data lies
+    // The empty folder is a marker. It tells the next start that a restore test did not finish, wherever its data was
+    // stored.
     const marked = (): Promise<T> => removeAfter(createTemporaryFolder(scratchDir), () => work(context));
     return await removeWhenKilled(context, marked).finally(() => redactor.forget());
   } finally {
@@ -81,7 +82,7 @@ export async function withProofContext<T>(
   }
 }
 
-/** What a killed process or a power cut left of restored data. */
+/** Removes restored data left behind by a killed process or a power failure. */
 export function removeLeftoverData(dataDir: string): void {
   const scratchDir = join(dataDir, 'scratch');
   if (namesInFolder(scratchDir).length === 0) return;
@@ -94,7 +95,7 @@ function takeSecrets(secrets: SecretStore, source: BackupSource, access: BackupA
   const { key_file: keyFile, passphrase_file: file, passphrase_env: variable } = source;
   if (keyFile !== undefined) {
     const key = readNamedFile(keyFile, SIZE_LIMITS.secret);
-    // a binary OpenPGP key may end in the byte of a new line
+    // A binary OpenPGP key may end in a newline byte, which must not be trimmed.
     secrets.put(
       BACKUP_SECRET,
       [0x94, 0x95, 0xc5].includes(key[0] ?? 0) ? key : normalizeSecret(key),

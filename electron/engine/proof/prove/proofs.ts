@@ -1,4 +1,4 @@
-/** Proves backups that need no runbook, and records each proof: the choice of the copy before, the counts after. */
+/** Runs restore tests without a runbook. Records the selected backup before each test and the counts after it. */
 import { randomBytes } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
 import { BackupProof, type BackupSource, type DatedCopy, type RecognisedBackup } from '../../../contract/prove.ts';
@@ -22,16 +22,23 @@ export class BackupProofs {
 
   constructor(deps: ProofDeps) {
     this.#deps = deps;
-    // a folder that cannot be removed must not keep anybody from recovering
+    // A failed cleanup must not block a recovery.
     attempt(() => removeLeftoverData(deps.dataDir));
   }
 
-  /** Records nothing. EngineError `not-found` when no backup is there, `bad` for a repository without one, `refused` when it may not be read. */
+  /**
+   * Does not write to the audit log.
+   * @throws EngineError `not-found` if there is no backup, `bad` for an empty repository, or `refused` if access is
+   * denied.
+   */
   recognise(source: BackupSource, access: BackupAccess = {}): Promise<RecognisedBackup> {
     return withProofContext(this.#deps, source, access, (context) => recogniseBackup(source, context));
   }
 
-  /** A backup that fails is a result, and so is a cancelled proof (`unknown`). EngineError when there is no such copy. */
+  /**
+   * A failed backup is returned as a result, and so is a cancelled test (`unknown`).
+   * @throws EngineError if the requested restore point does not exist.
+   */
   async prove(request: ProofRequest): Promise<BackupProof> {
     const copy = chooseCopy(request);
     removeLeftoverData(this.#deps.dataDir);
@@ -40,7 +47,7 @@ export class BackupProofs {
     );
   }
 
-  /** Each proof of which the others say more is recorded again, under its id. */
+  /** Records a restore test again under the same id if the cross-backup checks add to its result. */
   async judgeTogether(system: ProvenSystem, signal: AbortSignal): Promise<AmendedProof[]> {
     const { clock, nodePath } = this.#deps;
     const amended = await system.judge({ clock, nodePath, signal });
@@ -48,7 +55,7 @@ export class BackupProofs {
     return amended;
   }
 
-  /** For other work on a backup, with its secrets and the toolbox. `work` also gets the engine's own environment. */
+  /** Runs other work on a backup with its secrets and the toolbox. `work` also receives the engine's environment. */
   withContext<T>(
     source: BackupSource,
     access: BackupAccess,
@@ -57,19 +64,20 @@ export class BackupProofs {
     return withProofContext(this.#deps, source, access, (context) => work(context, this.#deps.env));
   }
 
-  /** The oldest first. */
+  /** Sorted oldest first. */
   list(): BackupProof[] {
     return readProofs(this.#deps.journal);
   }
 
-  /** @param id or its first characters, or "last" */
+  /** @param id A full id, an id prefix or "last". */
   get(id: string): BackupProof {
     return findProof(this.list(), id);
   }
 
   /**
-   * A person says that the changes of a copy are intended. Later copies are held against this one.
-   * @param id of its comparison @returns the name of the copy
+   * Marks the changes in a backup as intended. That backup becomes the baseline for later comparisons.
+   * @param id The comparison id.
+   * @returns The name of the backup.
    */
   accept(id: string, by: string): string {
     const kept = new KeptCounts(this.#deps.dataDir);
@@ -85,7 +93,7 @@ export class BackupProofs {
     return copy.name;
   }
 
-  /** Who accepted the changes of this comparison; null while nobody has. */
+  /** Returns who accepted the changes in this comparison, or null if they have not been accepted. */
   acceptedBy(id: string): string | null {
     return (
       [...this.#deps.journal.events({ types: [CHANGES_ACCEPTED] })].find(({ data }) => data['id'] === id)?.actor ?? null
@@ -119,7 +127,7 @@ export class BackupProofs {
       ...result,
       id: about.id,
       backup: database === undefined ? backup : { ...backup, source: { ...backup.source, database } },
-      // reading it all may have shown better when it was made
+      // Reading the full backup may have revealed a more accurate creation time.
       copy: {
         ...copy,
         size: size ?? copy.size,
@@ -135,7 +143,7 @@ export class BackupProofs {
     this.#recordResult(proof);
     const isNewest = copy.name === backup.copies[0]?.name;
     const place = { ...backup.source, at: copy.at ?? backup.pattern };
-    // Of a repository, only the newest copy can be named.
+    // In a repository, only the latest restore point can be referenced.
     if (isNewest || copy.at !== undefined) {
       const secret = request.check?.cipher?.secret ?? BACKUP_SECRET;
       await recordKeyUse(journal, { secret, place, isNewest: isNewest && copy.at !== backup.source.at }, context);

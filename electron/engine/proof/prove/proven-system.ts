@@ -1,4 +1,4 @@
-/** The backups that one command proves are taken for one system. What they say of each other is known only after the last. */
+/** Treats the backups tested by one command as one system. Cross-backup checks can only run after the last test. */
 import type { ProofNode } from '../../../contract/proof-tree.ts';
 import { isProven } from '../../../contract/nightly.ts';
 import type { BackupProof } from '../../../contract/prove.ts';
@@ -9,14 +9,14 @@ import { FORMATS } from '../../backup/formats/formats.ts';
 
 export interface AmendedProof {
   proof: BackupProof;
-  /** What its tree has gained. */
+  /** The nodes that were added to the result tree. */
   nodes: ProofNode[];
 }
 
 export class ProvenSystem {
   readonly #members: { inventory: Inventory; proof: BackupProof | null }[] = [];
 
-  /** Whether a backup of the same kind of server has come back with rows. */
+  /** Returns true if a backup from the same type of server was restored with at least one row. */
   hasDataLike({ engine }: Pick<BackupProof['backup'], 'engine'>): boolean {
     const contentOf = (one: typeof engine) => (one === null ? null : FORMATS[one].content);
     return this.#members.some(
@@ -29,7 +29,7 @@ export class ProvenSystem {
     );
   }
 
-  /** @param proof null for a backup whose proof could not begin */
+  /** @param proof Null if the restore test could not start. */
   add(proof: BackupProof | null, inventory = new Inventory()): void {
     inventory.limitBeside(this.#members.map((one) => one.inventory));
     const isOpened = proof !== null && (isProven(proof.outcome) || inventory.fileLists.length > 0);
@@ -37,7 +37,7 @@ export class ProvenSystem {
     this.#members.push({ inventory, proof });
   }
 
-  /** @returns the proofs of which there is more to say */
+  /** Returns the restore tests whose results were amended. */
   async judge(context: JudgingContext): Promise<AmendedProof[]> {
     const amended: AmendedProof[] = [];
     for (const { inventory, proof } of this.#members) {
@@ -45,7 +45,7 @@ export class ProvenSystem {
       const beside = this.#members.map((one) => one.inventory).filter((one) => one !== inventory);
       const judged = await judgeTogether(inventory, beside, context);
       if (judged.length === 0) continue;
-      // What a layout holds against its own files is in the proof already.
+      // Problems that a layout found in its own files are already in the result.
       const fresh = judged.flatMap(({ problems }) => problems.filter(({ isOfLayout }) => isOfLayout !== true));
       const result = withProblems(proof, fresh);
       const nodes = judged.map(({ node }) => node);

@@ -1,4 +1,7 @@
-/** The proofs in a record. Each is a blob, since a database can have more tables than an event has room for. */
+/**
+ * Reads restore test results from the audit log. Each is stored as a blob, because the table list can exceed the event
+ * size limit.
+ */
 import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
@@ -13,19 +16,19 @@ export const PROOF_ENDED = 'proof.ended';
 
 const Ended = z.object({ proof: z.object({ sha256: z.string() }) });
 
-/** Those that ended, in the order of the record: the oldest first. One that was amended has its latest form. */
+/** Returns finished restore tests in log order, oldest first. Amended results are returned in their latest version. */
 export function readProofs(journal: Pick<JournalReader, 'events' | 'blobs'>): BackupProof[] {
   const proofs = [...journal.events({ types: [PROOF_ENDED] })].flatMap(({ data }) => {
     const digest = Ended.safeParse(data).data?.proof.sha256 ?? '';
     const text = readBlobText(journal.blobs, digest) ?? '';
-    // a blob that was changed is no proof; `record verify` reports it
+    // Ignore a modified blob. `record verify` reports it.
     if (hash('sha256', text) !== digest) return [];
     return BackupProof.safeParse(parseJson(text)).data ?? [];
   });
   return [...new Map(proofs.map((proof) => [proof.id, proof])).values()];
 }
 
-/** @param wanted its id, the first characters of it, or "last" */
+/** @param wanted A full id, an id prefix or "last". */
 export function findProof(proofs: readonly BackupProof[], wanted: string): BackupProof {
   const [found, second] = wanted === 'last' ? proofs.slice(-1) : proofs.filter(({ id }) => id.startsWith(wanted));
   if (found !== undefined && second === undefined) return found;
@@ -40,7 +43,10 @@ export function findProof(proofs: readonly BackupProof[], wanted: string): Backu
 
 const Restored = z.object({ outcome: z.enum(['pass', 'warn']), level: z.string().refine(isRestoredLevel) });
 
-/** Whether any backup was ever restored here. Home asks often, so no blob is read. */
+/**
+ * Returns whether any backup has ever been restored on this laptop. Reads no blobs, because the home view calls it
+ * often.
+ */
 export function hasProvenBackup(journal: Pick<JournalReader, 'events'>): boolean {
   for (const { data } of journal.events({ types: [PROOF_ENDED] })) if (Restored.safeParse(data).success) return true;
   return false;

@@ -1,4 +1,4 @@
-/** From a recognised backup and one of its copies to the proof of that copy. */
+/** Runs a restore test on one restore point of a recognised backup. */
 import type { BackupProof, CopyChoice, DatedCopy, ProofProgress } from '../../../contract/prove.ts';
 import type { BackupContext } from '../../backup/core/context.ts';
 import { findingOf } from '../../backup/core/finding-of.ts';
@@ -14,21 +14,21 @@ import { excuseEmptyDump } from '../../backup/contents/servers-own.ts';
 import { withoutContent } from '../../backup/judge/node-verdict.ts';
 
 export interface ProofRequest extends BackupAccess, SpecRequest, Omit<VerifyRequest, 'name' | 'isCheck' | 'pattern'> {
-  /** One of `backup.copies`, or its name; default the newest. */
+  /** An element of `backup.copies`, or its name. Defaults to the latest. */
   copy?: DatedCopy | string | undefined;
   choice?: CopyChoice | undefined;
   by: string;
-  /** Another backup of the same place, of the same kind of server, has rows. */
+  /** True if another backup in the same location, from the same type of server, has rows. */
   isBesideData?: boolean | undefined;
   runbook?: string | null | undefined;
-  /** The time of a restore is needed, so files are written too, if there is room. */
+  /** Measures the restore time, which also writes the files to disk if there is enough space. */
   isTimed?: boolean | undefined;
   onProgress?: ((progress: ProofProgress) => void) | undefined;
 }
 
 type RestoreResult = Omit<BackupResult, 'amount' | 'parts' | 'hasRows'> & Pick<BackupProof, 'tree' | 'comparison'>;
 
-/** Never throws: what cannot be told is `unknown`. */
+/** Never throws. An inconclusive result is `unknown`. */
 export async function restoreCopy(
   request: ProofRequest,
   copy: DatedCopy,
@@ -50,7 +50,7 @@ export async function restoreCopy(
       : await withStoredCredentials(spec, context, (withKeys) =>
           verifyBackup(spec, withKeys, { ...request, ...comparingOf(request), name: copy.name }),
         );
-  // Tables without units are shown in those of the newest copy, which may be of another kind.
+  // Tables without units would be shown in the units of the latest backup, which may have a different format.
   if (!('outcome' in spec) && spec.engine !== request.backup.engine)
     found.tables = found.tables.map((table) => ({
       ...table,
@@ -68,7 +68,10 @@ export async function restoreCopy(
   return { ...result, outcome: 'warn', summary: [result.summary, ...warnings].join(' '), tree };
 }
 
-/** A copy that chance, a search or an auditor chose is far from any that was proven, and is no measure for the next. */
+/**
+ * A backup selected at random, by bisection or by an auditor is not adjacent to a verified one, so it is not compared
+ * or used as a baseline.
+ */
 function comparingOf({ backup, choice, against }: ProofRequest): VerifyRequest {
   const isDrawn = choice !== undefined && choice.by !== 'newest' && choice.by !== 'person';
   return { pattern: backup.pattern, against: isDrawn ? 'nothing' : against };

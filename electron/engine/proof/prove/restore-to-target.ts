@@ -1,4 +1,4 @@
-/** From a recognised backup to data in a place that stays. The whole copy is read before that place is touched. */
+/** Restores a recognised backup to a permanent target. The entire backup is read before the target is modified. */
 import { mkdirSync, rmdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -48,13 +48,13 @@ export interface RestoreRequest extends Pick<
   'backup' | 'copy' | 'by' | 'passphrase' | 'secrets' | 'signal' | 'onProgress'
 > {
   target: RestoreTarget;
-  /** A path, a pattern or a table. */
+  /** A path, pattern or table name. */
   only?: string | undefined;
-  /** Of the user of the target's server. The caller overwrites it. */
+  /** Password for the user on the target server. The caller must wipe it. */
   password?: Uint8Array | undefined;
 }
 
-/** A target that was found free. */
+/** A target that passed `checkTarget`. */
 export interface FreeTarget {
   order: RestoreOrder;
   server: TargetServer | null;
@@ -62,7 +62,10 @@ export interface FreeTarget {
   roles: ServerRoles | null;
 }
 
-/** Changes nothing. @throws EngineError when the place is taken, cannot be reached, or cannot take this backup */
+/**
+ * Does not modify the target.
+ * @throws EngineError if the target is in use, unreachable or incompatible with this backup.
+ */
 export async function checkTarget(
   request: RestoreRequest,
   env: ServerLogin['env'],
@@ -78,7 +81,7 @@ export async function checkTarget(
   const server = new TargetServer(target.dialect.client, target.address, { env, password }, context);
   const names = await server.listNames();
   const isPresent = names !== null;
-  // Beside existing tables, the privileges in a dump could change those of their schema.
+  // If tables already exist, restoring the dump's privileges could change the privileges on their schema.
   const mayHaveOwners = server.client.kind === 'postgres' && (names ?? []).length === 0;
   const roles = mayHaveOwners ? await server.listRoles(isPresent) : null;
   const takesOwners: RestoreOrder['takesOwners'] = (dump) => roles !== null && canKeepOwners(roles, dump);
@@ -99,7 +102,10 @@ function refuseMismatch({ backup: { engine, version }, target, only }: RestoreRe
     });
 }
 
-/** A damaged backup is a result. @throws EngineError when what is asked for is not there, is not clear, or would replace something */
+/**
+ * A corrupt backup is returned as a result.
+ * @throws EngineError if the requested data is missing or ambiguous, or would overwrite existing data.
+ */
 export async function restoreToTarget(
   request: RestoreRequest,
   copy: DatedCopy,
@@ -139,7 +145,7 @@ export async function restoreToTarget(
       const isRefused = delivery.written === 'nothing' && !given.signal.aborted;
       if (!isRefused || database.owned === undefined || free.roles?.isSuperuser === true)
         return conclude(delivery, commands);
-      // Only the load shows whether an ordinary user may give every object away, so the data gets a second try without owners.
+      // Only the load reveals whether a non-superuser can assign all object owners, so retry without owners.
       const withoutOwners = { ...free, order: { ...order, takesOwners: () => false } };
       const again = await restoreToTarget(request, copy, withoutOwners, given);
       return { ...again, notes: [...delivery.notes, ...again.notes] };
@@ -157,7 +163,7 @@ function soleDatabase(staged: readonly Staged[]): (Staged & StagedDatabase) | un
   return databases[0];
 }
 
-/** @throws EngineError `refused` when the database has one of the tables */
+/** @throws EngineError `refused` if one of the tables already exists in the database. */
 async function load(
   staged: Staged & StagedDatabase,
   planned: Plan,
@@ -171,13 +177,13 @@ async function load(
   const { delivery, values } = await runPlan(planned.load?.actions ?? [], known, server, context.signal);
   const missing = [...(staged.owned === undefined ? [] : loginsOf(staged.owned))]
     .filter(([role]) => roles?.isMemberOf.has(role) !== true)
-    // The hash of a password is never printed.
+    // Never print a password hash.
     .map(([role, login]) => [Buffer.from(role, 'latin1').toString(), login.replace(/ .*/su, '')] as const);
   return { delivery, commands: printPlan(planned, values, new Map(missing)) };
 }
 
 function refuseClash({ names, owned }: StagedDatabase, present: readonly string[], database: string): void {
-  // Some servers ignore the case of names.
+  // Some servers treat names as case-insensitive.
   const own = new Set(names.map((name) => name.toLowerCase()));
   const taken = present.filter((name) => owned !== undefined || own.has(name.toLowerCase()));
   if (taken.length > 0)
@@ -188,7 +194,9 @@ function refuseClash({ names, owned }: StagedDatabase, present: readonly string[
     );
 }
 
-/** For a folder it lies inside the target, so that the disk of the target has to hold the files, and only once. */
+/**
+ * For a folder target, stages inside the target. The files then need space only once, and only on the target's disk.
+ */
 async function withStagingFolder<T>(
   target: RestoreTarget,
   context: BackupContext,
@@ -207,7 +215,7 @@ async function withStagingFolder<T>(
     return await work(folder);
   } finally {
     await removeRestoredFolder(folder);
-    // Only an empty folder can be removed in this way.
+    // rmdir only removes empty folders, so no data is lost.
     for (let path = target.at; made !== undefined && path.length >= made.length; path = dirname(path))
       attempt(() => rmdirSync(path));
   }

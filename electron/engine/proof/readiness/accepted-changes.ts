@@ -1,4 +1,4 @@
-/** A recorded result after an operator has accepted the changes that its comparison found. Pure. */
+/** Recomputes a recorded result after an operator accepts the changes found by its comparison. No side effects. */
 import { z } from 'zod';
 import { LevelRecord } from '../../../contract/backup-facts.ts';
 import { BackupFault, ProbeResult } from '../../../contract/readiness.ts';
@@ -12,7 +12,7 @@ const WithoutChanges = z.object({
   rungs: z.array(LevelRecord),
 });
 
-/** @returns null if the event is about another comparison */
+/** Returns null if the event refers to a different comparison. */
 export function afterAccepting(
   { evidence }: Pick<ProbeResult, 'evidence'>,
   { data, actor }: JournalEvent,

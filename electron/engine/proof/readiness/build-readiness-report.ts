@@ -1,4 +1,4 @@
-/** The state of a runbook from what its checks found, and when. Pure. */
+/** Derives a runbook's readiness state from its check results and their age. No side effects. */
 import type { CheckBlock } from '../../../contract/check.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
 import type { UnavailableDependency } from '../../../contract/outage.ts';
@@ -13,13 +13,13 @@ import { isNotTheBackupsFault } from '../../backup/core/outcome.ts';
 import { findAlarm } from '../../../contract/comparison.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
 
-/** A result this much ahead of the clock was recorded under another clock, and its age cannot be told. */
+/** A result this far in the future was recorded with a different clock setting, so its age is unknown. */
 const AHEAD_MS = 120_000;
 
 /**
- * @param now milliseconds since 1970
- * @param down what is marked as down on this laptop
- * @param more warnings that do not come from the runbook: open findings
+ * @param now Unix time in milliseconds.
+ * @param down The services that are marked as down on this laptop.
+ * @param more Warnings from outside the runbook, such as open action items.
  */
 export function buildReadinessReport(
   plan: CheckPlan,
@@ -59,7 +59,7 @@ function asSeenByCaller(result: CheckResult, { call, prefix, runbook }: CheckSco
   return { ...result, id: `${prefix}${result.id}`, runbook: runbook.front.id, title };
 }
 
-/** Each service once, with all that needs it in the runbook and in those that it has to call. */
+/** Lists each service once, with all of its dependents in this runbook and in the runbooks that it must call. */
 function downDependenciesOf({ scopes }: CheckPlan, down: readonly string[]): UnavailableDependency[] {
   const merged = new Map<string, UnavailableDependency>();
   for (const { runbook, prefix } of scopes.filter(({ isNeeded }) => isNeeded))
@@ -71,7 +71,7 @@ function downDependenciesOf({ scopes }: CheckPlan, down: readonly string[]): Una
   return [...merged.values()];
 }
 
-/** What a check found before says nothing while the thing that it examined cannot be reached; an override stands. */
+/** An earlier result is not valid while the check's service is down. An override still applies. */
 function failIfServiceDown(result: CheckResult, block: CheckBlock, marked: readonly string[]): CheckResult {
   const down = (block.needs_alive ?? []).filter((name) => marked.includes(name));
   if (down.length === 0 || result.override !== null) return result;
@@ -85,9 +85,11 @@ function failIfServiceDown(result: CheckResult, block: CheckBlock, marked: reado
 }
 
 /**
- * A blocker failed, every backup failed, or one shows signs of ransomware → NOT_READY;
- * else a blocker unknown, expired or never run, or no blockers at all → NEEDS_VERIFICATION;
- * else any override → READY_WITH_OVERRIDES; else READY.
+ * Returns the first state that applies:
+ * - NOT_READY if a blocker failed, every backup failed, or a backup shows signs of ransomware.
+ * - NEEDS_VERIFICATION if a blocker is unknown, expired or has never run, or if there are no blockers.
+ * - READY_WITH_OVERRIDES if any check is overridden.
+ * - READY otherwise.
  */
 export function readinessStateOf(
   checks: readonly Pick<CheckResult, 'severity' | 'outcome' | 'expired' | 'checked_at' | 'kind' | 'evidence'>[],
@@ -113,7 +115,7 @@ function resultOf(check: PlannedCheck, recorded: RecordedChecks, now: number): C
     title: block.title,
     kind: block.kind,
     severity: block.severity,
-    // it is written for a bad backup; the summary says what to do about the laptop
+    // The remedy assumes a bad backup. For a problem on this laptop, the summary already has the fix.
     remedy:
       result?.outcome === 'unknown' && isNotTheBackupsFault(block.kind, result.evidence)
         ? null
@@ -142,7 +144,7 @@ function ageOf(
   };
 }
 
-/** What does not decide the state but should be known. */
+/** Returns warnings, which do not affect the readiness state. */
 function warningsOf({ runbook: { front }, checks }: CheckPlan, now: number): string[] {
   const warnings: string[] = [];
   const reviewed = new Date(`${front.reviewed}T00:00:00Z`);

@@ -1,15 +1,18 @@
 /**
- * The ways from a certificate to an authority that is trusted. There may be several: an authority was renewed with the same key, or another
- * one vouches for it as well. One that holds is enough, whatever the order of the files, as for every client since OpenSSL 1.1.
+ * Builds the paths from a certificate to a trusted CA. There can be several if a CA was renewed with the same key or is
+ * cross-signed. One valid path is enough, regardless of file order, as in all clients since OpenSSL 1.1.
  */
 import type { X509Certificate } from 'node:crypto';
 import { attempt } from '../../base/platform/attempt.ts';
 
-/** More than any chain in use; a bundle made to keep us busy ends here. */
+/** These limits exceed any real chain, and bound the work that a malicious bundle can cause. */
 const LONGEST = 10;
 const MOST_PATHS = 200;
 
-/** Leaf first, trusted one last. Without anchors every certificate that signed itself is one, or else the last that is there. */
+/**
+ * Yields paths from the leaf to the trust anchor. Without anchors, a path ends at a self-signed certificate or at the
+ * last available one.
+ */
 export function* certificatePaths(
   leaf: X509Certificate,
   others: readonly X509Certificate[],
@@ -21,7 +24,7 @@ export function* certificatePaths(
   function* extend(path: readonly X509Certificate[]): Generator<readonly X509Certificate[]> {
     const last = path.at(-1) ?? leaf;
     const isTrusted = trusted.has(last.fingerprint256);
-    // above a trusted one only trusted ones count: a stranger's certificate cannot take the trust away
+    // Above a trusted certificate, only follow trusted ones. An untrusted issuer must not invalidate the path.
     const issuers = isSelfIssued(last)
       ? []
       : pool.filter(
@@ -45,7 +48,7 @@ function issued(issuer: X509Certificate, subject: X509Certificate): boolean {
 }
 
 function hasSigned(issuer: X509Certificate, subject: X509Certificate): boolean {
-  // throws for keys of another kind than the signature
+  // `verify` throws if the key type does not match the signature algorithm.
   return attempt(() => subject.verify(issuer.publicKey)) ?? false;
 }
 
@@ -53,12 +56,12 @@ export function isSelfIssued(one: X509Certificate): boolean {
   return one.checkIssued(one);
 }
 
-/** Version 1 has no field that says "authority"; roots of the nineties are of it, and are accepted. */
+/** X.509 v1 certificates have no CA flag. Roots from the 1990s use v1 and are still accepted. */
 function isOldRoot(one: X509Certificate): boolean {
-  return isSelfIssued(one) && contentOf(contentOf(one.raw))[0] !== 0xa0; // the version is the only field with this tag, and version 1 leaves it out
+  return isSelfIssued(one) && contentOf(contentOf(one.raw))[0] !== 0xa0; // Only the version field has this tag, and v1 omits it.
 }
 
-/** What stands behind the tag and the length of a DER element. */
+/** Returns the bytes after a DER element's tag and length. */
 function contentOf(der: Buffer): Buffer {
   const first = der[1] ?? 0;
   return der.subarray(2 + (first < 0x80 ? 0 : first & 0x7f));

@@ -1,14 +1,17 @@
-/** What authorities may vouch for: how many others below them, and which names (RFC 5280, 4.2.1.9 and 4.2.1.10). */
+/** Checks CA path length and name constraints (RFC 5280, 4.2.1.9 and 4.2.1.10). */
 import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { AltName, BasicConstraints, Certificate, NameConstraints, type GeneralName, type GeneralSubtree } from 'pkijs';
 import { z } from 'zod';
 
-/** Kinds of names that are compared here; those of people and folders do not matter to a server. */
+/** The name types that are checked. Email and directory names are irrelevant for a server. */
 const [DNS, IP] = [2, 7];
 const OctetString = z.object({ valueBlock: z.object({ valueHexView: z.instanceof(Uint8Array) }) });
 
-/** @param path leaf first @returns the first rule that is broken, in words, or null */
+/**
+ * @param path Ordered leaf first.
+ * @returns A description of the first violated constraint, or null.
+ */
 export function brokenPathRule(path: readonly X509Certificate[]): string | null {
   const [leaf, ...issuers] = path.map((one) => Certificate.fromBER(new Uint8Array(one.raw).buffer));
   if (leaf === undefined) return null;
@@ -30,7 +33,7 @@ export function brokenPathRule(path: readonly X509Certificate[]): string | null 
   return null;
 }
 
-/** Signatures that are made over MD5 or SHA-1, by RSA, ECDSA and DSA. */
+/** OIDs of the RSA, ECDSA and DSA signature algorithms that use MD5 or SHA-1. */
 const FORGEABLE: ReadonlySet<string> = new Set([
   '1.2.840.113549.1.1.4',
   '1.2.840.113549.1.1.5',
@@ -39,7 +42,10 @@ const FORGEABLE: ReadonlySet<string> = new Set([
 ]);
 const LEAST_RSA_BITS = 2048;
 
-/** Why programs of today refuse a path that was sound when it was made, in words, or null. The signature of a root does not count: it is trusted by itself. */
+/**
+ * Returns the reason why modern clients reject a formerly valid path, or null. A root's own signature is ignored,
+ * because the root is trusted directly.
+ */
 export function outdatedAlgorithm(path: readonly X509Certificate[]): string | null {
   for (const one of path) {
     const name = one === path[0] ? 'The certificate' : `The issuer "${one.subject.replaceAll('\n', ', ')}"`;
@@ -63,7 +69,7 @@ function extensionsOf<T>(certificate: Certificate, kind: abstract new (...parts:
     .filter((value): value is T => value instanceof kind);
 }
 
-/** Names of a kind that is not mentioned are free. */
+/** A name type without constraints is always permitted. */
 function isPermitted(name: GeneralName, subtrees: readonly GeneralSubtree[]): boolean {
   const ofKind = subtrees.filter(({ base }) => base.type === name.type);
   return ofKind.length === 0 || ![DNS, IP].includes(name.type) || ofKind.some(({ base }) => lies(name, base));
@@ -77,7 +83,7 @@ function lies(name: GeneralName, base: GeneralName): boolean {
   return suffix === '' || own === suffix || own.endsWith(suffix.startsWith('.') ? suffix : `.${suffix}`);
 }
 
-/** The range is an address and a mask of the same length. */
+/** `range` is an address followed by a mask of the same length. */
 function inRange(address: Uint8Array, range: Uint8Array): boolean {
   return (
     range.length === address.length * 2 &&

@@ -1,16 +1,17 @@
-/** What can be said of X.509 certificates without a network. All times are compared in whole seconds. */
+/** Offline checks for X.509 certificates. All times are compared in whole seconds. */
 import { X509Certificate } from 'node:crypto';
 import { durationSeconds } from '../../../contract/scalars.ts';
 import { formatDuration } from '../../../contract/wording.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
 import { attempt } from '../../base/platform/attempt.ts';
 
-/** OpenSSL writes three names for a certificate; Windows and Java exchange chains as PKCS#7. */
+/** OpenSSL uses three PEM labels for certificates. Windows and Java exchange chains as PKCS#7. */
 const BLOCK = /-----BEGIN ((?:X509 |TRUSTED )?CERTIFICATE|PKCS7|CMS)-----([^-]*)-----END \1-----/gu;
 
 /**
- * Certificates of a file in order: PEM with any text around it, DER, or PKCS#7 in either. Empty when it holds none.
- * @throws when one of several is damaged: servers refuse such a file as a whole
+ * Returns a file's certificates in order, or an empty list. Accepts PEM with surrounding text, DER, and PKCS#7 in
+ * either encoding.
+ * @throws if one of several certificates is corrupt, because servers reject the entire file in that case.
  */
 export async function readCertificates(bytes: Buffer): Promise<X509Certificate[]> {
   const decoded = decodeText(bytes);
@@ -38,23 +39,26 @@ async function readDer(bytes: Buffer): Promise<X509Certificate[]> {
 }
 
 function readOne(bytes: Buffer | string): X509Certificate | null {
-  // node:crypto throws for anything that is no certificate
+  // node:crypto throws if the input is not a certificate.
   return attempt(() => new X509Certificate(bytes));
 }
 
 export interface CertificateValidity {
-  from: number; // seconds since 1970
+  from: number; // Unix time in seconds.
   to: number;
-  left_s: number; // negative once it has expired
+  left_s: number; // Negative after expiry.
 }
 
-/** @param nowMs milliseconds since 1970 */
+/** @param nowMs Unix time in milliseconds. */
 export function validityOf(certificate: X509Certificate, nowMs: number): CertificateValidity {
   const [from, to] = [certificate.validFrom, certificate.validTo].map((text) => Math.floor(Date.parse(text) / 1000));
   return { from: from ?? 0, to: to ?? 0, left_s: (to ?? 0) - Math.floor(nowMs / 1000) };
 }
 
-/** What is wrong with its dates, or null. The last second of validity still counts; `least` must be left in full. */
+/**
+ * Returns the problem with the validity period, or null. The last second is still valid, and at least `least` must
+ * remain.
+ */
 export function validityFault(
   what: string,
   validity: CertificateValidity,

@@ -1,4 +1,4 @@
-/** Which of the values that a person gave are not what the runbook would take by itself. */
+/** Finds the user-supplied parameter values that differ from the runbook's defaults. */
 import { dirname, resolve } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { resolveParams } from '../../runbooks/format/params.ts';
@@ -6,8 +6,8 @@ import { withRenamedValues, withValuesOfCalled } from '../../runbooks/format/sys
 import type { ValuesByName } from './check-scopes.ts';
 
 /**
- * Each as a run would freeze it, so that two spellings of one path or time are one value.
- * @throws EngineError `usage` for a name that the runbook does not have
+ * Normalises values as a run would, so equivalent forms of a path or time compare equal.
+ * @throws EngineError `usage` for an unknown parameter.
  */
 export function findChangedValues(
   runbook: Runbook,

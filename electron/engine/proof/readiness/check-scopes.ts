@@ -1,4 +1,7 @@
-/** The runbooks whose checks decide readiness: the one that is asked about, and those that a live run of it calls. Pure. */
+/**
+ * Lists the runbooks whose checks determine readiness: the requested one and those that a live run would call. No side
+ * effects.
+ */
 import { nullIfRefused } from '../../../contract/errors.ts';
 import type { Runbook, Step } from '../../../contract/runbook.ts';
 import { takesValue } from '../../../contract/shown-params.ts';
@@ -7,27 +10,27 @@ import { withRenamedValues, withValuesOfCalled } from '../../runbooks/format/sys
 import { fillTemplate, variablesIn } from '../../runbooks/format/template.ts';
 
 export type ValuesByName = Readonly<Record<string, string>>;
-/** All values of one runbook, from those that it is given. */
+/** Returns all parameter values of a runbook, filling in those that were not given. */
 export type CompleteValues = (runbook: Runbook, given: ValuesByName) => ValuesByName;
 
 export interface CheckScope {
   runbook: Runbook;
-  /** The path of its call, with a slash at the end; empty at the top. */
+  /** The call path with a trailing slash, or empty for the top-level runbook. */
   prefix: string;
   call: { step: Step; caller: CheckScope } | null;
-  /** Whether a run with these values is expected to come here. */
+  /** Whether a run with these parameters is expected to reach this runbook. */
   isNeeded: boolean;
-  /** Parameters whose values a step of the run captures or decides. */
+  /** Parameters whose values are captured or decided by a step during the run. */
   fromRun: readonly string[];
 }
 
 export interface CheckScopes {
   scopes: CheckScope[];
-  /** Ids of called runbooks that are not there or have errors. */
+  /** Ids of called runbooks that are missing or have errors. */
   missing: string[];
 }
 
-/** @param called the runbooks below it, at any depth */
+/** @param called All runbooks that it calls, directly or indirectly. */
 export function listScopes(
   runbook: Runbook,
   called: readonly Runbook[],
@@ -62,7 +65,7 @@ function runsLive({ block }: Step): boolean {
   return (block.modes?.live ?? (block.teardown === true ? 'skip' : 'run')) === 'run';
 }
 
-/** A condition that only the run can judge may hold, so its call counts. */
+/** A condition that can only be evaluated during the run may be true, so the call is included. */
 function isOnTheWay({ id, block }: Step, caller: CheckScope, valuesOf: (scope: CheckScope) => ValuesByName): boolean {
   if (caller.runbook.steps.some((step) => step.block.alternate?.step === id)) return false;
   if (block.when === undefined) return true;
@@ -79,7 +82,10 @@ function namesFromRun(step: Step, { runbook, fromRun }: CheckScope, called: Runb
   );
 }
 
-/** As templates in the names of the caller: the values of its system, and what the step writes. */
+/**
+ * Returns the values that the call passes, as templates in the caller's scope: its system's parameters and the step's
+ * own.
+ */
 function passedBy({ block }: Step, caller: Runbook, called: Runbook): ValuesByName {
   const shared = (caller.system?.values ?? []).filter((name) => takesValue(called, name));
   return {
@@ -89,8 +95,9 @@ function passedBy({ block }: Step, caller: Runbook, called: Runbook): ValuesByNa
 }
 
 /**
- * A value that the call writes and that is not known yet is absent: the default of the called runbook must not stand in for it.
- * @param given to the runbook at the top
+ * If the call passes a value that is still unknown, it is omitted. The called runbook's default must not be used
+ * instead.
+ * @param given The values passed to the top-level runbook.
  */
 export function valuesInScope(
   { runbook, call }: CheckScope,

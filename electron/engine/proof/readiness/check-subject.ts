@@ -1,6 +1,7 @@
 /**
- * What a check looks at, as a digest. Results are kept under it, so they outlive edits of other text and hold for every runbook of the
- * system that looks at the same. Pure: a pattern stands for the file that it picks, and the folders of this laptop stay templates.
+ * Computes a digest of what a check examines. Results are keyed by this digest, so they survive unrelated edits and are
+ * shared by all of the system's runbooks that check the same thing. No I/O is done: globs are not expanded, and local
+ * folders remain templates.
  */
 import { hash } from 'node:crypto';
 import { dirname, isAbsolute, resolve } from 'node:path';
@@ -15,18 +16,18 @@ import { compareCodeUnits } from '../../../contract/compare-code-units.ts';
 
 export interface CheckSubject {
   exact: string;
-  /** Of a backup: the same without its limits of age, which follow the targets. */
+  /** For a backup check, the digest without the age limits, which depend on the recovery objectives. */
   ageless: string | null;
 }
 
-/** What makes a probe a check, and the titles of its questions. */
+/** Check metadata and assertion titles, which are excluded from the digest. */
 const NOT_LOOKED_AT = /^(?:id|title|severity|expires|remedy|suspects|covers|target)$/u;
 const PATH_FIELD = /^(?:at|path|sums|file|config|credentials|cert|key|ca|chain)$/u;
 const COMMAND_FIELD = /^(?:run|version_run)$/u;
 
 const folderOf = ({ path }: Runbook): string => dirname(resolve(path));
 
-/** The values of a runbook as they count for a subject. */
+/** Returns the parameter values that are used to compute a subject. */
 export function completeWrittenValues(runbook: Runbook, given: ValuesByName): ValuesByName {
   const own = { runbook_dir: folderOf(runbook), data_dir: '{{data_dir}}', blackstart: '{{blackstart}}' };
   const values = Object.entries(runbook.front.params ?? {}).flatMap(([name, param]): [string, string][] => {
@@ -61,7 +62,7 @@ export function subjectOf(block: CheckBlock, runbook: Runbook, values: ValuesByN
   const digest = (fields: object): string => {
     const looked = withoutTitles({ fields, sources }, values);
     const folder = isRelative(looked, '') ? folderOf(runbook) : null;
-    // A person confirms a statement as a part of the text that they read.
+    // An attestation only applies to the exact runbook text that the person read.
     const text = block.kind === 'attest' ? [block.id, runbook.sha256] : null;
     return hash('sha256', JSON.stringify({ system, passed: passed.toSorted(), looked, folder, text }));
   };
@@ -69,7 +70,7 @@ export function subjectOf(block: CheckBlock, runbook: Runbook, values: ValuesByN
   return { exact: digest(probe), ageless };
 }
 
-/** With its values filled in, and its fields in one order. */
+/** Also fills in parameter values and sorts the fields. */
 function withoutTitles(value: unknown, values: ValuesByName): unknown {
   if (typeof value === 'string') return fillKnown(value, values);
   if (Array.isArray(value)) return value.map((item) => withoutTitles(item, values));
@@ -79,7 +80,7 @@ function withoutTitles(value: unknown, values: ValuesByName): unknown {
   return Object.fromEntries(fields.map(([field, item]) => [field, withoutTitles(item, values)]));
 }
 
-/** Whether the folder of the runbook decides what it means. */
+/** Returns true if the value's meaning depends on the runbook's folder. */
 function isRelative(value: unknown, field: string): boolean {
   if (COMMAND_FIELD.test(field)) return true;
   if (Array.isArray(value)) return value.some((item) => isRelative(item, field));
@@ -89,7 +90,7 @@ function isRelative(value: unknown, field: string): boolean {
   return field === 'tool' ? /[/\\]/u.test(value) : PATH_FIELD.test(field);
 }
 
-/** `credentials` of an object store may name a secret too. */
+/** An object store's `credentials` field can also refer to a secret. */
 function secretNamesIn(value: unknown, field = ''): string[] {
   if (typeof value === 'string')
     return field === 'secret' || field === 'credentials' ? [value.replace(/^secret:/u, '')] : secretFilesIn(value);

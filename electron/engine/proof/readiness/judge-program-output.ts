@@ -1,4 +1,4 @@
-/** Assertions of checks, judged by the engine's own judge with the programs and the folder of the check. */
+/** Evaluates a check's assertions with the engine's assertion evaluator, using the check's tools and folder. */
 import type { Assertion } from '../../../contract/assertion.ts';
 import type { Evidence, ProbeResult } from '../../../contract/readiness.ts';
 import { judgeAssertions } from '../../base/assertion/judge.ts';
@@ -10,8 +10,8 @@ import type { ProbeContext } from './probe.ts';
 const RUN_MS = 120_000;
 
 /**
- * Relative paths in `file` items are relative to the runbook's folder. Every result goes into the evidence.
- * @returns the failure of the first that does not hold; null when all do
+ * Relative paths in `file` assertions are resolved against the runbook's folder. Every result is added to the evidence.
+ * @returns The first failure, or null if all assertions pass.
  */
 export async function judgeProgramOutput(
   assertions: readonly Assertion[],

@@ -1,9 +1,12 @@
-/** What the last look at a runbook's backups found wrong with them. */
+/** The faults found by the most recent checks of a runbook's backups. */
 import type { ReadinessReport } from '../../../contract/readiness.ts';
 import type { ObservedFault } from '../../../contract/suspect.ts';
 import { factsOf } from '../../../contract/backup-facts.ts';
 
-/** Of failed backup checks, also of overridden ones: an override mends nothing. Only the runbook's own, in its order. */
+/**
+ * Includes overridden checks, because an override does not fix the backup. Only the runbook's own checks are listed, in
+ * runbook order.
+ */
 export function backupFaultsOf({ checks }: Pick<ReadinessReport, 'checks'>): (ObservedFault & { check: string })[] {
   return checks
     .filter(({ runbook }) => runbook === undefined)

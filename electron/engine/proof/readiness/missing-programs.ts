@@ -1,4 +1,4 @@
-/** Programs that the steps of a live run start and that this laptop does not have now. */
+/** Finds programs that a live run needs but that are not installed on this laptop. */
 import { existsSync } from 'node:fs';
 import { dirname, isAbsolute, resolve } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -15,14 +15,14 @@ import { toSlashes } from '../../base/platform/paths.ts';
 export interface ProgramSearchContext {
   dataDir: string;
   env: Readonly<Record<string, string | undefined>>;
-  /** `{{blackstart}}`. */
+  /** The value of `{{blackstart}}`. */
   launcher: string;
-  /** By id or path; called runbooks are looked into as well. */
+  /** Finds a runbook by id or path, so called runbooks can be searched too. */
   find(idOrPath: string): Runbook;
 }
 
 const USED: readonly CommandUse[] = ['run', 'pipe', 'poll', 'verify', 'stop'];
-/** `sudo` looks here too, whatever the caller's PATH says. */
+/** `sudo` searches these folders regardless of the caller's PATH. */
 const SYSTEM_FOLDERS = ['/usr/local/sbin', '/usr/sbin', '/sbin', '/usr/local/bin', '/usr/bin', '/bin'];
 
 export function findMissingPrograms(runbook: Runbook, places: ProgramSearchContext): MissingProgram[] {
@@ -55,7 +55,7 @@ function collect(
   }
 }
 
-/** Not part of a live run. */
+/** Returns true if the step is not executed in a live run. */
 function isLeftOut({ block }: Step): boolean {
   const rule = block.modes?.live;
   return rule === 'skip' || rule === 'simulate' || (block.teardown === true && rule !== 'run');
@@ -65,12 +65,12 @@ function calledBy(id: string, { find }: ProgramSearchContext): Runbook | null {
   try {
     return find(id);
   } catch (thrown) {
-    if (thrown instanceof EngineError) return null; // the linter names it
+    if (thrown instanceof EngineError) return null; // The linter reports this.
     throw thrown;
   }
 }
 
-/** A name that a value of the run decides is not known before. */
+/** Skips program names that depend on run-time values. */
 function programsOf({ block }: Step, { path, front }: Runbook, { launcher, dataDir }: ProgramSearchContext): string[] {
   const values: Record<string, string> = {
     runbook_dir: dirname(resolve(path)),
@@ -85,8 +85,8 @@ function programsOf({ block }: Step, { path, front }: Runbook, { launcher, dataD
     .flatMap((name) => {
       if (!variablesIn(name).every((one) => values[one] !== undefined)) return [];
       const program = name.includes('{{') ? fillTemplate(name, values, { in: 'text' }) : name;
-      if (program === launcher && /\.cmd$/iu.test(program)) return []; // see `withNodeLauncher`
-      return toSlashes(program).includes('/') && !isAbsolute(program) ? [] : [program]; // relative to a folder that the run makes
+      if (program === launcher && /\.cmd$/iu.test(program)) return []; // See `withNodeLauncher`.
+      return toSlashes(program).includes('/') && !isAbsolute(program) ? [] : [program]; // The path is relative to a folder that the run creates.
     });
 }
 
@@ -97,7 +97,9 @@ function isHere(program: string, env: Readonly<Record<string, string>>): boolean
   );
 }
 
-/** Whether an earlier step may put it there: it names the program, or a folder that the program lies in. */
+/**
+ * Returns true if an earlier step may create the program, because it mentions the program or one of its parent folders.
+ */
 function isMadeBefore(program: string, before: readonly Step[]): boolean {
   const texts = before.flatMap(({ block }) => commandLinesOf(block).flatMap(({ argv }) => argv.slice(1)));
   const folders = program

@@ -1,4 +1,7 @@
-/** For the kit board: which database servers the known backups need, and whether this laptop has them. Starts no program. */
+/**
+ * Lists the database servers that known backups require and whether they are installed, for the kit overview. Spawns no
+ * processes.
+ */
 import type { KitRow } from '../../../contract/kit.ts';
 import type { Evidence } from '../../../contract/readiness.ts';
 import { attempt } from '../../base/platform/attempt.ts';
@@ -17,7 +20,7 @@ import { factsOf } from '../../../contract/backup-facts.ts';
 type Laptop = Pick<ProbeContext, 'env' | 'dataDir'>;
 type Availability = Pick<KitRow, 'state' | 'found'>;
 
-/** The last result of a proof or a check. */
+/** The latest result of a restore test or check. */
 export interface KnownBackup {
   name: string;
   evidence: Evidence;
@@ -63,7 +66,7 @@ function judgeImages(images: readonly AddedImage[]): Availability {
 
 function judgePostgres(series: string | undefined, users: readonly KnownBackup[], laptop: Laptop): Availability {
   const major = series === undefined ? undefined : Number(series);
-  // A copy of a server's files needs its own version, and does not start in an image.
+  // A physical backup requires the same major version and cannot be started in a container image.
   const hasFiles = users.some(({ evidence }) => ['stanza', 'wal_max', 'data_files'].some((key) => key in evidence));
   const isExact = hasFiles || users.some(({ evidence }) => factsOf(evidence).reason === 'version');
   const images = findImagesForDump(laptop, major).filter((image) =>

@@ -1,9 +1,9 @@
-/** Certificates that are exchanged as a signed message without content: .p7b and .p7c of Windows, Java and `openssl crl2pkcs7`. */
+/** Reads certificate-only PKCS#7 messages: .p7b and .p7c files from Windows, Java and `openssl crl2pkcs7`. */
 import { Certificate, ContentInfo, SignedData } from 'pkijs';
 
 const SIGNED_DATA = '1.2.840.113549.1.7.2';
 
-/** Each in DER, in the order of the file; empty when it is no such message. */
+/** Returns the DER certificates in file order, or an empty list if the input is not such a message. */
 export function certificatesOfPkcs7(bytes: Buffer): Buffer[] {
   try {
     const message = ContentInfo.fromBER(new Uint8Array(bytes).buffer);
@@ -13,6 +13,6 @@ export function certificatesOfPkcs7(bytes: Buffer): Buffer[] {
       one instanceof Certificate ? [Buffer.from(one.toSchema().toBER(false))] : [],
     );
   } catch {
-    return []; // the library throws for what is no such structure
+    return []; // The library throws if the input is not PKCS#7.
   }
 }

@@ -1,4 +1,6 @@
-/** All checks that decide whether a runbook is ready with some values, each with what it looks at. Pure. */
+/**
+ * Lists all checks that determine a runbook's readiness for given parameters, each with its subject. No side effects.
+ */
 import type { CheckBlock } from '../../../contract/check.ts';
 import { allIdsOfCheck } from '../../../contract/current-check-id.ts';
 import { EngineError } from '../../../contract/errors.ts';
@@ -7,15 +9,18 @@ import { type CheckScope, type CheckScopes, listScopes, type ValuesByName, value
 import { type CheckSubject, completeWrittenValues, subjectOf } from './check-subject.ts';
 
 export interface PlannedCheck {
-  /** Of a called runbook's check: `CALL/CHECK`. */
+  /** For a check in a called runbook, the format is `CALL/CHECK`. */
   id: string;
-  /** Its former ids, and the ids of the checks that it stands for because they look at the same. */
+  /** The check's former ids, and the ids of duplicate checks that were merged into it. */
   aliases: string[];
   scope: CheckScope;
-  /** With the title and the severity that it has here. */
+  /** Has the title and severity that apply in this plan. */
   block: CheckBlock;
   subject: CheckSubject;
-  /** Without the values that every run asks for: a result holds for a view that was not given them. */
+  /**
+   * The subject without the parameters that every run prompts for, so the result also applies to a view that lacks
+   * them.
+   */
   openSubject: CheckSubject;
 }
 
@@ -25,8 +30,8 @@ export interface CheckPlan extends CheckScopes {
 }
 
 /**
- * @param called the runbooks below it, at any depth
- * @param given the values that differ from the defaults
+ * @param called All runbooks that it calls, directly or indirectly.
+ * @param given The parameter values that differ from the defaults.
  */
 export function planChecks(runbook: Runbook, called: readonly Runbook[] = [], given: ValuesByName = {}): CheckPlan {
   const valuesOf = (scope: CheckScope): ValuesByName => valuesInScope(scope, given, completeWrittenValues);
@@ -56,7 +61,7 @@ export function planChecks(runbook: Runbook, called: readonly Runbook[] = [], gi
   return { runbook, scopes, missing, checks };
 }
 
-/** A parameter whose value only a run knows is shown as `‹name›`. A pattern for a file is stored with a line break. */
+/** A parameter that is only known at run time is shown as `‹name›`. Glob values are stored with a line break. */
 function fillTitle(title: string, { front }: Runbook, values: ValuesByName): string {
   return title.replace(/\{\{\{\{|\{\{(\w+)(?:\|[a-z]+)*\}\}/gu, (whole, name: string | undefined) => {
     if (name === undefined) return '{{';
@@ -71,12 +76,12 @@ function isAlwaysAsked(scope: CheckScope | undefined, name: string): boolean {
   return param?.required === true && param.default === undefined && !('glob' in param);
 }
 
-/** A check that needs a value out of the run cannot pass before the run. */
+/** A check that needs a run-time value cannot pass before the run, so it must not block it. */
 function canBlock(block: CheckBlock, { isNeeded, fromRun }: CheckScope): boolean {
   return isNeeded && !fromRun.some((name) => new RegExp(String.raw`\{\{${name}[|}]`, 'u').test(JSON.stringify(block)));
 }
 
-/** A called runbook's check is left out where an earlier one demands at least the same. */
+/** Skips a called runbook's check if an earlier check is at least as strict. */
 function addCheck(checks: PlannedCheck[], check: PlannedCheck): void {
   const same = checks.find(
     ({ subject, block }) =>
@@ -88,13 +93,19 @@ function addCheck(checks: PlannedCheck[], check: PlannedCheck): void {
   else same.aliases.push(...check.aliases);
 }
 
-/** The runbook's own check of that id, also a former one; else those of called runbooks, by their path or their id alone. */
+/**
+ * Matches the runbook's own check by current or former id. Otherwise matches checks in called runbooks by path or bare
+ * id.
+ */
 export function checksNamed({ checks }: CheckPlan, name: string): PlannedCheck[] {
   const exact = checks.filter(({ aliases }) => aliases.includes(name));
   return exact.length > 0 ? exact : checks.filter(({ aliases }) => aliases.some((id) => id.endsWith(`/${name}`)));
 }
 
-/** @param names default all @throws EngineError `not-found` */
+/**
+ * @param names Defaults to all checks.
+ * @throws EngineError `not-found`
+ */
 export function chooseChecks(plan: CheckPlan, names: readonly string[] | undefined): PlannedCheck[] {
   if (names === undefined) return plan.checks;
   const unknown = names.find((name) => checksNamed(plan, name).length === 0);
@@ -105,7 +116,7 @@ export function chooseChecks(plan: CheckPlan, names: readonly string[] | undefin
   });
 }
 
-/** The runbook with the secrets of those that it calls, which a person may give for their checks. */
+/** Merges in the secrets of called runbooks, so the user can provide them for their checks. */
 export function withCalledSecrets({ runbook, scopes }: CheckPlan): Runbook {
   const all = scopes.toReversed().flatMap((scope) => Object.entries(scope.runbook.front.secrets ?? {}));
   return { ...runbook, front: { ...runbook.front, secrets: Object.fromEntries(all) } };

@@ -1,4 +1,4 @@
-/** Which probe examines which kind. A kind without a line here does not compile. */
+/** Maps each check kind to its probe. A missing kind is a compile error. */
 import type { CheckKind } from '../../../contract/check.ts';
 import { probeAttest } from './probes/attest.ts';
 import { probeBackup } from './probes/backup.ts';

@@ -1,30 +1,30 @@
-/** What a probe is given and what it returns. A probe examines one thing and changes nothing. */
+/** Input and result types for probes. A probe examines one thing and is read-only. */
 import type { CheckKind, ProbeOf } from '../../../contract/check.ts';
 import type { EscrowKeyView } from '../../../contract/escrow-register.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import type { BackupContext } from '../../backup/core/context.ts';
 
-/** A person's word for an `attest` check. */
+/** A person's confirmation of an `attest` check. */
 export interface Attestation {
   by: string;
   note: string;
   at: string; // RFC 3339 UTC
 }
 
-/** What the journal last saw of the clocks; the `clock` probe compares the wall clock with it. */
+/** The last clock reading in the journal. The `clock` probe compares it with the wall clock. */
 export interface LastClockReading {
-  wall: number; // milliseconds since 1970
-  up: number; // milliseconds since boot
+  wall: number; // Unix time in milliseconds.
+  up: number; // Milliseconds since boot.
   boot: string;
 }
 
 export interface ProbeContext extends BackupContext {
   attestation?: Attestation;
-  /** Newest mark in the journal, or null on a new data folder. */
+  /** The latest reading in the journal, or null in a new data folder. */
   lastClock?: LastClockReading | null;
-  /** What the register says of an escrowed key; null for one that it does not have. */
+  /** Looks up an escrowed key in the register. Returns null if it is not enrolled. */
   escrow?: (key: string) => EscrowKeyView | null;
-  /** Digests that tools are pinned to on this laptop, by name (SHA-256, hex). */
+  /** Pinned tool digests (SHA-256, hex), keyed by tool name. */
   pinned?: ReadonlyMap<string, { sha256: string }>;
 }
 

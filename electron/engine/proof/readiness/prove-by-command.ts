@@ -1,8 +1,8 @@
 /**
- * Known answers that only another program can judge: restic, borg, kopia, pgBackRest.
+ * Verifies keys that only an external program can test, such as restic, borg, kopia or pgBackRest.
  *
- * The secret goes to its standard input or into a 0600 file, never into an argument. The command is run a second time with a
- * random secret of the same length: a command that accepts that one too proves nothing.
+ * The secret is passed on stdin or in a 0600 file, never as an argument. The command also runs with a random secret of
+ * the same length. If it accepts that one too, the result is inconclusive.
  */
 import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,6 @@
-/** Which of a failed check's suspects comes first: by what its own finding says, and by the checks that stand for a suspect. */
+/**
+ * Ranks the suspected causes of a failed check, using its result and the results of the checks linked to each suspect.
+ */
 import type { CheckResult } from '../../../contract/readiness.ts';
 import type { Runbook } from '../../../contract/runbook.ts';
 import { symptomRelevance } from '../../../contract/suspect.ts';
@@ -6,10 +8,13 @@ import { factsOf } from '../../../contract/backup-facts.ts';
 
 type Symptom = Runbook['symptoms'][number];
 
-/** Against a fault's own words, which weigh up to 7. */
+/** For comparison, a match on the fault itself scores up to 7. */
 const STANDS = { for: 3, against: -3 } as const;
 
-/** Stable: what nothing speaks for stays in the author's order. @param results of all checks of the runbook */
+/**
+ * The sort is stable, so suspects without evidence keep the author's order.
+ * @param results The results of all of the runbook's checks.
+ */
 export function rankSuspects(
   check: CheckResult,
   runbook: Pick<Runbook, 'symptoms'>,
@@ -31,7 +36,7 @@ export function rankSuspects(
   return { ...check, suspects: check.suspects.toSorted((a, b) => (weights.get(b) ?? 0) - (weights.get(a) ?? 0)) };
 }
 
-/** A symptom may name the check that shows it: once that failed it is likely, once it holds it is not. */
+/** A symptom can reference a check. It is more likely if that check failed, and less likely if it passed. */
 function standing(symptom: Symptom, { id }: CheckResult, results: readonly CheckResult[]): number {
   const other =
     symptom.check === undefined || symptom.check === id ? undefined : results.find((one) => one.id === symptom.check);

@@ -1,8 +1,8 @@
-/** A certificate or a login that a check names. */
+/** Reads a certificate or credential file that a check refers to. */
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { readBytesWithLimit, TooLargeError } from '../../base/files/read-text-file.ts';
 
-/** @returns its bytes, or why the check fails */
+/** Returns the file contents, or a failure message. */
 export function readCheckedFile(path: string, name = path): Buffer | string {
   try {
     return readBytesWithLimit(path, { largest: SIZE_LIMITS.text, name });

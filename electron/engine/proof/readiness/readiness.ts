@@ -1,4 +1,4 @@
-/** Runs the checks of a runbook side by side, journals what they find, and says what state that makes. */
+/** Runs a runbook's checks concurrently, records the results in the journal and computes the readiness state. */
 import { mkdirSync } from 'node:fs';
 import { removeWhenKilled } from '../../base/tool/remove-when-killed.ts';
 import { isRemoteVariable } from '../../backup/sources/remote/remote-address.ts';
@@ -35,10 +35,10 @@ import { recordKeyUseOfCheck } from '../../backup/key-trial/record-key-use.ts';
 import { unknown } from '../../backup/core/outcome.ts';
 import type { LastClockReading, ProbeContext } from './probe.ts';
 
-/** Room for the evidence in an event of at most 16 KiB; what is longer goes to a blob. */
+/** Events are limited to 16 KiB, so larger evidence is stored as a blob. */
 const EVIDENCE_BYTES = 8 * 1024;
 const SUMMARY_CHARACTERS = 1_000;
-/** Progress is for the eye; reading a file would tell it thousands of times a second. */
+/** Throttles progress updates. Reading a file would otherwise emit thousands per second. */
 const PROGRESS_MS = 100;
 
 export interface ReadinessDeps {
@@ -46,48 +46,53 @@ export interface ReadinessDeps {
   runTool: RunTool;
   journal: Journal;
   dataDir: string;
-  /** Environment of tools, from `toolEnvironment`; the kit's toolbox is put before its PATH here. */
+  /** Environment for tools, from `toolEnvironment`. This module prepends the kit's toolbox to PATH. */
   env: Readonly<Record<string, string>>;
-  /** The engine's own environment: checks get what the runbook's `env_pass` names of it, on top of `env`. */
+  /**
+   * The engine's environment. Variables listed in the runbook's `env_pass` are passed to checks in addition to `env`.
+   */
   processEnv?: Readonly<Record<string, string | undefined>>;
-  /** The keyring and the credential file of this laptop, for keys to object stores. */
+  /** The keyring and credential store, used for object store keys. */
   keychain?: Keychain;
-  /** What the register says of an escrowed key. */
+  /** Looks up an escrowed key in the register. */
   escrow?: (key: string) => EscrowKeyView | null;
-  /** Node, to run the key and database children; default this process's own program. */
+  /** The Node binary for the key and database child processes. Defaults to the current executable. */
   nodePath?: string;
-  /** `{{blackstart}}`. */
+  /** The value of `{{blackstart}}`. */
   launcher?: string;
-  /** The runbooks that one calls, at any depth. */
+  /** Returns all runbooks that a runbook calls, directly or indirectly. */
   calledBy?: (runbook: Runbook) => readonly Runbook[];
-  /** Open findings of a runbook, in words. */
+  /** Returns a runbook's open action items as messages. */
   warnings?: (runbook: Runbook) => readonly string[];
   onProgress?: (progress: CheckProgress) => void;
-  /** After every result, override and attestation. */
+  /** Called after every result, override and attestation. */
   onChanged?: (report: ReadinessReport) => void;
 }
 
 export interface CheckOptions {
-  /** Only these checks; default all. */
+  /** The checks to run. Defaults to all. */
   only?: readonly string[] | undefined;
-  /** Backups are proven as far as the runbook can judge them, also where their check would be content with less. */
+  /** Verifies backups at the highest level that the runbook supports, even if the check requires less. */
   prove?: boolean | undefined;
   /** See `ProbeContext`. */
   hidesData?: boolean | undefined;
-  /** The values that a person gave. A result counts only with the same, as far as its check uses them. */
+  /** User-supplied parameter values. A result only applies while the values that its check uses are the same. */
   params?: ValuesByName | undefined;
-  /** Puts parameter values into the templates of a check; an EngineError makes that check unknown. */
+  /** Substitutes parameter values into a check's templates. If it throws an EngineError, the check is `unknown`. */
   fill: (block: CheckBlock, scope: CheckScope) => CheckBlock;
   secrets: (scope: CheckScope) => SecretStore;
   redactor: Redactor;
   signal?: AbortSignal;
-  /** Names that are marked as down, of a run; default what is marked on this laptop. A check that needs one of them is unknown. */
+  /**
+   * The services that are down for a run. Defaults to those marked as down on this laptop. Checks that depend on one
+   * are `unknown`.
+   */
   dead?: readonly string[];
 }
 
 type GivenPlan = CheckPlan & { params: ValuesByName };
 
-/** The checks under way. */
+/** The state of a check run in progress. */
 type CheckRun = CheckOptions & { plan: GivenPlan; signal: AbortSignal; lastClock: LastClockReading | null };
 
 export function createReadinessChecks(deps: ReadinessDeps): ReadinessChecks {
@@ -106,7 +111,7 @@ export class ReadinessChecks {
     this.#deps = deps;
   }
 
-  /** EngineError `usage` for a parameter that the runbook does not have. */
+  /** @throws EngineError `usage` for an unknown parameter. */
   plan(runbook: Runbook, params: ValuesByName = {}): GivenPlan {
     const { dataDir, launcher = '', calledBy } = this.#deps;
     const called = calledBy?.(runbook) ?? [];
@@ -114,7 +119,7 @@ export class ReadinessChecks {
     return { ...planChecks(runbook, called, changed), params };
   }
 
-  /** @param down what counts as down; default what is marked on this laptop */
+  /** @param down The services to treat as down. Defaults to those marked as down on this laptop. */
   view(runbook: Runbook, params?: ValuesByName, down?: readonly string[]): ReadinessReport {
     return this.#report(this.plan(runbook, params), down);
   }
@@ -144,7 +149,10 @@ export class ReadinessChecks {
     this.#readTo = size;
   }
 
-  /** Resolves when all checks have a result. EngineError `refused` while checks of this runbook run, `not-found` for an unknown check. */
+  /**
+   * Resolves when all checks have a result.
+   * @throws EngineError `refused` if this runbook's checks are already running, or `not-found` for an unknown check.
+   */
   async check(runbook: Runbook, run: CheckOptions): Promise<ReadinessReport> {
     const id = runbook.front.id;
     if (this.#running.has(id))
@@ -172,7 +180,9 @@ export class ReadinessChecks {
     return this.#report(plan);
   }
 
-  /** A proof that has just asked everything that this check asks counts as its result, which saves a restore. */
+  /**
+   * Records a restore test that covered all of the check's requirements as its result, which avoids a second restore.
+   */
   recordProof(runbook: Runbook, name: string, proof: BackupProof): ReadinessReport {
     const plan = this.plan(runbook);
     for (const check of chooseChecks(plan, [name]))
@@ -185,7 +195,7 @@ export class ReadinessChecks {
     return this.#changed(plan);
   }
 
-  /** Ends the checks of a runbook that are under way; they are `unknown`, "cancelled". */
+  /** Cancels a runbook's running checks. Their result is `unknown` with the reason "cancelled". */
   cancel(runbookId: string): void {
     this.#running.get(runbookId)?.abort(new DOMException('cancelled', 'AbortError'));
   }
@@ -206,7 +216,10 @@ export class ReadinessChecks {
     return this.#changed(plan);
   }
 
-  /** Passes an `attest` check on a person's word. EngineError `refused` when the check asks for somebody else's. */
+  /**
+   * Passes an `attest` check based on a person's confirmation.
+   * @throws EngineError `refused` if the check requires confirmation from someone else.
+   */
   attest(runbook: Runbook, name: string, word: { by: string; note: string }, params?: ValuesByName): ReadinessReport {
     const plan = this.plan(runbook, params);
     for (const check of chooseChecks(plan, [name])) this.#attestOne(check, word);
@@ -236,7 +249,7 @@ export class ReadinessChecks {
     });
   }
 
-  /** An attestation holds until it expires; running the checks must not wipe it. */
+  /** An attestation is valid until it expires, so running the checks must not clear it. */
   #isStillAttested(plan: GivenPlan, { id, block }: PlannedCheck): boolean {
     if (block.kind !== 'attest') return false;
     const result = this.#report(plan).checks.find((check) => check.id === id);
@@ -322,7 +335,7 @@ export class ReadinessChecks {
     return report;
   }
 
-  /** Evidence as the journal can hold it: integers only, and not too long. */
+  /** Converts evidence for the journal, which only accepts integers and has a size limit. */
   #storable(evidence: Evidence): EventData {
     const data = integersOnly(evidence);
     const bytes = Buffer.from(JSON.stringify(data), 'utf8');
@@ -337,7 +350,10 @@ export class ReadinessChecks {
   }
 }
 
-/** What leads to an object store or a remote. Only the S3 client and rclone take it, so it needs no word in the runbook's `env_pass`. */
+/**
+ * Returns the variables for object stores and remotes. Only the S3 client and rclone receive them, so they do not need
+ * to be in `env_pass`.
+ */
 export function pickStoreVariables(
   processEnv: Readonly<Record<string, string | undefined>>,
 ): Record<string, string | undefined> {
@@ -346,7 +362,7 @@ export function pickStoreVariables(
   );
 }
 
-/** PATH with the toolboxes first: the laptop's own, then that of the imported kit. The servers of `kit add` are on it too. */
+/** Prepends the local toolbox and then the imported kit's toolbox to PATH. Servers from `kit add` are included too. */
 export function withToolbox(env: Readonly<Record<string, string>>, dataDir: string): Record<string, string> {
   const path = env['PATH'] ?? '';
   return {
@@ -355,7 +371,7 @@ export function withToolbox(env: Readonly<Record<string, string>>, dataDir: stri
   };
 }
 
-/** A backup is restored, and asked whatever its check has to ask. */
+/** Raises a backup check to a full restore with all of its assertions. */
 function withHighestLevel(block: CheckBlock): CheckBlock {
   if (block.kind !== 'backup') return block;
   const level = block.key !== undefined ? 'key-proven' : (block.assert ?? []).length > 0 ? 'asserted' : 'restored';
@@ -371,7 +387,10 @@ function required(text: string, what: string): string {
   return trimmed;
 }
 
-/** A fault in one item (only the journal can have one) calls `giveUp`, and is thrown when the others have come to their end. */
+/**
+ * If an item throws, which only a journal error can cause, calls `giveUp` and rethrows after the other items have
+ * finished.
+ */
 async function runInParallel<T>(
   items: readonly T[],
   limit: number,
@@ -392,7 +411,7 @@ async function runInParallel<T>(
   if (fault !== undefined) throw fault.reason;
 }
 
-/** Adds the time left, from the speed so far. */
+/** Adds an estimate of the remaining time, based on the throughput so far. */
 function progressReporter(runbook: string, check: string, deps: ReadinessDeps): ProbeContext['progress'] {
   let [doingNow, since, reportedAt] = ['', 0, 0];
   return (doing, done, total, unit) => {

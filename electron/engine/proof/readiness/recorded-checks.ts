@@ -1,4 +1,4 @@
-/** Readiness as the journal tells it: the last result of everything that was looked at, and the overrides. */
+/** Derives readiness from the journal: the latest result for each subject, and the overrides. */
 import { z } from 'zod';
 import type { CheckBlock } from '../../../contract/check.ts';
 import { Evidence } from '../../../contract/readiness.ts';
@@ -10,7 +10,7 @@ import { factsOf } from '../../../contract/backup-facts.ts';
 
 export const READINESS_EVENTS = ['check.result', 'readiness.override', CHANGES_ACCEPTED] as const;
 
-/** An entry without `subjects` was written by an earlier version. It holds for the exact text of its runbook. */
+/** Entries without `subjects` were written by an earlier version. They only apply to the exact runbook text. */
 const OfCheck = z.object({
   runbook: z.string(),
   sha256: z.string(),
@@ -37,7 +37,7 @@ export const NOTHING_RECORDED: RecordedChecks = { results: new Map(), overrides:
 
 const textKey = ({ runbook, sha256, check }: z.infer<typeof OfCheck>): string => `${runbook}\n${sha256}\n${check}`;
 
-/** How an entry of the journal names its check. */
+/** Returns the fields that identify a check in a journal entry. */
 export function nameInRecord({
   scope: { runbook },
   block,
@@ -48,7 +48,7 @@ export function nameInRecord({
   return { runbook: runbook.front.id, sha256: runbook.sha256, check: block.id, subjects: [...new Set(subjects)] };
 }
 
-/** Events of other types are passed over, so the whole journal may be given. */
+/** Ignores other event types, so the entire journal can be passed in. */
 export function reduceReadinessEvents(events: Iterable<JournalEvent>, from = NOTHING_RECORDED): RecordedChecks {
   const [results, overrides] = [new Map(from.results), new Map(from.overrides)];
   for (const event of events) {
@@ -67,7 +67,10 @@ export function reduceReadinessEvents(events: Iterable<JournalEvent>, from = NOT
   return { results, overrides };
 }
 
-/** An override holds for one text of one runbook with one set of values. A new result ends it: its reason was given for the old one. */
+/**
+ * An override applies to one runbook version with one set of parameters. A new result clears it, because its reason
+ * referred to the old result.
+ */
 export function findRecorded(
   { results, overrides }: RecordedChecks,
   check: PlannedCheck,
@@ -85,11 +88,13 @@ function newest<T extends { seq: number }>(entries: readonly (T | undefined)[]):
   return entries.flatMap((entry) => entry ?? []).sort((a, b) => b.seq - a.seq)[0] ?? null;
 }
 
-/** Whether a result of the same backup, judged by other limits of age, would be the same by the limits of this check. */
+/**
+ * Returns true if a result for the same backup with different age limits would be the same under this check's limits.
+ */
 function holdsAtAge(result: Result | undefined, block: CheckBlock): boolean {
   if (result === undefined || result.outcome === 'unknown' || block.kind !== 'backup') return false;
   const { fault, age_s, newest_s = age_s } = factsOf(result.evidence);
-  // With a WAL archive, an RPO is judged by the latest recoverable moment.
+  // With a WAL archive, the RPO is measured from the latest recoverable point.
   const age = block.rpo === undefined ? age_s : newest_s;
   if (result.outcome === 'fail') return fault !== 'too-old';
   return [block.rpo, block.max_age].every(

@@ -1,4 +1,4 @@
-/** Runs one probe to a finding, whatever happens: what cannot be told is `unknown` with its reason, never a pass. */
+/** Runs a probe and always returns a result. An inconclusive probe returns `unknown` with a reason, never a pass. */
 import { type CheckBlock, type CheckKind, Probe, type ProbeOf } from '../../../contract/check.ts';
 import type { ProbeResult } from '../../../contract/readiness.ts';
 import { PROBES } from './probe-table.ts';
@@ -8,7 +8,7 @@ import type { ProbeContext } from './probe.ts';
 import { mapTexts } from '../../backup/core/map-texts.ts';
 import { withBlame } from '../../backup/core/outcome.ts';
 
-/** What a check examines, without what makes it a check: id, title, severity, expiry, remedy and the like. */
+/** Extracts the probe from a check by removing metadata such as id, title, severity, expiry and remedy. */
 export function probeOf(block: CheckBlock): Probe {
   const {
     id: _id,
@@ -25,7 +25,7 @@ export function probeOf(block: CheckBlock): Probe {
   return Probe.parse(probe);
 }
 
-/** The finding is masked with the context's redactor, and with what the keyring or the credential file gave for it. */
+/** Redacts the result, including any secrets that were loaded from the keyring or credential store for this probe. */
 export async function runProbe(probe: Probe, given: ProbeContext): Promise<ProbeResult> {
   return withStoredCredentials(probe, given, async (context) => {
     const finding = await examine(probe, context);
@@ -43,7 +43,7 @@ async function examine(probe: Probe, context: ProbeContext): Promise<ProbeResult
   }
 }
 
-/** The table is keyed by kind, so the runner of a probe's kind takes that probe. */
+/** The generic parameter ties the probe's type to the runner for its kind. */
 function dispatch<K extends CheckKind>(kind: K, probe: ProbeOf<K>, context: ProbeContext): Promise<ProbeResult> {
   return PROBES[kind](probe, context);
 }

@@ -1,4 +1,4 @@
-/** Programs of checks that read a secret: from a file that lies there for as long as the program runs. */
+/** Passes secrets to check commands in temporary files, which exist only while the command runs. */
 import { writeSecretFile, type SecretFile } from '../../record/credentials/secret-file.ts';
 import { secretFilesIn } from '../../runbooks/format/template.ts';
 import type { ToolOutcome } from '../../base/tool/tool.ts';
@@ -7,8 +7,8 @@ import { runProgram, type ProgramRequest } from '../../backup/core/run-program.t
 import type { ProbeContext } from './probe.ts';
 
 /**
- * As `runProgram`, with a file in the place of each `{{secret_file:NAME}}`.
- * @throws InconclusiveError `secret-missing` when one is not available; nothing was started then
+ * Like `runProgram`, but replaces each `{{secret_file:NAME}}` with a file path.
+ * @throws InconclusiveError `secret-missing` if a secret is not available. The program is not started in that case.
  */
 export async function runWithSecrets(context: ProbeContext, run: ProgramRequest): Promise<ToolOutcome> {
   const delivered = new Map<string, SecretFile>();

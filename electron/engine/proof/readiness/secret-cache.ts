@@ -1,18 +1,22 @@
-/** What a person gave for checks, held in memory from one round to the next: by runbook and name, on no disk. */
+/** Caches user-provided secrets between check runs, keyed by runbook and name. They are never written to disk. */
 import type { SecretSpec } from '../../../contract/front-matter.ts';
 import { storeSecret } from '../../record/credentials/obtain-secret.ts';
 import { copySecrets, createSecretStore } from '../../base/secrets/secret-store.ts';
 import type { SecretStore } from '../../base/secrets/secret.ts';
 
 export interface SecretCache {
-  /** Takes the bytes over and overwrites them. @param source `prompt`, or the ceremony that it came from. EngineError as `storeSecret` throws it; nothing of that name is held then. */
+  /**
+   * Takes ownership of `bytes` and wipes them.
+   * @param source `prompt`, or the ceremony that released the secret.
+   * @throws EngineError from `storeSecret`. No secret with that name remains cached in that case.
+   */
   keep(runbook: string, name: string, spec: SecretSpec, bytes: Uint8Array, source: string): void;
-  /** In the order in which they were given. */
+  /** Returns the names in insertion order. */
   names(runbook: string): string[];
-  /** All of a runbook without a name. */
+  /** If `name` is omitted, wipes all of the runbook's secrets. */
   forget(runbook: string, name?: string): void;
   forgetAll(): void;
-  /** Copies for one round of checks, which may put more beside them; the caller forgets that store. */
+  /** Returns a store with copies of the secrets for one check run, which may add more. The caller must wipe it. */
   storeForCheck(runbook: string): SecretStore;
 }
 

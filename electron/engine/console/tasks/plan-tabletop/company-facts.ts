@@ -1,4 +1,4 @@
-/** What this laptop knows of the company, in the words that a scenario uses. The examples are no part of the company. */
+/** Collects facts about the organisation for use in scenario templates. Built-in examples are excluded. */
 import { z } from 'zod';
 import { isKnownGap } from '../../../../contract/after-action.ts';
 import { FIRST_DRILL_ID } from '../../../../contract/drill.ts';
@@ -31,7 +31,7 @@ interface OwnSystem {
   name: string;
   row: SystemRow;
   runbooks: Runbook[];
-  /** Those that brought it back, in earnest or in a rehearsal. Newest first. */
+  /** Live recoveries and rehearsals that restored this system, latest first. */
   recoveries: RunSummary[];
 }
 
@@ -40,7 +40,7 @@ const MOST_NAMED = { systems: 4, items: 3, places: 2, people: 24 };
 const Operated = z.object({ operator: z.object({ name: z.string() }) });
 const Seated = z.object({ name: z.string(), role: z.string() });
 
-/** @throws EngineError as `readDataFolder` */
+/** Throws the same errors as `readDataFolder`. */
 export function readCompany(options: DataFolderOptions, more: GivenFacts = {}): CompanyView {
   const folder = readDataFolder(options);
   try {
@@ -83,7 +83,7 @@ export function readCompany(options: DataFolderOptions, more: GivenFacts = {}): 
   }
 }
 
-/** Each fact is one line. */
+/** Collapses each fact to a single line and drops empty ones. */
 function withoutBlanks(facts: Readonly<Record<string, string | undefined>>): Facts {
   return Object.fromEntries(
     Object.entries(facts).flatMap(([name, value = '']) => {
@@ -102,7 +102,7 @@ function listExampleIds({ library }: DataFolderReader): Set<string> {
   return new Set([FIRST_DRILL_ID, ...withParts(examples).map(({ front }) => front.id)]);
 }
 
-/** The most severe first, and of those the one that must be back soonest. */
+/** Sorts by severity, highest first, then by shortest RTO. */
 function listOwnSystems(folder: DataFolderReader, runs: readonly RunSummary[], now: number): OwnSystem[] {
   const own = withParts(ownRunbooksIn(folder.library.list()));
   const systems = readHome(folder, now).systems.map((row) => {
@@ -140,12 +140,14 @@ function describeSystem(
     recovery_target: duration(row.rto_s),
     loss_target: duration(row.rpo_s),
     backup_place: joinFirst([...new Set(places)], MOST_NAMED.places),
-    // Of several regions, the files do not say which one runs the system today.
+    // With several regions, the files do not show which one is currently active.
     region: new Set(regions).size === 1 ? regions[0] : '',
   };
 }
 
-/** Without a login, a query or the pattern of the files. Null while a value of the address is unknown. */
+/**
+ * Strips credentials, the query string and the file pattern. Returns null if the location has unresolved parameters.
+ */
 function describePlace(at: string): string | null {
   if (at.includes('{{')) return null;
   return at
@@ -161,7 +163,7 @@ function listCustodians({ versions }: EscrowKeyView): { name: string; role: stri
   );
 }
 
-/** The key of the system's backups, or else the first one that somebody holds. */
+/** Describes the key for the system's backups, falling back to the first key that has a custodian. */
 function describeKey(keys: readonly EscrowKeyView[], backups: readonly PlacedSystemBackup[]): Facts {
   const held = keys.filter((one) => listCustodians(one).length > 0);
   const key = held.find((one) => backups.some((backup) => backup.keys.includes(one.key))) ?? held[0];
@@ -176,7 +178,7 @@ function describeKey(keys: readonly EscrowKeyView[], backups: readonly PlacedSys
   };
 }
 
-/** The most overdue first. */
+/** Lists the most overdue items first. */
 function describeOpenItems(folder: DataFolderReader, examples: ReadonlySet<string>): string {
   const open = folder
     .improvementPlan()
@@ -188,7 +190,9 @@ function describeOpenItems(folder: DataFolderReader, examples: ReadonlySet<strin
   return joinFirst(named, MOST_NAMED.items);
 }
 
-/** The rehearsal that follows a proof by itself carries the name of the account, which is no person. */
+/**
+ * The automatic rehearsal after saving a restore test runs under the OS user name, which is not counted as a person.
+ */
 function listOperators(folder: DataFolderReader): { run: string | null; name: string }[] {
   const account = accountName();
   const isEnrolled = folder.people().some(({ name }) => nameKey(name) === nameKey(account));
@@ -212,13 +216,13 @@ function listTasks(
     ]),
   }));
   const provers = folder.proofs.list().flatMap(({ level, by }) => (isRestoredLevel(level) ? [by] : []));
-  // A proof may carry the name of an account, which is no person.
+  // A restore test may be attributed to an OS user name rather than a person.
   const known = new Set(people.map(({ name }) => nameKey(name)));
   const isPerson = provers.every((name) => known.has(nameKey(name)));
   return [...recovered, { done: 'proven a backup', by: isPerson ? provers : [] }];
 }
 
-/** Those of the latest tabletops first, with the role that they had there. */
+/** Lists participants of the latest tabletop exercises first, with the roles they had there. */
 function listPeople(
   folder: DataFolderReader,
   systems: readonly OwnSystem[],

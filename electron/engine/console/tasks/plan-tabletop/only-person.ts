@@ -1,18 +1,18 @@
-/** What the record shows that only one person has ever done. Pure. */
+/** Finds tasks that only one person has ever performed, according to the audit log. No side effects. */
 import type { Facts } from '../../../../contract/scenario/facts.ts';
 import { joinWithAnd } from '../../../../contract/wording.ts';
 import { nameKey } from '../../../record/people/person-name.ts';
 
 export interface RecordedTask {
-  /** Completes "the only person who has …". */
+  /** Completes the phrase "the only person who has …". */
   done: string;
-  /** Everybody who has done it. */
+  /** Everyone who has performed the task. */
   by: readonly string[];
 }
 
 const MOST_TASKS = 3;
 
-/** Of several such people, the one with the most tasks. */
+/** If several people qualify, returns the one with the most tasks. */
 export function findOnlyPerson(tasks: readonly RecordedTask[]): Facts {
   const alone = tasks.flatMap(({ done, by: [name, ...others] }) =>
     name !== undefined && others.every((other) => nameKey(other) === nameKey(name)) ? [{ done, name }] : [],

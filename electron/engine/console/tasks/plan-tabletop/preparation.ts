@@ -1,4 +1,7 @@
-/** What was typed for the next tabletop. It is a file and no entry of the journal: the record begins with the exercise. */
+/**
+ * Draft input for the next tabletop exercise. It is stored in a file, because journal entries only start with the
+ * exercise itself.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Preparation } from '../../../../contract/scenario/scenario.ts';

@@ -1,4 +1,4 @@
-/** From a scenario to a run. Nothing is recorded before this. */
+/** Starts a run from a scenario. Nothing is written to the audit log before this point. */
 import { EngineError } from '../../../../contract/errors.ts';
 import type { GivenFacts } from '../../../../contract/scenario/facts.ts';
 import type { TabletopRequest } from '../../../../contract/scenario/scenario.ts';
@@ -19,7 +19,7 @@ import { readCompany } from './company-facts.ts';
 import { keepPreparation, readPreparation } from './preparation.ts';
 import { parsePersonName, personId } from '../../../record/people/person-name.ts';
 
-/** With the facts of this moment. */
+/** Fills in the scenario with the current facts. */
 export function planTabletop(
   options: DataFolderOptions,
   file: ScenarioFile,
@@ -44,21 +44,21 @@ async function createTabletop(folder: DataFolder, { runbook, plan }: ScenarioExe
   return live;
 }
 
-/** For people in a room: the clock runs when this returns. */
+/** Starts an interactive exercise. The clock is running when this returns. */
 export async function startTabletop(folder: DataFolder, request: TabletopRequest): Promise<LiveRun> {
   const { dataDir, options } = folder;
-  for (const { name } of request.participants) personId(parsePersonName(name)); // A refused name must not leave a half-made run.
+  for (const { name } of request.participants) personId(parsePersonName(name)); // Validate names first, so an invalid one cannot leave a partially created run.
   const live = await createTabletop(folder, planTabletop(options, findScenario(dataDir, request.id), request));
   for (const person of request.participants) await act(folder, live, { act: 'person', ...person, presence: 'here' });
   await act(folder, live, { act: 'start' });
-  // Next time, nobody is on the list without being invited again.
+  // Clear the participant list, so the next exercise starts with an empty one.
   attempt(() => keepPreparation(dataDir, { given: readPreparation(dataDir).given, participants: [] }));
   return live;
 }
 
 /**
- * For an answers file, which seats the people and starts the clock.
- * @throws EngineError `refused`, before anything is recorded, when the answers do not fit the scenario
+ * Creates an exercise for an answers file, which adds the participants and starts the clock.
+ * @throws EngineError `refused` if the answers do not match the scenario. Nothing is recorded in that case.
  */
 export async function createUnattendedTabletop(
   folder: DataFolder,

@@ -1,11 +1,11 @@
-/** Of a runbook without places: whether the ports of its database servers answer. */
+/** Tests TCP connectivity to the database servers of a runbook that defines no targets. */
 import { connect } from 'node:net';
 import type { PlaceTest } from '../../../../contract/place-tests.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 
 const CONNECT_MS = 5000;
 
-/** Those that the steps of a runbook without places name in their variables. */
+/** Lists the servers named in the steps' environment variables. */
 export function listServers({ steps }: Runbook, fill: (text: string) => string): { host: string; port: number }[] {
   const all = steps.flatMap(({ block }) => {
     const {

@@ -1,4 +1,6 @@
-/** What a `restore` step would find at its place: the server's version, what is there, and the free room. Every command only reads. */
+/**
+ * Inspects the target of a `restore` step for server version, existing data and free space. All commands are read-only.
+ */
 import type { PlaceFinding, PlaceRoom } from '../../../../contract/place-tests.ts';
 import { quoteTemplate } from '../../../../contract/quoting.ts';
 import type { StageOrder } from '../../../../contract/stage-order.ts';
@@ -12,12 +14,12 @@ type Disk = Omit<PlaceRoom, 'needs'>;
 
 interface Seen {
   version?: string | undefined;
-  /** Null where that could not be read. `what` is null where it holds nothing. */
+  /** Null if the contents could not be read. `what` is null if the target is empty. */
   content: 'absent' | { what: string | null } | null;
   disk?: Disk | undefined;
 }
 
-/** Which collections of MongoDB would be in the way is known only once the dump has been read. */
+/** Conflicting MongoDB collections are unknown until the dump has been read. */
 const lookAtMongoDb = async (): Promise<Seen> => ({ content: null });
 
 const LOOKS = {
@@ -28,7 +30,7 @@ const LOOKS = {
   folder: lookAtPath,
 };
 
-/** @param orders of the steps that restore there */
+/** @param orders The requests of the steps that restore to this target. */
 export async function lookAtTarget(
   place: ResolvedPlace,
   orders: readonly StageOrder[],
@@ -59,7 +61,7 @@ function describeContent(content: Seen['content'], { into, replace }: StageOrder
   if (content === 'absent')
     return { about, outcome: 'pass', words: 'It is not there yet: nothing will be overwritten.' };
   const { what } = content;
-  // As the step judges it: an empty folder will do, and an empty database will not.
+  // Apply the same rule as the step, which accepts an empty folder but not an empty database.
   if (replace === false && (what !== null || into !== 'folder'))
     return { about, outcome: 'fail', words: `${what ?? 'It exists'}. The step replaces nothing, so it would fail.` };
   if (what === null) return { about, outcome: 'pass', words: 'It is empty: nothing will be overwritten.' };
@@ -71,14 +73,17 @@ function holding(count: string | undefined, one: string, many: string): Seen['co
   return { what: count === '0' ? null : `It holds ${pluralize(Number(count), one, many)}` };
 }
 
-/** From the last line of `df -Pk`. */
+/** Parses the last line of `df -Pk` output. */
 function readDisk(place: ResolvedPlace, lines: readonly string[] | null): Disk | undefined {
   const [, device, free] = /^(.+?) +\d+ +\d+ +(\d+) +\d+% /u.exec(lines?.at(-1) ?? '') ?? [];
   if (device === undefined) return undefined;
   return { disk: `${machineOf(place)?.name ?? 'laptop'} ${device}`, free_bytes: Number(free) * 1024 };
 }
 
-/** A folder that cannot be entered hides what is in it, so that is an error, and not "absent". So is a relative path. */
+/**
+ * An inaccessible folder is an error rather than "absent", because it may hide existing data. A relative path is also
+ * an error.
+ */
 const READ_PATH = [
   'set -e',
   'case $1 in /*) d=$1 ;; *) exit 1 ;; esac',
@@ -99,7 +104,10 @@ async function lookAtPath(place: ResolvedPlace, ask: AskPlace): Promise<Seen> {
   return { content: found === 'absent' ? found : present, disk: readDisk(place, lines) };
 }
 
-/** The folder is the server's own only if it has the very lock file that the server reads. A tunnel or a container may hide it. */
+/**
+ * Compares postmaster.pid to confirm that the folder belongs to this server, which may be behind a tunnel or in a
+ * container.
+ */
 const READ_SERVER_DISK = '[ "$(head -n 3 "$1/postmaster.pid" | tr -cd 0-9)" = "$2" ] && df -Pk -- "$1/base/."';
 const LOCK_DIGITS = `SELECT regexp_replace(array_to_string((string_to_array(pg_read_file('postmaster.pid'), chr(10)))[1:3], ''), '[^0-9]', '', 'g')`;
 
@@ -134,7 +142,7 @@ async function lookAtPostgres(place: ResolvedPlace, ask: AskPlace): Promise<Seen
   };
 }
 
-/** Nothing shows for certain that a folder belongs to this server, so its room stays unknown. */
+/** Free space stays unknown, because there is no reliable way to confirm that a folder belongs to this server. */
 async function lookAtMysql(place: ResolvedPlace, ask: AskPlace): Promise<Seen> {
   const name = `'${quoteTemplate(place.behaviour.fields['database'] ?? '', '|mysql')}'`;
   const statements = [

@@ -1,4 +1,4 @@
-/** Runs a command that only reads at a place, with the secrets and the variables of its runbook. */
+/** Runs a read-only command on a target, with the runbook's secrets and variables. */
 import { nullIfRefused } from '../../../../contract/errors.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import { toolEnvironment } from '../../../base/tool/environment.ts';
@@ -16,8 +16,10 @@ import { InconclusiveError } from '../../../backup/core/outcome.ts';
 type Values = Readonly<Record<string, string>>;
 
 /**
- * @param place null for this laptop @param argv with templates @param more values beside those of the runbook
- * @returns the lines that it printed; null if it failed
+ * @param place Null for this laptop.
+ * @param argv May contain templates.
+ * @param more Template values in addition to the runbook's.
+ * @returns The output lines, or null if the command failed.
  */
 export type AskPlace = (
   place: ResolvedPlace | null,

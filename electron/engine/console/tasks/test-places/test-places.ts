@@ -1,4 +1,4 @@
-/** Tests the places of a live run: whether they answer, and what a restore would find there. It changes nothing there. */
+/** Tests whether the targets of a live run are reachable and what they currently contain. Does not modify them. */
 import type { PlaceFinding, PlaceRoom, PlaceTest } from '../../../../contract/place-tests.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { StageOrder } from '../../../../contract/stage-order.ts';
@@ -19,7 +19,10 @@ import { defaultsOf, describeHostMismatch, followHost } from '../../../runbooks/
 
 type Values = Readonly<Record<string, string>>;
 
-/** @param run its values count where `params` has none. Nothing is tested if no place depends on `params` */
+/**
+ * @param run Supplies values that are missing from `params`. If it is set and no target depends on `params`, nothing is
+ * tested.
+ */
 export async function testPlaces(folder: DataFolder, id: string, params: Values, run?: string): Promise<PlaceTest[]> {
   const read = folder.library.find(id).runbook;
   const opened = withOpenValues(read);
@@ -49,7 +52,7 @@ export async function testPlaces(folder: DataFolder, id: string, params: Values,
       [...new Set([...logins.keys(), ...targets.keys()])].map(async (name): Promise<PlaceTest> => {
         const place = scene.place(name);
         const [title, orders] = [fill(describePlace(place)), targets.get(name) ?? []];
-        // A value that only the run has, such as its folder, is still a template.
+        // Values that only exist during a run, such as the run folder, are still unresolved.
         const mayLook = isReached(place) && !title.includes('{{');
         const { findings = [], disk } = mayLook ? await lookAtTarget(place, orders, ask) : {};
         const room = disk === undefined ? {} : { room: { ...disk, needs: orders.map(findNeed) } };
@@ -68,7 +71,7 @@ const isOnNewCluster = ({ definition, parent }: ResolvedPlace): boolean =>
   (typeof definition === 'object' && 'kubernetes' in definition && definition.new === true) ||
   (parent !== null && isOnNewCluster(parent));
 
-/** By the name of the place. They are readiness checks, so their results are kept. */
+/** Returns results keyed by target name. These tests are readiness checks, so their results are recorded. */
 async function testLogins(folder: DataFolder, runbook: Runbook, params: Values): Promise<Map<string, PlaceFinding>> {
   const only = runbook.checks
     .filter(({ id, follows }) => id.startsWith(PLACE_CHECK_PREFIX) && follows !== undefined)
@@ -88,7 +91,7 @@ async function testLogins(folder: DataFolder, runbook: Runbook, params: Values):
   );
 }
 
-/** What is restored, by the name of its place. */
+/** Returns the restore requests, keyed by target name. */
 function listTargets({ steps }: Runbook): Map<string, StageOrder[]> {
   const targets = new Map<string, StageOrder[]>();
   for (const { block } of steps) {
@@ -99,7 +102,7 @@ function listTargets({ steps }: Runbook): Map<string, StageOrder[]> {
   return targets;
 }
 
-/** A proof measures all files of a copy, but only one of its databases. */
+/** A restore test measures all files in a backup, but only one of its databases. */
 function findNeed({ copy, into, backup, all_databases: isAll }: StageOrder): PlaceRoom['needs'][number] {
   const slot = soleValueIn(copy);
   if (slot === undefined || isAll === true || (into !== 'folder' && backup.database !== undefined)) return null;

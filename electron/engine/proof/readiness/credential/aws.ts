@@ -1,4 +1,4 @@
-/** A profile of the AWS tools: its keys, or how far the login goes that gives them. */
+/** Checks an AWS profile: its keys, or the state of the login that provides them. */
 import { createHash } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
@@ -17,17 +17,17 @@ import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { judgeExpiry, tokenExpiry, type CredentialCheck } from './judge-expiry.ts';
 import { fail, warn, unknown, pass } from '../../../backup/core/outcome.ts';
 
-/** Of what `aws sso login` keeps; a session that can be renewed has a refresh token. */
+/** The token cache of `aws sso login`. A renewable session has a refresh token. */
 const Login = z.looseObject({
   expiresAt: z.string(),
   refreshToken: z.string().optional(),
   registrationExpiresAt: z.string().optional(),
 });
-/** Where several tools write when a session expires. */
+/** Field names that various tools use for the session expiry. */
 const EXPIRIES = ['x_security_token_expires', 'aws_session_expiration', 'aws_expiration', 'expiration'];
 const MOST_SOURCES = 10;
 
-/** The AWS tools keep a profile in two files that lie side by side. */
+/** AWS tools split a profile across two files in the same folder. */
 export function judgeAws(text: string, check: CredentialCheck): ProbeResult {
   const { probe, path } = check;
   const files = [
@@ -124,7 +124,7 @@ function judgePair(profile: string, values: ReadonlyMap<string, string>, check: 
   );
 }
 
-/** `aws sso login` keeps the session under the SHA-1 of its name, or of its address where it has no name. */
+/** `aws sso login` caches a session under the SHA-1 of its name, or of its start URL if it has no name. */
 function judgeSso(profile: string, values: ReadonlyMap<string, string>, advice: string, check: AwsCheck): ProbeResult {
   const { evidence, context } = check;
   const name = createHash('sha1')

@@ -1,4 +1,4 @@
-/** Whether a credential holds for long enough, where it says for how long. */
+/** Checks that a credential with an expiry time stays valid for long enough. */
 import type { ProbeOf } from '../../../../contract/check.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
 import { z } from 'zod';
@@ -9,21 +9,21 @@ import { readCertificates, validityOf, validityFault } from '../certificates.ts'
 import { fail, warn, pass } from '../../../backup/core/outcome.ts';
 import type { ProbeContext } from '../probe.ts';
 
-/** A check of a credential, with what it has found so far. */
+/** A credential check and the evidence collected so far. */
 export interface CredentialCheck {
   probe: ProbeOf<'credential'>;
   context: ProbeContext;
-  /** Of the credential's file; absolute. */
+  /** Absolute path of the credential file. */
   path: string;
   evidence: Evidence;
 }
 
 export interface ExpiringCredential {
-  /** "The token": begins the sentence. */
+  /** The subject of the message, for example "The token". */
   what: string;
-  /** Milliseconds since 1970, or null when the credential does not say. */
+  /** Unix time in milliseconds, or null if the expiry is unknown. */
   expiresMs: number | null;
-  /** How to renew it, as a sentence without its full stop. */
+  /** How to renew the credential, as a sentence without the final full stop. */
   advice?: string;
 }
 
@@ -45,14 +45,14 @@ export function judgeExpiry(
   return pass(`${what} is valid for another ${formatDuration(left)}.`, found);
 }
 
-/** `exp` of a JSON Web Token, milliseconds since 1970; null for tokens that do not say. */
+/** Returns a JWT's `exp` claim as Unix time in milliseconds, or null if the token has none. */
 export function tokenExpiry(token: string): number | null {
   const body = parseJson(Buffer.from(token.trim().split('.')[1] ?? '', 'base64url').toString('utf8'));
   const claims = z.looseObject({ exp: z.number() }).safeParse(body);
   return claims.success ? claims.data.exp * 1000 : null;
 }
 
-/** The first certificate of the file: that is the credential, what follows is its chain. */
+/** Checks only the first certificate in the file. The rest is its chain. */
 export async function judgeCertificate(bytes: Buffer, check: CredentialCheck): Promise<ProbeResult> {
   const { probe, path, context } = check;
   const [certificate] = await readCertificates(bytes).catch(() => []);

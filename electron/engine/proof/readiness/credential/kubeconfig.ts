@@ -1,4 +1,4 @@
-/** The credential of one context of a kubeconfig, in the order in which kubectl prefers them. */
+/** Checks the credential of one kubeconfig context, using kubectl's order of precedence. */
 import { dirname, isAbsolute, join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
@@ -10,7 +10,7 @@ import { findProgramPath } from '../../../base/tool/find-program.ts';
 import { judgeExpiry, tokenExpiry, type CredentialCheck, judgeCertificate } from './judge-expiry.ts';
 import { fail, warn, unknown } from '../../../backup/core/outcome.ts';
 
-/** As client-go reads it; what is not needed here is passed over. kubectl writes `null` for an empty list. */
+/** Follows client-go and ignores unused fields. kubectl writes `null` for an empty list. */
 const User = z.looseObject({
   'client-certificate-data': z.string().nullish(),
   'client-certificate': z.string().nullish(),
@@ -33,7 +33,7 @@ const Kubeconfig = z.looseObject({
 
 export async function judgeKubeconfig(text: string, check: CredentialCheck): Promise<ProbeResult> {
   const { probe, path } = check;
-  // without aliases, since the file comes from outside
+  // Disable aliases, because the file is untrusted.
   const config = attempt(() => Kubeconfig.parse(parse(text, { maxAliasCount: 0 })));
   if (config === null) return fail(`${path} is not a kubeconfig.`, { path });
   const wanted = probe.profile ?? config['current-context'] ?? '';
@@ -48,7 +48,7 @@ export async function judgeKubeconfig(text: string, check: CredentialCheck): Pro
   return certificate === null ? judgeToken(user, ofUser) : judgeCertificate(certificate, ofUser);
 }
 
-/** Null when the user has none; an unreadable file reads as empty and is judged as no certificate. */
+/** Returns null if the user has no certificate. An unreadable file yields an empty buffer, which fails the check. */
 function clientCertificate(user: User, path: string): Buffer | null {
   if (isSet(user['client-certificate-data'])) return Buffer.from(user['client-certificate-data'], 'base64');
   return isSet(user['client-certificate']) ? (readBeside(user['client-certificate'], path) ?? Buffer.alloc(0)) : null;
@@ -78,7 +78,7 @@ function judgeToken(user: User, check: CredentialCheck): ProbeResult {
   return fail('The user of this context has no certificate, token or password.', evidence);
 }
 
-/** Its command is looked for beside the kubeconfig when it is written with a folder. */
+/** A command that includes a folder is resolved relative to the kubeconfig. */
 function judgeHelper(
   { command, installHint }: NonNullable<User['exec']>,
   { path, evidence, context }: CredentialCheck,
@@ -99,7 +99,7 @@ function judgeHelper(
   );
 }
 
-/** Logins that were built into older versions of kubectl. */
+/** Handles the auth providers that were built into older kubectl versions. */
 function judgeProvider({ name, config }: NonNullable<User['auth-provider']>, check: CredentialCheck): ProbeResult {
   const token = config?.['id-token'] ?? config?.['access-token'];
   const renewable = config?.['refresh-token'];

@@ -1,6 +1,6 @@
 /**
- * Archives of `docker save` and `skopeo copy docker-archive:`. There is no registry manifest in them, so the config's digest
- * is the image's identity, and each layer is judged by the config's diff_ids.
+ * Reads archives from `docker save` and `skopeo copy docker-archive:`. They have no registry manifest, so the config
+ * digest identifies the image, and layers are verified against the config's diff_ids.
  */
 import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
@@ -26,7 +26,7 @@ const SavedImage = z.looseObject({
   Config: z.string(),
   RepoTags: z.array(z.string()).nullish(),
   Layers: z.array(z.string()).nullish(),
-  /** Where layers come from that are not in the archive, by their diff_id. */
+  /** Sources of layers that are not in the archive, keyed by diff_id. */
   LayerSources: z.record(z.string(), Descriptor).nullish(),
 });
 type SavedImage = z.infer<typeof SavedImage>;
@@ -34,14 +34,14 @@ const Manifest = z.array(SavedImage).min(1);
 const SMALL = 4 * 1024 * 1024;
 
 interface Entries {
-  /** Small files whole: manifest, configs. */
+  /** Full contents of small files, such as the manifest and configs. */
   small: Map<string, Buffer>;
-  /** Digest of each file's content after decompression. */
+  /** Digest of each file's decompressed content. */
   digests: Map<string, string>;
   links: Map<string, string>;
 }
 
-/** @throws ImageFault in words when an image is not whole or the wanted one is not there */
+/** @throws ImageFault if an image is corrupt or the requested image is missing. */
 export async function readDockerArchive(
   path: string,
   wanted: WantedImage,
@@ -88,7 +88,7 @@ function judgeImage(entries: Entries, { Config, Layers, LayerSources }: SavedIma
   };
 }
 
-/** False for a layer that has to be fetched elsewhere. */
+/** Returns false for a foreign layer, which must be downloaded separately. */
 function isThere(
   entries: Entries,
   name: string,
@@ -109,7 +109,7 @@ function required(entries: Entries, name: string): Buffer {
   return bytes;
 }
 
-/** docker save before version 25 stores a layer once and links to it: `../ID/layer.tar`. */
+/** Before version 25, `docker save` stores a shared layer once and symlinks to it as `../ID/layer.tar`. */
 function followed(entries: Entries, name: string): string {
   const target = entries.links.get(name);
   return target === undefined ? name : target.replace(/^(?:\.\.\/)+/u, '');

@@ -1,4 +1,4 @@
-/** Container images as files: what all forms of them share. */
+/** Code shared by all container image file formats. */
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream/promises';
 import { extract } from 'tar-stream';
@@ -12,30 +12,30 @@ import { skipSkippableFrames, unpackGzip, unpackZstd } from '../../../backup/lay
 import { InconclusiveError } from '../../../backup/core/outcome.ts';
 import type { ProbeContext } from '../probe.ts';
 
-/** The image is to blame; its message completes "NAME: …". */
+/** A problem with the image itself. The message completes "NAME: …". */
 export class ImageFault extends Error {
   override readonly name = 'ImageFault';
 }
 
-/** The file is of another form than the reader's: another reader may know it. */
+/** The file is not in this reader's format, but another reader may support it. */
 export class OtherImageFormat extends ImageFault {}
 
 export interface FoundImage {
-  /** Hex; null in a docker archive, which keeps no manifest of the registry's kind. */
+  /** Hex digest, or null for a docker archive, which has no registry manifest. */
   manifest: string | null;
-  /** Lists of manifests above it, hex. */
+  /** Hex digests of the parent manifest lists. */
   indexes: readonly string[];
-  config: string; // hex
-  platform: string; // linux/amd64, linux/arm64/v8
+  config: string; // Hex digest.
+  platform: string; // For example linux/amd64 or linux/arm64/v8.
   layers: number;
-  /** Layers that the image's maker does not let anybody copy: they are fetched from his server. */
+  /** The number of non-distributable layers, which are downloaded from the vendor's server. */
   absent: number;
 }
 
 export interface ImageReading {
-  /** All that were asked for: one for each platform and each tag, if neither was named. */
+  /** All matching images. Without a platform or tag filter, there is one per platform and tag. */
   images: readonly FoundImage[];
-  blobs: number; // whose digest was checked
+  blobs: number; // The number of blobs whose digest was verified.
   tags: string[];
 }
 
@@ -44,7 +44,7 @@ export interface WantedImage {
   tag: string | undefined;
 }
 
-/** With its algorithm in front. */
+/** A digest with its algorithm prefix. */
 export const Digest = z.string().regex(/^(?:sha256:[0-9a-f]{64}|sha512:[0-9a-f]{128})$/u);
 export const Descriptor = z.looseObject({
   mediaType: z.string().optional(),
@@ -55,7 +55,7 @@ export const Descriptor = z.looseObject({
   annotations: z.record(z.string(), z.string()).nullish(),
 });
 export type Descriptor = z.infer<typeof Descriptor>;
-/** An image without layers has an empty list, or none. */
+/** For an image without layers, the list is empty or missing. */
 export const ImageConfig = z.looseObject({
   os: z.string(),
   architecture: z.string(),
@@ -72,18 +72,18 @@ export function formatPlatform(of: { os: string; architecture: string; variant?:
   return [of.os, of.architecture, ...(of.variant === undefined || of.variant === '' ? [] : [of.variant])].join('/');
 }
 
-/** `linux/arm64` takes any variant of it. */
+/** `linux/arm64` matches all of its variants. */
 export function matchesPlatform(platform: string, wanted: string | undefined): boolean {
   return wanted === undefined || platform === wanted || platform.startsWith(`${wanted}/`);
 }
 
-/** Tools write `v1`, `web:v1`, `localhost/web:v1` or `docker.io/library/web:v1` for the same image. */
+/** Different tools write `v1`, `web:v1`, `localhost/web:v1` or `docker.io/library/web:v1` for the same image. */
 export function matchesTag(tag: string, wanted: string): boolean {
   const short = (name: string): string => name.replace(/^(?:docker\.io|localhost)\//u, '').replace(/^library\//u, '');
   return short(tag) === short(wanted) || (!/[/:]/u.test(wanted) && short(tag).split(':').at(-1) === wanted);
 }
 
-/** @throws ImageFault that names `what` */
+/** @throws ImageFault with `what` in its message. */
 export function parseImageJson<T extends z.ZodType>(bytes: Buffer, schema: T, what: string): z.output<T> {
   const value = parseJson(bytes.toString('utf8'));
   if (value === undefined) throw new ImageFault(`${what} is not valid JSON`);
@@ -92,7 +92,11 @@ export function parseImageJson<T extends z.ZodType>(bytes: Buffer, schema: T, wh
   return parsed.data;
 }
 
-/** Digest of a layer's content after decompression, recognised by its first bytes, since media types and file names lie. @throws ImageFault when the compression is damaged */
+/**
+ * Returns the digest of a layer's decompressed content. Detects compression by magic bytes, because media types and
+ * file names are unreliable.
+ * @throws ImageFault if the compressed data is corrupt.
+ */
 export async function contentDigest(
   chunks: AsyncIterable<Buffer>,
   algorithm: string,
@@ -101,7 +105,7 @@ export async function contentDigest(
   const hash = createHash(algorithm);
   const source = new ByteSource(chunks);
   try {
-    // builders that let single files be fetched put what they need for it into frames that readers pass over
+    // Builders that support lazy pulling store their metadata in skippable frames.
     await skipSkippableFrames(source);
     const compression = detectCompression(await source.peek(COMPRESSION_HEAD_BYTES));
     const content =
@@ -126,7 +130,10 @@ export async function contentDigest(
 
 type TarEntry = ReturnType<typeof extract> extends AsyncIterable<infer Entry> ? Entry : never;
 
-/** @param take reads the entry to its end, or resumes it @throws ImageFault when the archive is not whole */
+/**
+ * @param take Must consume the entry or call `resume` on it.
+ * @throws ImageFault if the archive is corrupt or truncated.
+ */
 export async function forEachTarEntry(
   path: string,
   context: ProbeContext,
@@ -143,7 +150,7 @@ export async function forEachTarEntry(
   throwFirstFault(results);
 }
 
-/** What the laptop lacks is thrown on; everything else is the archive's fault. */
+/** Rethrows errors caused by this laptop. Any other error is attributed to the archive. */
 function throwFirstFault(results: readonly PromiseSettledResult<unknown>[]): void {
   const reasons = results.flatMap((result): unknown[] => (result.status === 'rejected' ? [result.reason] : []));
   const telling = reasons.find((reason) => reason instanceof ImageFault || reason instanceof InconclusiveError);

@@ -1,4 +1,7 @@
-/** OCI image layouts, as a folder or as a tar of one (`oci-archive`, `docker save` since version 25). Source: image-spec, image-layout.md. */
+/**
+ * Reads an OCI image layout from a folder or tar file (`oci-archive`, or `docker save` since version 25). See
+ * image-layout.md in the OCI image-spec.
+ */
 import {
   createReadStream,
   createWriteStream,
@@ -45,18 +48,18 @@ const ListOrImage = z.union([
   Manifest.transform((image) => ({ manifests: [], image })),
 ]);
 const Layout = z.looseObject({ imageLayoutVersion: z.string() });
-/** The second is containerd's, which writes only the tag into the first. */
+/** containerd stores the full name in the second annotation and only the tag in the first. */
 const NAMES = ['org.opencontainers.image.ref.name', 'io.containerd.image.name'];
-/** BuildKit keeps where an image came from beside it, in the form of an image. */
+/** BuildKit stores provenance attestations as additional images. */
 const ABOUT_ANOTHER = 'vnd.docker.reference.type';
 const IMAGE_CONFIGS: ReadonlySet<string> = new Set([
   'application/vnd.oci.image.config.v1+json',
   'application/vnd.docker.container.image.v1+json',
 ]);
-/** Bytes; manifests are small, and a forged one must not fill the memory. */
+/** Size limit in bytes. Manifests are small, and a malicious one must not exhaust memory. */
 const LARGEST_JSON = 16 * 1024 * 1024;
 
-/** @throws ImageFault in words when the image is not whole, not the wanted one, or no layout */
+/** @throws ImageFault if the image is corrupt, does not match the request or is not an OCI layout. */
 export async function readOciImage(path: string, wanted: WantedImage, context: ProbeContext): Promise<ImageReading> {
   if (statSync(path).isDirectory()) return readLayout(path, wanted, context);
   return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
@@ -65,7 +68,7 @@ export async function readOciImage(path: string, wanted: WantedImage, context: P
   });
 }
 
-/** Blobs first: nothing that they say is believed before their digests hold. */
+/** Verifies all blob digests before trusting their contents. */
 async function readLayout(folder: string, wanted: WantedImage, context: ProbeContext): Promise<ImageReading> {
   parseImageJson(readPart(folder, 'oci-layout'), Layout, 'oci-layout');
   const { manifests } = parseImageJson(readPart(folder, 'index.json'), Index, 'index.json');
@@ -83,7 +86,10 @@ async function readLayout(folder: string, wanted: WantedImage, context: ProbeCon
   };
 }
 
-/** Every file of blobs/ALGORITHM is named by its digest; other names are of the system that the folder was copied with. */
+/**
+ * Files in blobs/ALGORITHM are named by digest. Other files are ignored, because the OS may add them when the folder is
+ * copied.
+ */
 async function checkBlobs(folder: string, context: ProbeContext): Promise<number> {
   const blobs = ['sha256', 'sha512'].flatMap((algorithm) => {
     const at = join(folder, 'blobs', algorithm);
@@ -106,7 +112,7 @@ interface ChosenManifest {
   manifest: z.infer<typeof Manifest>;
 }
 
-/** @throws ImageFault when nothing that was asked for is there */
+/** @throws ImageFault if no image matches the request. */
 function chooseManifests(
   folder: string,
   manifests: readonly Descriptor[],
@@ -123,10 +129,10 @@ function chooseManifests(
     throw new ImageFault(
       platform === undefined ? 'it contains no image, only parts of one' : `it contains no image for ${platform}`,
     );
-  return [...new Map(found.map((one) => [one.digest, one])).values()]; // two tags may mean the same image
+  return [...new Map(found.map((one) => [one.digest, one])).values()]; // Two tags may refer to the same image.
 }
 
-/** Down through lists of manifests, at any depth: one for each platform, and what describes them. */
+/** Walks manifest lists recursively. They contain one manifest per platform, plus attestations. */
 function imagesBelow(
   folder: string,
   descriptor: Descriptor,
@@ -143,7 +149,7 @@ function imagesBelow(
       ? [{ digest: hexOf(digest), indexes, manifest: image }]
       : [];
   const above = [...indexes, hexOf(digest)];
-  // of an image for many platforms, tools save those that the machine has
+  // For a multi-platform image, tools only save the platforms that are available locally.
   const saved = manifests.filter((one) => existsSync(pathOf(folder, one.digest)));
   return (saved.length === 0 ? manifests : saved).flatMap((one) => imagesBelow(folder, one, above, wanted));
 }
@@ -172,7 +178,10 @@ async function judgeImage(
   };
 }
 
-/** The digest covers the compressed bytes, the diff_id what comes out of them: a mismatch is a forged or mixed-up image. */
+/**
+ * The digest covers the compressed bytes, and the diff_id covers the decompressed bytes. A mismatch means a tampered or
+ * inconsistent image.
+ */
 async function checkLayer(folder: string, layer: Descriptor, diffId: string, context: ProbeContext): Promise<void> {
   const path = blobPath(folder, layer);
   const name = `the layer ${hexOf(layer.digest).slice(0, 12)}…`;
@@ -190,7 +199,7 @@ async function checkLayer(folder: string, layer: Descriptor, diffId: string, con
 const hexOf = (digest: string): string => digest.slice(digest.indexOf(':') + 1);
 const pathOf = (folder: string, digest: string): string => join(folder, 'blobs', ...digest.split(':'));
 
-/** @throws ImageFault when the blob is missing */
+/** @throws ImageFault if the blob is missing. */
 function blobPath(folder: string, { digest }: Descriptor): string {
   const path = pathOf(folder, digest);
   if (!existsSync(path)) throw new ImageFault(`the blob ${hexOf(digest).slice(0, 12)}… is missing`);
@@ -211,7 +220,9 @@ function readPart(folder: string, name: string): Buffer {
   return readFileSync(path);
 }
 
-/** Only files at the places of the layout are unpacked. Others may lie beside them, but nothing outside the folder. */
+/**
+ * Unpacks only the files that belong to the layout. Other files are skipped, but paths outside the folder are an error.
+ */
 async function unpack(path: string, folder: string, context: ProbeContext): Promise<void> {
   await forEachTarEntry(path, context, async (entry) => {
     const name = normalize(entry.header.name);

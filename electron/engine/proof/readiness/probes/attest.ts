@@ -1,4 +1,4 @@
-/** `attest`: a person says so. Without a person's word nothing is known. */
+/** The `attest` probe needs a person's confirmation. Without one, the result is `unknown`. */
 import { unknown, pass } from '../../../backup/core/outcome.ts';
 import type { ProbeRunner } from '../probe.ts';
 

@@ -1,4 +1,6 @@
-/** `backup`: one backup is proven level by level as far as the check asks, with the dumps and archives inside it. */
+/**
+ * The `backup` probe verifies a backup up to the level that the check requires, including nested dumps and archives.
+ */
 import { Evidence } from '../../../../contract/readiness.ts';
 import { type VerifyRequest, verifyBackup } from '../../../backup/verify/verify-backup.ts';
 import { proveNamedBackup } from '../../../backup/verify/verify-named.ts';

@@ -1,4 +1,7 @@
-/** `clock`: is the wall clock right? Offline there are three witnesses: a time daemon, the battery clock, the journal. */
+/**
+ * The `clock` probe checks the wall clock against the three sources available offline: a time daemon, the hardware
+ * clock and the journal.
+ */
 import { join } from 'node:path';
 import type { Evidence } from '../../../../contract/readiness.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
@@ -11,7 +14,7 @@ import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
 interface Witness {
   name: string;
-  /** Wall clock minus this witness, in seconds. */
+  /** Wall clock time minus this source's time, in seconds. */
   skew_s: number;
 }
 
@@ -52,35 +55,38 @@ export const probeClock: ProbeRunner<'clock'> = async (probe, context) => {
 
 const JOURNAL = 'the last entry of the record';
 
-/** The record was written by this clock, so it is no outside source. Stored results have either name. */
+/** The audit log uses the same clock, so it is not an independent source. Stored results may use either name. */
 export function isRecordAsWitness(name: string): boolean {
   return name === JOURNAL || name === 'the record since it was written';
 }
 
-/** Seconds that the wall clock is behind the newest entry; null when it is not. Small corrections are let pass. */
+/**
+ * Returns how many seconds the wall clock is behind the latest entry, or null if it is not. Small corrections are
+ * tolerated.
+ */
 function behindJournal({ lastClock, clock }: ProbeContext): number | null {
   if (lastClock === undefined || lastClock === null) return null;
   const behind = Math.floor((lastClock.wall - clock.now()) / 1000);
   return behind > 2 ? behind : null;
 }
 
-/** Within one boot, the wall clock must have moved as far as the time since boot did. */
+/** Within one boot, the wall clock must advance by the same amount as the uptime. */
 function sinceJournal({ lastClock, clock }: ProbeContext): Witness[] {
   if (lastClock === undefined || lastClock === null || lastClock.boot !== clock.bootId()) return [];
   return [{ name: JOURNAL, skew_s: (clock.now() - lastClock.wall - (clock.uptime() - lastClock.up)) / 1000 }];
 }
 
-/** Clocks that run on their own battery. They keep whole seconds, so a second of difference is none. */
+/** Reads the hardware clocks (RTC). They have a resolution of one second, so a skew of up to one second is ignored. */
 export function readBatteryClocks(folder: string, now: number): Witness[] {
   return namesInFolder(folder).flatMap((name) => {
     const seconds = tryReadText(join(folder, name, 'since_epoch'));
-    if (seconds === null) return []; // a clock that cannot be read says nothing
+    if (seconds === null) return []; // Skip unreadable clocks.
     const skew = now / 1000 - Number(seconds);
     return [{ name: 'the battery clock', skew_s: Math.abs(skew) <= 1 ? 0 : skew }];
   });
 }
 
-/** chrony tells the offset itself, and whether it has a source; without one it says nothing. */
+/** chrony reports the offset and whether it is synchronised. An unsynchronised chrony is ignored. */
 async function timeDaemon(context: ProbeContext): Promise<Witness[]> {
   const chronyc = findProgramPath('chronyc', context.env);
   if (chronyc === null) return [];
@@ -92,7 +98,10 @@ async function timeDaemon(context: ProbeContext): Promise<Witness[]> {
   return outcome.ok ? parseChronyTracking(outcome.stdout.text) : [];
 }
 
-/** Fields of `chronyc -c tracking`: reference id, address, stratum, time, offset of the system clock (seconds), … leap status last. */
+/**
+ * Parses `chronyc -c tracking`. The fields are reference id, address, stratum, time and system clock offset in seconds,
+ * with the leap status last.
+ */
 export function parseChronyTracking(line: string): Witness[] {
   const fields = line.trim().split(',');
   const [offset, leap] = [Number(fields[4]), fields.at(-1)];

@@ -1,4 +1,4 @@
-/** `command`: a program runs, and its assertions hold. Exit code 0 alone is no evidence. */
+/** The `command` probe runs a program and evaluates its assertions. Exit code 0 alone is not sufficient. */
 import { basename } from 'node:path';
 import type { Evidence } from '../../../../contract/readiness.ts';
 import { durationSeconds } from '../../../../contract/scalars.ts';
@@ -10,10 +10,10 @@ import { describeHostKey } from '../../../../contract/host-key.ts';
 import { fail, unknown, pass } from '../../../backup/core/outcome.ts';
 import type { ProbeRunner } from '../probe.ts';
 
-/** A check that hangs would keep the others waiting. */
+/** Without a timeout, a hung check would block the others. */
 const DEFAULT_MS = 120_000;
 
-/** Unknown when it did not run or did not end: then it said nothing. */
+/** Returns `unknown` if the program did not start or did not finish. */
 export const probeCommand: ProbeRunner<'command'> = async (probe, context) => {
   const name = basename(probe.run[0] ?? '');
   const timeoutMs = probe.timeout === undefined ? DEFAULT_MS : durationSeconds(probe.timeout) * 1000;

@@ -1,4 +1,7 @@
-/** `contacts`: people can be reached: the file reads, nobody is without a way to be reached, and it was verified lately. */
+/**
+ * The `contacts` probe checks that the file is valid, that everyone has contact details, and that they were verified
+ * recently.
+ */
 import { basename } from 'node:path';
 import type { Evidence } from '../../../../contract/readiness.ts';
 import { pluralize } from '../../../../contract/wording.ts';
@@ -7,7 +10,7 @@ import { judgeAge } from '../../../backup/core/age.ts';
 import { fail, pass } from '../../../backup/core/outcome.ts';
 import type { ProbeRunner } from '../probe.ts';
 
-/** The path may name one group: `contacts.yaml#executives`. */
+/** The path can select one group, as in `contacts.yaml#executives`. */
 export const probeContacts: ProbeRunner<'contacts'> = async (probe, context) => {
   const [file = '', group] = probe.path.split('#');
   const path = context.resolve(file);
@@ -30,7 +33,7 @@ export const probeContacts: ProbeRunner<'contacts'> = async (probe, context) => 
   );
 };
 
-/** Null when the person can be reached. */
+/** Returns null if the contact entry is valid. */
 function faultOf(person: Contact, now: number, maxAge: string | undefined): string | null {
   const fault = findContactProblem(person);
   if (fault !== null || maxAge === undefined) return fault;

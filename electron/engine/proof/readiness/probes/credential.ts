@@ -1,4 +1,6 @@
-/** `credential`: break-glass credentials are there and have not expired. Values are never shown. */
+/**
+ * The `credential` probe checks that break-glass credentials exist and have not expired. It never shows their values.
+ */
 import { decodeText } from '../../../base/files/decode-text.ts';
 import { judgeAws } from '../credential/aws.ts';
 import { judgeCertificate } from '../credential/judge-expiry.ts';
@@ -7,7 +9,10 @@ import { readCheckedFile } from '../read-checked-file.ts';
 import { fail } from '../../../backup/core/outcome.ts';
 import type { ProbeRunner } from '../probe.ts';
 
-/** Fails when missing, incomplete or expired; warns where no expiry can be read; unknown where only its service could tell. */
+/**
+ * Fails if the credential is missing, incomplete or expired. Warns if the expiry is unknown. Returns `unknown` if it
+ * can only be checked online.
+ */
 export const probeCredential: ProbeRunner<'credential'> = async (probe, context) => {
   const path = context.resolve(probe.path);
   const bytes = readCheckedFile(path);

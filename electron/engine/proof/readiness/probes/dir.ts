@@ -1,4 +1,4 @@
-/** `dir`: it holds files, enough of them, young enough, and as their checksums say. */
+/** The `dir` probe checks that a folder contains files, and verifies their size, age and checksums. */
 import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';
 import { basename, relative } from 'node:path';
@@ -14,7 +14,7 @@ import { toSlashes } from '../../../base/platform/paths.ts';
 import { InconclusiveError, warn, fail, pass } from '../../../backup/core/outcome.ts';
 import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
-/** Files below the folder, at any depth; links are not followed. Sums may lie inside or beside it. */
+/** Lists files recursively without following symlinks. The checksum file may be inside or next to the folder. */
 export const probeDir: ProbeRunner<'dir'> = async (probe, context) => {
   const path = context.resolve(probe.path);
   const state = statSync(path, { throwIfNoEntry: false });
@@ -38,7 +38,7 @@ export const probeDir: ProbeRunner<'dir'> = async (probe, context) => {
       return fail(`${path} was changed: its digest is not the recorded one.`, { ...evidence, sha256: digest });
     evidence['sha256'] = digest;
   }
-  // schedule and retention can only warn: the copies that are there are whole
+  // Schedule and retention problems are only warnings, because the existing backups are intact.
   const times = files.map((file) => file.mtimeMs);
   const copies = judgeCopySchedule(probe, times, context.clock.now());
   const found = { ...evidence, ...copies.evidence, ...(sums === null ? {} : { checked: sums.checked }) };
@@ -48,8 +48,8 @@ export const probeDir: ProbeRunner<'dir'> = async (probe, context) => {
 };
 
 /**
- * Every line of a sums file against its file. `fault` says which file is missing or was changed, and how many more.
- * @param found files that were just listed, and need not be looked up again
+ * Verifies every entry in a checksum file. `fault` names the first missing or modified file and counts the others.
+ * @param found Files that were already listed, to avoid another stat call.
  */
 export async function verifySumsFile(
   path: string,
@@ -79,13 +79,13 @@ export async function verifySumsFile(
   };
 }
 
-/** Null when it is missing, or no regular file. */
+/** Returns null if the path does not exist or is not a regular file. */
 function sizeOfFile(path: string): number | null {
   const state = statSync(path, { throwIfNoEntry: false });
   return state?.isFile() === true ? state.size : null;
 }
 
-/** SHA-256 over the lines that `sha256sum` would print for all files, sorted by name. */
+/** Returns the SHA-256 of the `sha256sum` output for all files, sorted by name. */
 async function folderDigest(folder: string, files: FoundFile[], context: ProbeContext): Promise<string> {
   const hash = createHash('sha256');
   for (const file of files.toSorted((a, b) => (toSlashes(a.path) < toSlashes(b.path) ? -1 : 1))) {

@@ -1,4 +1,7 @@
-/** `escrow`: the register says that a quorum can be reached, and that the last verification is good and in date. No share is touched. */
+/**
+ * The `escrow` probe checks the register for a reachable quorum and a current, successful verification. It does not
+ * access any shares.
+ */
 import { ESCROW_LEVEL_MEANINGS, EscrowLevel } from '../../../../contract/escrow.ts';
 import type { EscrowKeyView, KeyVersionView } from '../../../../contract/escrow-register.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
@@ -61,7 +64,10 @@ function judgeLevel(
     : warn(toSentence(describeAlarm(warning, view)), said);
 }
 
-/** The highest level that is in date: of the samples where there are any, else of the quorum and the shares. */
+/**
+ * Returns the highest unexpired verification level. Uses the backup samples if there are any, otherwise the quorum and
+ * shares.
+ */
 function levelOf(view: EscrowKeyView, { version, quorum, shares, words }: KeyVersionView): EscrowLevel | null {
   const cells = view.matrix
     .filter((cell) => cell.version === version && cell.state !== 'bad' && cell.state !== 'none')

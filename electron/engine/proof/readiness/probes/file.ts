@@ -1,4 +1,4 @@
-/** `file`: it is there, has its size, its age and its checksum. */
+/** The `file` probe checks a file's existence, size, age and checksum. */
 import { accessSync, constants, statSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { ProbeOf } from '../../../../contract/check.ts';
@@ -20,7 +20,9 @@ import { attempt } from '../../../base/platform/attempt.ts';
 import { warn, fail, pass } from '../../../backup/core/outcome.ts';
 import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
-/** Fails with the first thing that does not hold, cheapest first; hashed only when there is a digest to compare with. */
+/**
+ * Runs the cheapest checks first and stops at the first failure. Only hashes the file if there is an expected digest.
+ */
 export const probeFile: ProbeRunner<'file'> = async (probe, context) => {
   const path = context.resolve(probe.path);
   const state = statSync(path, { throwIfNoEntry: false });
@@ -53,7 +55,7 @@ export const probeFile: ProbeRunner<'file'> = async (probe, context) => {
   );
 };
 
-/** Against the digest in the check and the line of its sums, as far as they are given. */
+/** Compares the file with the check's digest and with its entry in the checksum file, where these are set. */
 async function judgeContent(
   probe: ProbeOf<'file'>,
   path: string,
@@ -77,7 +79,7 @@ async function judgeContent(
   return { fault: changed(formatAlgorithm(sum), sum.digest), weakness: null };
 }
 
-/** For this process; root may read what its mode forbids. */
+/** Tests access for this process instead of checking the mode bits, which do not apply to root. */
 export function isReadable(path: string): boolean {
   return attempt(() => accessSync(path, constants.R_OK)) !== null;
 }

@@ -1,4 +1,4 @@
-/** `http`: a server answers as expected. That it cannot be reached is a reason of its own, not a failure of the service. */
+/** The `http` probe checks a server's response. An unreachable server is reported separately from a failing service. */
 import type { IncomingMessage, RequestOptions } from 'node:http';
 import { z } from 'zod';
 import type { ProbeOf } from '../../../../contract/check.ts';
@@ -17,10 +17,13 @@ import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
 type Http = ProbeOf<'http'>;
 
-/** More than that is no health page; assertions on it fail as too large. */
+/** No health endpoint returns more than this. Assertions on a larger body fail. */
 const BODY_BYTES = 16 * 1024 * 1024;
 
-/** Fails by status, content or certificate; unknown when no answer came, since the network may be what is lost. */
+/**
+ * Fails on a wrong status, body or certificate. Returns `unknown` if there is no response, because the network itself
+ * may be down.
+ */
 export const probeHttp: ProbeRunner<'http'> = async (probe, context) => {
   const url = URL.canParse(probe.url) ? new URL(probe.url) : null;
   if (url === null || (url.protocol !== 'http:' && url.protocol !== 'https:'))
@@ -42,10 +45,10 @@ export const probeHttp: ProbeRunner<'http'> = async (probe, context) => {
   return failed ?? pass(`${probe.url} answers ${answer.status}, and its content is as expected.`, evidence);
 };
 
-/** Told apart from a cancelled check, which aborts as well. */
+/** Distinguishes a timeout from a cancelled check, since both abort the request. */
 class TimedOut extends Error {}
 
-/** One request, no redirects, no proxy. Rejects with the connection's own error or TimedOut. */
+/** Sends one request without redirects or a proxy. Rejects with the connection error or `TimedOut`. */
 async function ask(url: URL, probe: Http, context: ProbeContext): Promise<{ status: number; body: CapturedText }> {
   const options: RequestOptions & { ca?: string[]; cert?: Buffer; key?: Buffer } = {
     method: 'GET',
@@ -58,7 +61,7 @@ async function ask(url: URL, probe: Http, context: ProbeContext): Promise<{ stat
     ...material('cert', probe.cert, context),
     ...material('key', probe.key, context),
   };
-  // Node loads a good deal with these, which no start of the console should wait for.
+  // Imported lazily, because these modules would slow down startup.
   const { request: send } = url.protocol === 'https:' ? await import('node:https') : await import('node:http');
   return new Promise((resolve, reject) => {
     const request = send(url, options, (response) => {
@@ -86,7 +89,10 @@ async function readBody(response: IncomingMessage): Promise<CapturedText> {
   return { text: Buffer.concat(chunks).toString('utf8'), truncated: size > BODY_BYTES };
 }
 
-/** In any form that certificates are kept in; Node takes PEM alone. @throws InconclusiveError as `material` */
+/**
+ * Converts CA certificates from any supported format to PEM, the only format that Node accepts.
+ * @throws InconclusiveError See `material`.
+ */
 async function authorities(path: string | undefined, context: ProbeContext): Promise<{ ca?: string[] }> {
   const { ca } = material('ca', path, context);
   if (ca === undefined) return {};
@@ -99,7 +105,7 @@ async function authorities(path: string | undefined, context: ProbeContext): Pro
   return { ca: found.map((one) => one.toString()) };
 }
 
-/** @throws InconclusiveError when the file cannot be read: then nothing was asked of the server */
+/** @throws InconclusiveError if the file cannot be read, in which case no request is sent. */
 function material(
   name: 'ca' | 'cert' | 'key',
   path: string | undefined,
@@ -116,7 +122,7 @@ function material(
   }
 }
 
-/** Connection faults say nothing of the service; a certificate that does not hold does. */
+/** A connection error is inconclusive, but an invalid certificate is a service failure. */
 function unanswered(thrown: unknown, url: URL, probe: Http, evidence: Evidence): ProbeResult {
   if (thrown instanceof InconclusiveError) throw thrown;
   if (thrown instanceof TimedOut)
@@ -131,7 +137,7 @@ function unanswered(thrown: unknown, url: URL, probe: Http, evidence: Evidence):
   return unknown('unreachable', `The answer of ${url.host} cannot be read: ${message}.`, evidence);
 }
 
-/** Of the error itself and of those that it gathers, one for each address that was tried. */
+/** Includes the codes inside an AggregateError, which has one error per address tried. */
 function errorCodes(thrown: unknown): string[] {
   return [errorCode(thrown), ...(thrown instanceof AggregateError ? thrown.errors.flatMap(errorCodes) : [])];
 }

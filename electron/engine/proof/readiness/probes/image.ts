@@ -1,4 +1,4 @@
-/** `image`: every blob of a container image has its digest, and the image is the one that was asked for. */
+/** The `image` probe verifies every blob digest in a container image and checks that it is the expected image. */
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { Evidence } from '../../../../contract/readiness.ts';
@@ -11,8 +11,8 @@ import { fail, unknown, pass } from '../../../backup/core/outcome.ts';
 import type { ProbeRunner } from '../probe.ts';
 
 /**
- * `digest` is the manifest's (or that of a list above it) in an OCI layout, the config's in a docker archive. Which of them a file is, it says
- * itself: `format` is only tried first.
+ * `digest` is the manifest or manifest list digest for an OCI layout, and the config digest for a docker archive. The
+ * format is detected from the file, and `format` only sets which one is tried first.
  */
 export const probeImage: ProbeRunner<'image'> = async (probe, context) => {
   const path = context.resolve(probe.at);

@@ -1,4 +1,4 @@
-/** `known-answer`: a candidate secret opens the stored sample. */
+/** The `known-answer` probe checks that a secret decrypts a stored canary. */
 import { basename } from 'node:path';
 import { sampleOf, type KeyProof } from '../../../../contract/known-answer.ts';
 import type { Evidence, ProbeResult } from '../../../../contract/readiness.ts';
@@ -8,7 +8,9 @@ import { proveByGpg } from '../../../backup/core/prove-by-gpg.ts';
 import { fail, unknown, pass } from '../../../backup/core/outcome.ts';
 import type { ProbeRunner } from '../probe.ts';
 
-/** Unknown without secret, sample or proof; fails when the key is refused. */
+/**
+ * Fails if the key is rejected. Returns `unknown` if the secret or sample is missing, or if the test is inconclusive.
+ */
 export const probeKnownAnswer: ProbeRunner<'known-answer'> = async (probe, context) => {
   const secret = context.secrets.get(probe.secret);
   if (secret === null)

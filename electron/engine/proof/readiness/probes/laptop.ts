@@ -1,4 +1,4 @@
-/** The laptop itself: `disk`, `memory`, `power`, `encryption`. */
+/** Probes for the laptop itself: `disk`, `memory`, `power` and `encryption`. */
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { freemem, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -11,11 +11,11 @@ import { runProgram } from '../../../backup/core/run-program.ts';
 import { warn, fail, unknown, pass } from '../../../backup/core/outcome.ts';
 import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
-/** Percent. A recovery takes hours, so half a battery is only enough to find the charger. */
+/** Battery thresholds in percent. A recovery takes hours, so even half a charge warrants a warning. */
 const ENOUGH_BATTERY = 50;
 const LITTLE_BATTERY = 20;
 
-/** Of the file system that holds the path; what is reserved for root does not count. */
+/** Checks free space on the file system that contains the path. Space reserved for root is excluded. */
 export const probeDisk: ProbeRunner<'disk'> = async (probe, context) => {
   const path = nearestExisting(context.resolve(probe.path));
   const [free, wanted] = [freeBytes(path), sizeBytes(probe.free)];
@@ -25,7 +25,7 @@ export const probeDisk: ProbeRunner<'disk'> = async (probe, context) => {
     : fail(`Only ${formatBytes(free)} are free at ${path}; ${formatBytes(wanted)} are needed.`, evidence);
 };
 
-/** Of this moment; other programs may take it the next. */
+/** This is a point-in-time reading. Other processes may claim the memory later. */
 export const probeMemory: ProbeRunner<'memory'> = async (probe) => {
   const [free, wanted] = [availableMemory(), sizeBytes(probe.free)];
   const evidence: Evidence = { free, wanted };
@@ -36,16 +36,16 @@ export const probeMemory: ProbeRunner<'memory'> = async (probe) => {
     : fail(`Only ${formatBytes(free)} of memory are available; ${formatBytes(wanted)} are needed.`, evidence);
 };
 
-/** What programs can get: on Linux with the caches that the kernel would give up. */
+/** On Linux, this includes reclaimable caches. */
 function availableMemory(): number {
   const kib = /^MemAvailable:\s+(\d+) kB/mu.exec(tryReadText('/proc/meminfo') ?? '')?.[1];
   return kib === undefined ? freemem() : Number(kib) * 1024;
 }
 
-/** A dead battery in the third hour of a recovery is an outage of its own. */
+/** Checks the power supply, because a dead battery would interrupt a long recovery. */
 export const probePower: ProbeRunner<'power'> = async () => judgePower('/sys/class/power_supply');
 
-/** @param folder as the Linux kernel lays out power supplies, one folder each */
+/** @param folder A folder in the Linux sysfs layout, with one subfolder per power supply. */
 export function judgePower(folder: string): ProbeResult {
   if (process.platform !== 'linux')
     return checkYourself('On this system, Blackstart cannot see whether the laptop is plugged in.');
@@ -71,14 +71,14 @@ export function judgePower(folder: string): ProbeResult {
   return fail(`On battery, with only ${charge} % left. Plug the laptop in.`, evidence);
 }
 
-/** Backups, keys and records lie on this disk, and the laptop lies in a bag. */
+/** The disk contains backups, keys and audit logs, and a laptop is easily lost or stolen. */
 export const probeEncryption: ProbeRunner<'encryption'> = async (probe, context) => {
   const path = nearestExisting(probe.path === undefined ? context.dataDir : context.resolve(probe.path));
   switch (process.platform) {
     case 'linux':
       return linuxEncryption(path, context);
     case 'darwin':
-      // FileVault speaks only for the disk that macOS starts from
+      // FileVault status only applies to the startup disk.
       if (realpathSync(path).startsWith('/Volumes/'))
         return checkYourself(`Blackstart cannot see whether the disk with ${path} is encrypted.`, { path });
       return asked(context, ['fdesetup', 'status'], /FileVault is On/u, /FileVault is Off/u, path);
@@ -89,7 +89,7 @@ export const probeEncryption: ProbeRunner<'encryption'> = async (probe, context)
   }
 };
 
-/** Up the stack of block devices below the folder's file system; any dm-crypt layer in it will do. */
+/** Walks the block device stack under the folder's file system. Any dm-crypt layer is sufficient. */
 async function linuxEncryption(path: string, context: ProbeContext): Promise<ProbeResult> {
   const findmnt = findProgramPath('findmnt', context.env);
   const lsblk = findProgramPath('lsblk', context.env);
@@ -123,7 +123,7 @@ async function linuxEncryption(path: string, context: ProbeContext): Promise<Pro
   return fail(`The disk with ${path} is not encrypted: anybody who finds the laptop can read it.`, evidence);
 }
 
-/** For systems whose own tool says it; that tool may want administrator's rights, and then says nothing. */
+/** Queries the platform's own encryption tool. It may give no result without administrator rights. */
 async function asked(
   context: ProbeContext,
   argv: string[],
@@ -143,12 +143,12 @@ async function asked(
   );
 }
 
-/** The kernel leaves out what a supply does not know. */
+/** The kernel omits attributes that a power supply does not report. */
 function value(folder: string, supply: string, name: string): string | undefined {
   return tryReadText(join(folder, supply, name))?.trim();
 }
 
-/** The folder that will hold a path that is not there yet. */
+/** Returns the path itself, or its nearest existing ancestor. */
 function nearestExisting(path: string): string {
   return statSync(path, { throwIfNoEntry: false }) === undefined && dirname(path) !== path
     ? nearestExisting(dirname(path))

@@ -1,4 +1,7 @@
-/** `manifests`: what will be deployed is there and renders: a Git bundle, a kustomization, or files with checksums. */
+/**
+ * The `manifests` probe checks that deployment manifests exist and render. It supports Git bundles, kustomizations and
+ * files with checksums.
+ */
 import { rmSync, statSync } from 'node:fs';
 import { basename, join, normalize } from 'node:path';
 import type { ProbeOf } from '../../../../contract/check.ts';
@@ -16,7 +19,7 @@ type Manifests = ProbeOf<'manifests'>;
 
 const RENDER_MS = 120_000;
 
-/** Rendering and cloning happen in temporary folders; the source is only read, and nothing is fetched. */
+/** Renders and clones in temporary folders. The source is not modified, and nothing is fetched. */
 export const probeManifests: ProbeRunner<'manifests'> = async (probe, context) => {
   const path = context.resolve(probe.path);
   if (statSync(path, { throwIfNoEntry: false }) === undefined) return fail(`${path} does not exist.`, { path });
@@ -30,7 +33,7 @@ export const probeManifests: ProbeRunner<'manifests'> = async (probe, context) =
   }
 };
 
-/** Cloned without a checkout, since `git bundle verify` alone does not read the objects. */
+/** Makes a bare clone, because `git bundle verify` does not read the objects. */
 async function judgeBundle(probe: Manifests, path: string, context: ProbeContext): Promise<ProbeResult> {
   const git = findProgramPath('git', context.env);
   if (git === null) return unknown('tool-missing', "git was not found in the kit's toolbox or on the PATH.", { path });
@@ -65,7 +68,7 @@ async function judgeBundle(probe: Manifests, path: string, context: ProbeContext
   }
 }
 
-/** A kustomization that names remote bases fails here, as it would on the day. */
+/** A kustomization with remote bases fails here, just as it would during an offline recovery. */
 async function judgeKustomization(probe: Manifests, path: string, context: ProbeContext): Promise<ProbeResult> {
   const tool = ['kubectl', 'kustomize']
     .map((name) => ({ name, program: findProgramPath(name, context.env) }))
@@ -87,7 +90,10 @@ async function judgeKustomization(probe: Manifests, path: string, context: Probe
   return pass(`${basename(path)} renders to ${pluralize(kinds.length, 'object', 'objects')}.`, evidence);
 }
 
-/** @param path a folder with SHA256SUMS in it, the file of sums itself, or a file that `sums` lists; `contains` names files that must be listed */
+/**
+ * The probe's `contains` field names files that the checksum file must list.
+ * @param path A folder that contains SHA256SUMS, the checksum file itself, or a file listed in `sums`.
+ */
 async function judgeSums(probe: Manifests, path: string, context: ProbeContext): Promise<ProbeResult> {
   const sums =
     probe.sums === undefined

@@ -1,4 +1,4 @@
-/** `s3-object`: the newest object at an address is there, young, whole, locked and kept as it should be. */
+/** The `s3-object` probe checks the latest object at a URL for existence, age, integrity, Object Lock and retention. */
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import type { ProbeOf } from '../../../../contract/check.ts';
@@ -19,10 +19,13 @@ import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
 type S3Probe = ProbeOf<'s3-object'>;
 
-/** Above this, versions are not listed as well: each is a page of answers. */
+/** Above this count, object versions are not listed, because that would take too many paginated requests. */
 const MOST_LISTED = 20_000;
 
-/** Fails by what the object is; unknown when the store cannot be reached, does not let us in, or does not tell. */
+/**
+ * Fails on a problem with the object. Returns `unknown` if the store is unreachable, denies access or does not provide
+ * the information.
+ */
 export const probeS3Object: ProbeRunner<'s3-object'> = async (probe, context) => {
   const address = readS3Address(probe.url);
   const evidence: Evidence = { url: probe.url };
@@ -53,7 +56,7 @@ async function examine(parts: Examination): Promise<ProbeResult> {
   return fault ?? (await judgeOtherCopies(parts, head, listing));
 }
 
-/** 0 objects are never a pass; what a delete marker hides can be brought back, so that is said. */
+/** An empty listing never passes. Mentions objects hidden by delete markers, because they can be recovered. */
 async function missing({ probe, address, store, evidence }: Examination): Promise<ProbeResult> {
   const deletions = await listDeletedObjects(store, address);
   if (deletions === null || deletions.newest === null) return fail(`There is no object at ${probe.url}.`, evidence);
@@ -107,7 +110,7 @@ function judgeStorage(probe: S3Probe, head: ObjectHead, evidence: Evidence): Pro
   return null;
 }
 
-/** A check that names the time of a `retrieval` reckons with it. */
+/** If the check specifies a `retrieval` time, an archived object is expected. */
 function judgeArchive({ probe, store, context, evidence }: Examination, head: ObjectHead): ProbeResult | null {
   const archived = archiveStateNow(head, context.clock.now());
   const until = restoredUntil(head.retrieved);
@@ -118,7 +121,7 @@ function judgeArchive({ probe, store, context, evidence }: Examination, head: Ob
     : fail(describeArchived(basename(head.key), archived, { bucket: store.bucket, key: head.key }), evidence);
 }
 
-/** COMPLIANCE is stronger than GOVERNANCE, which a privileged account may lift. */
+/** COMPLIANCE is stronger than GOVERNANCE, which a privileged account can bypass. */
 async function judgeLock(
   { probe, store, context, evidence }: Examination,
   head: ObjectHead,
@@ -150,7 +153,7 @@ async function judgeLock(
   );
 }
 
-/** What the store recorded is enough; otherwise the whole object is read, and nothing of it is kept. */
+/** Uses the store's checksum if there is one. Otherwise streams the entire object without saving it. */
 async function judgeContent(
   { probe, store, context, evidence }: Examination,
   head: ObjectHead,
@@ -192,7 +195,10 @@ async function readThrough(store: S3Store, head: ObjectHead, context: ProbeConte
   return hash.digest('hex');
 }
 
-/** The newest object itself holds. Retention removes the oldest: when a newer one was deleted, somebody did that; the rest can only warn. */
+/**
+ * Runs after the latest object has passed. Retention only deletes the oldest objects, so a deleted newer one is a
+ * failure. Other problems are warnings.
+ */
 async function judgeOtherCopies(
   { probe, address, store, context, evidence }: Examination,
   head: ObjectHead,

@@ -1,4 +1,7 @@
-/** `tls`: certificate and key belong together, the chain reaches the CA, the names and dates hold. */
+/**
+ * The `tls` probe checks that the key matches the certificate, that the chain leads to the CA, and that the names and
+ * dates are valid.
+ */
 import { createPrivateKey, type KeyObject, type X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { basename } from 'node:path';
@@ -14,7 +17,7 @@ import { readCheckedFile } from '../read-checked-file.ts';
 import { InconclusiveError, warn, fail, pass } from '../../../backup/core/outcome.ts';
 import type { ProbeContext, ProbeRunner } from '../probe.ts';
 
-/** Fails with the first thing that does not hold, the most telling first: dates, pair, names, chain. */
+/** Stops at the first failure. The most informative checks run first: dates, key pair, names, then chain. */
 export const probeTls: ProbeRunner<'tls'> = async (probe, context) => {
   const at = context.resolve(probe.cert);
   const own = await certificatesAt(probe.cert, context);
@@ -58,7 +61,9 @@ export const probeTls: ProbeRunner<'tls'> = async (probe, context) => {
   return note === null ? pass(holds, evidence) : warn(`${holds} ${note}`, evidence);
 };
 
-/** The window's BoringSSL reads no keys of RSA-PSS, Ed448, Brainpool or secp256k1. That says nothing against them. */
+/**
+ * Electron's BoringSSL cannot read RSA-PSS, Ed448, Brainpool or secp256k1 keys, but that does not make them invalid.
+ */
 function requireKnownKeys(certificates: readonly X509Certificate[]): void {
   const unknown = certificates.find((one) => attempt(() => one.publicKey) === null);
   if (unknown !== undefined)
@@ -68,13 +73,13 @@ function requireKnownKeys(certificates: readonly X509Certificate[]): void {
     );
 }
 
-/** The first, unless it is an authority and the file holds just one that is none. */
+/** Returns the first certificate, unless it is a CA and the file contains exactly one non-CA certificate. */
 function serverCertificate(own: readonly X509Certificate[]): X509Certificate | undefined {
   const servers = own.filter((one) => !one.ca);
   return own[0]?.ca === true && servers.length === 1 ? servers[0] : own[0];
 }
 
-/** Says only what was looked at. */
+/** Mentions only the properties that were actually checked. */
 function proven(probe: ProbeOf<'tls'>): string {
   const parts = [
     probe.key === undefined ? [] : ['the key belongs to it'],
@@ -84,7 +89,7 @@ function proven(probe: ProbeOf<'tls'>): string {
   return parts.length === 0 ? '' : `; ${parts.join(', ')}`;
 }
 
-/** All certificates of a file in order, or why there is none. */
+/** Returns all certificates in the file in order, or an error message. */
 async function certificatesAt(path: string | undefined, context: ProbeContext): Promise<X509Certificate[] | string> {
   if (path === undefined) return [];
   const bytes = readCheckedFile(context.resolve(path), path);
@@ -97,7 +102,7 @@ async function certificatesAt(path: string | undefined, context: ProbeContext): 
   }
 }
 
-/** Null when the pair belongs together. */
+/** Returns null if the key matches the certificate. */
 function keyFault(leaf: X509Certificate, path: string): string | null {
   let key: KeyObject;
   try {
@@ -114,12 +119,12 @@ function keyFault(leaf: X509Certificate, path: string): string | null {
   return leaf.checkPrivateKey(key) ? null : `The key ${basename(path)} does not belong to the certificate.`;
 }
 
-/** By the alternative names alone, as clients do today; the common name does not count. */
+/** Matches only subject alternative names, as modern clients do. The common name is ignored. */
 function covers(leaf: X509Certificate, name: string): boolean {
   return isIP(name) === 0 ? leaf.checkHost(name, { subject: 'never' }) !== undefined : leaf.checkIP(name) !== undefined;
 }
 
-/** Certificates that name no purpose are for all. The last one is "any". */
+/** A certificate without extended key usage is valid for all purposes. The last OID is anyExtendedKeyUsage. */
 function isForServers({ keyUsage }: X509Certificate): boolean {
   const purposes: readonly string[] | undefined = keyUsage;
   return (
@@ -131,11 +136,14 @@ function isForServers({ keyUsage }: X509Certificate): boolean {
 
 interface ChainVerdict {
   fault: string | null;
-  /** What some clients do not accept although it holds. */
+  /** A warning for a valid chain that some clients reject. */
   note: string | null;
 }
 
-/** One path that holds is enough. Its dates count as a whole: an expired intermediate breaks the service just the same. */
+/**
+ * One valid path is enough. Every certificate in it must be current, because an expired intermediate also breaks the
+ * service.
+ */
 async function judgeChain(
   leaf: X509Certificate,
   others: X509Certificate[],

@@ -1,4 +1,7 @@
-/** `tool`: the program is in the kit's toolbox or on PATH, in a fitting version, with the pinned digest. */
+/**
+ * The `tool` probe checks that a program is in the kit's toolbox or in PATH, with a matching version and the pinned
+ * digest.
+ */
 import { basename } from 'node:path';
 import semver from 'semver';
 import type { ProbeOf } from '../../../../contract/check.ts';
@@ -56,13 +59,16 @@ export const probeTool: ProbeRunner<'tool'> = async (probe, context) => {
     : fail(`${probe.tool} is ${version.written}; ${probe.version} is needed.`, evidence);
 };
 
-/** `version_run` may begin with the tool's own name, which then stands for the program that was found. */
+/** If `version_run` starts with the tool's name, that name is replaced with the resolved path. */
 function versionArgv(probe: ProbeOf<'tool'>, path: string): string[] {
   const run = probe.version_run ?? [probe.tool, '--version'];
   return run[0] === probe.tool ? [path, ...run.slice(1)] : [...run];
 }
 
-/** First group of `pattern` (or the whole match); numbers such as 15 or 2.45 count as 15.0.0 and 2.45.0. */
+/**
+ * Uses the first capture group of `pattern`, or the whole match. Partial versions such as 15 and 2.45 become 15.0.0 and
+ * 2.45.0.
+ */
 function findVersion(text: string, pattern = ANY_VERSION): { written: string; comparable: string } | null {
   const expression = new RegExp(pattern, 'mu');
   const found = runWithTimeLimit(() => expression.exec(text));
