@@ -1,4 +1,4 @@
-/** A program's arguments as a person reads them: quoted only where needed, secrets and parameters set apart, broken over lines. */
+/** Formats argv for display, with minimal quoting, highlighted secrets and parameters, and line wrapping. */
 import { escapeInvisible } from '../../electron/contract/escape-invisible.ts';
 
 export interface CommandPiece {
@@ -8,7 +8,7 @@ export interface CommandPiece {
 
 const PLAIN = /^[\p{L}\p{N}_@%+=:,./{}‹›-]+$/u;
 const PLATES = /(‹secret [^›]*›|\{\{\s*secret_file:[^}]*\}\}|\{\{[^{}]*\}\})/u;
-/** What fits beside the lists at 1280 pixels. */
+/** Number of characters that fit next to the step list in a 1280 px window. */
 const WIDTH = 74;
 
 function pieceOf(part: string): CommandPiece {
@@ -20,14 +20,14 @@ function pieceOf(part: string): CommandPiece {
   return { kind: 'param', text: escapeInvisible(template.replace(/\|.*/u, '')) };
 }
 
-/** One argument: its plates, and single quotes around it where a shell would need them. */
+/** Splits an argument into text and placeholder pieces, and adds quotes if a shell would need them. */
 export function argumentPieces(argument: string): CommandPiece[] {
   const parts = argument.split(PLATES).filter((part) => part !== '');
   const literal = parts.filter((part) => !PLATES.test(part)).join('');
   const pieces = parts.map(pieceOf);
   if (argument === '') return [{ kind: 'text', text: "''" }];
   if (literal === '' || PLAIN.test(literal)) return pieces;
-  // SQL, and a line for another machine, have quoted words of their own and read better between double quotes.
+  // SQL and remote commands contain single quotes of their own, so they are more readable in double quotes.
   if (literal.includes(" '") && !/["$`\\!]/u.test(literal))
     return [{ kind: 'text', text: '"' }, ...pieces, { kind: 'text', text: '"' }];
   const quoted = pieces.map((piece): CommandPiece =>
@@ -40,7 +40,7 @@ function length(pieces: readonly CommandPiece[]): number {
   return pieces.reduce((sum, piece) => sum + piece.text.length + (piece.kind === 'text' ? 0 : 2), 0);
 }
 
-/** Lines of pieces; every line but the last ends in a backslash, continued ones are indented. */
+/** Wraps a command into lines. Every line but the last ends in a backslash, and continuation lines are indented. */
 export function commandLines(argv: readonly string[]): CommandPiece[][] {
   const lines: CommandPiece[][] = [[]];
   let used = 0;
@@ -62,7 +62,7 @@ export function commandLines(argv: readonly string[]): CommandPiece[][] {
   return lines;
 }
 
-/** As a shell takes it; what stands for a secret is left for a person to replace. */
+/** Quotes an argument for a shell. Secret placeholders are left for the user to replace. */
 function shellWord(argument: string): string {
   const literal = argument
     .split(PLATES)
@@ -76,7 +76,9 @@ export function formatOneLine(argv: readonly string[]): string {
   return escapeInvisible(argv.map(shellWord).join(' '));
 }
 
-/** The program as it is typed at a prompt on another machine: its environment first, broken between words where it is long. */
+/**
+ * Formats commands for pasting into a shell on another host, with environment variables first and long lines wrapped.
+ */
 export function formatShellScript(
   commands: readonly (readonly string[])[],
   env: Readonly<Record<string, string>>,

@@ -1,4 +1,4 @@
-/** What was typed into a dialog and not sent: Esc closes, and opening it again finds the words. Never for secrets. */
+/** Keeps unsubmitted dialog text so that it is restored when the dialog is reopened. Never use this for secrets. */
 import { useState } from 'react';
 
 const drafts = new Map<string, string>();

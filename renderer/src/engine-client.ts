@@ -1,4 +1,4 @@
-/** Typed calls to the engine and its events, over the one door that the shell opens (`window.blackstart`). */
+/** Typed client for engine calls and events. It uses the bridge that the shell exposes as `window.blackstart`. */
 import { z } from 'zod';
 import type { ConnectionState, ShellBridge } from '../../electron/contract/bridge.ts';
 import { EngineError, fromEnvelope } from '../../electron/contract/errors.ts';
@@ -7,11 +7,13 @@ import type * as Methods from '../../electron/contract/methods.ts';
 import type { EngineEvent, MethodName, MethodParams, MethodResult } from '../../electron/contract/methods.ts';
 import { EventBatch, Response } from '../../electron/contract/rpc.ts';
 
-/** What the client needs of the shell; a test passes one half of a MessageChannel. */
+/** The part of the shell bridge that the client uses. Tests pass one end of a MessageChannel. */
 export type EngineTransport = Pick<ShellBridge, 'post' | 'onFrame' | 'onEngine'>;
 
 type ResultSchemas = { [M in MethodName]: { result: z.ZodType<MethodResult<M>> } };
-/** The schemas of all calls and events. Only the greeting's are needed for the first screen; the others are read when it stands there. */
+/**
+ * Schemas of all calls and events. They are loaded lazily, because the first screen needs only the greeting's schema.
+ */
 type Contract = Pick<typeof Methods, 'EngineEvent'> & { METHODS: ResultSchemas };
 const loadContract = (): Promise<Contract> => import('../../electron/contract/methods.ts');
 const GreetingBatch = z.object({ events: z.tuple([Greeting]) });
@@ -27,14 +29,14 @@ export class EngineClient {
   readonly #door: EngineTransport;
   readonly #pending = new Map<number, Pending>();
   readonly #eventListeners = new Set<(event: EngineEvent) => void>();
-  /** Events that came before anybody listened. */
+  /** Events received before the first listener subscribed. */
   readonly #unheard: EngineEvent[] = [];
   readonly #stateListeners = new Set<() => void>();
   readonly #load: () => Promise<Contract>;
   #contract: Contract | null = null;
   #isLoading = false;
   #missing: EngineError | null = null;
-  /** Frames that came before the contract was there to read them by. */
+  /** Frames received before the schemas were loaded. */
   readonly #unread: unknown[] = [];
   #state: ConnectionState = 'starting';
   #sequence = 0;
@@ -51,12 +53,14 @@ export class EngineClient {
     return this.#state;
   }
 
-  /** Frames that followed no schema and were dropped; shown to the person, since it means a fault on the other side. */
+  /**
+   * Number of frames dropped for failing schema validation. It is shown to the user because it indicates an engine bug.
+   */
   get refusedFrames(): number {
     return this.#refused;
   }
 
-  /** Rejects with an `EngineError`: the engine's own, or one that says that it is gone or answered nonsense. */
+  /** Rejects with an `EngineError` if the engine returns an error, is disconnected or sends an invalid response. */
   call<M extends MethodName>(method: M, params: MethodParams<M>): Promise<MethodResult<M>> {
     if (this.#missing !== null) return Promise.reject(this.#missing);
     if (this.#state !== 'connected')
@@ -82,14 +86,17 @@ export class EngineClient {
     });
   }
 
-  /** The first listener gets what came before it, at once. @returns what ends the subscription */
+  /**
+   * Subscribes to events. Buffered events are replayed synchronously to the first listener. Returns an unsubscribe
+   * function.
+   */
   onEvent(listener: (event: EngineEvent) => void): () => void {
     this.#eventListeners.add(listener);
     for (const event of this.#unheard.splice(0)) listener(event);
     return () => this.#eventListeners.delete(listener);
   }
 
-  /** Called when `state` or `refused` has changed. @returns what ends the subscription */
+  /** Subscribes to changes of `state` or `refusedFrames`. Returns an unsubscribe function. */
   onChange(listener: () => void): () => void {
     this.#stateListeners.add(listener);
     return () => this.#stateListeners.delete(listener);

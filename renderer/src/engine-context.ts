@@ -1,4 +1,4 @@
-/** The engine as React components use it: a client in a context, and calls as state. */
+/** React bindings for the engine: a context for the client, and hooks that expose calls as state. */
 import {
   createContext,
   useCallback,
@@ -48,7 +48,7 @@ export function useEngineEvents(listener: (event: EngineEvent) => void): void {
   useEffect(() => client.onEvent(listener), [client, listener]);
 }
 
-/** Asks again whenever something has happened that Home would show too. */
+/** Refetches the query on every `home.changed` event. */
 export function useReloadOnNews({ reload }: Pick<Query<unknown>, 'reload'>): void {
   useEngineEvents((event) => {
     if (event.event === 'home.changed') reload();
@@ -61,7 +61,10 @@ export interface Query<T> {
   reload(): void;
 }
 
-/** What a command or the timer does never repeats these: they take long, have an effect, or fill a form that is being edited. */
+/**
+ * Methods that are not refetched when the command line or a scheduled job changes data. They are slow, have side
+ * effects, or populate a form that is being edited.
+ */
 const ASKED_ONCE: ReadonlySet<MethodName> = new Set<MethodName>([
   ...(['record.verify', 'record.imported', 'kit.look', 'prove.recognise', 'prove.dismiss', 'prove.page'] as const),
   ...(['report.html', 'escrow.card', 'escrow.report', 'escrow.samples', 'escrow.network', 'incident.report'] as const),
@@ -72,9 +75,10 @@ const ASKED_ONCE: ReadonlySet<MethodName> = new Set<MethodName>([
 type Answer<T> = { of: string; result: T | null; error: ErrorEnvelope | null };
 
 /**
- * Calls when connected, when the parameters or the data folder change, and on `reload`; the former result stays on screen meanwhile, except
- * that another question's answer is never shown. With `params` null nothing is asked.
- * @param known the answer to the first question, where it is there already; it is asked all the same once it is outdated
+ * Calls `method` on connect, on `reload`, and when the parameters or the data folder change. The previous result stays
+ * visible during a refetch, but a result for different parameters is never returned. Pass null as `params` to skip the
+ * query.
+ * @param known Preloaded result of the first query. It is refetched once it is outdated.
  */
 export function useQuery<M extends MethodName>(
   method: M,
@@ -129,7 +133,10 @@ export interface Action<A extends unknown[]> {
   clear(): void;
 }
 
-/** A call that a person starts: one at a time, its error kept until the next try. Answers whether it succeeded. */
+/**
+ * Wraps a user-triggered action. Only one call runs at a time, and its error is kept until the next attempt. `run`
+ * resolves to true on success.
+ */
 export function useAction<A extends unknown[]>(work: (...args: A) => Promise<void>): Action<A> {
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<ErrorEnvelope | null>(null);
@@ -151,7 +158,7 @@ export function useAction<A extends unknown[]>(work: (...args: A) => Promise<voi
   return { run, busy, error, clear };
 }
 
-/** The one call that a form makes, with what the form holds now. Its error goes when the form changes. */
+/** Submits a form's current values in a single call. The error is cleared when the values change. */
 export function useCall<M extends MethodName>(
   method: M,
   params: MethodParams<M>,

@@ -1,6 +1,6 @@
 /**
- * The JSX runtime of the window, set in `scripts/vite.page.config.ts`. It escapes invisible characters in all text, tooltips and labels, so
- * that no screen can show a file or table name raw. The values of form fields stay as they are.
+ * Custom JSX runtime, configured in `scripts/vite.page.config.ts`. It escapes invisible characters in all text,
+ * tooltips and labels, so no screen can show an unescaped file or table name. Form field values are not escaped.
  */
 import type { ElementType, Key, ReactElement } from 'react';
 import * as runtime from 'react/jsx-runtime';
@@ -14,7 +14,7 @@ function escapeText(value: unknown): unknown {
   if (typeof value === 'string') return escapeInvisible(value);
   if (!Array.isArray(value)) return value;
   const escaped = value.map(escapeText);
-  // A new array would make a memoized component render again.
+  // Return the original array if nothing changed, because a new one would re-render memoized components.
   return escaped.every((item, index) => item === value[index]) ? value : escaped;
 }
 

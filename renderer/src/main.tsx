@@ -1,4 +1,4 @@
-// The theme comes first: each screen's own sheet refines it.
+// Import the theme first so that screen style sheets can override it.
 import './theme/fonts.css';
 import './theme/tokens.css';
 import './theme/base.css';

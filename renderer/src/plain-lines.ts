@@ -1,8 +1,8 @@
-/** The output of a program as plain text. */
+/** Converts terminal output to plain text. */
 import { escapeInvisible } from '../../electron/contract/escape-invisible.ts';
 
-// CSI, OSC, DCS/SOS/PM/APC strings, two-character escapes; eight-bit forms too
-// eslint cannot know that control characters are the subject here, so they are built from code points
+// Matches CSI, OSC, DCS/SOS/PM/APC strings and two-character escapes, including their 8-bit forms. The control
+// characters are built from code points because ESLint rejects them in regular expressions.
 const ESC = String.fromCharCode(27);
 const BEL = String.fromCharCode(7);
 const ST = `(?:${ESC}\\\\|\\u009C|${BEL})`;
@@ -11,7 +11,7 @@ const SEQUENCES = new RegExp(
   'gu',
 );
 
-/** Terminal output as plain lines: escape sequences gone, carriage returns as new lines, the rest visible. */
+/** Strips escape sequences, converts carriage returns to newlines and escapes any remaining invisible characters. */
 export function toPlainLines(output: string): string {
   return escapeInvisible(output.replace(SEQUENCES, '').replace(/\r+\n/gu, '\n').replace(/\r/gu, '\n'));
 }

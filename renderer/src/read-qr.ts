@@ -1,13 +1,13 @@
-/** The text of a QR code in a picture. What was drawn to find it is overwritten: it may have shown a share. */
+/** Decodes QR codes from images. Pixel buffers are wiped afterwards because they may contain a key share. */
 import { decodeQR, decodeQRBatch } from 'qr/decode.js';
 import { EngineError } from '../../electron/contract/errors.ts';
 
-/** Longer sides are scaled down: a code needs a few pixels a square, not a camera's forty million. */
+/** Larger images are scaled down, because decoding needs only a few pixels per module. */
 const LONGEST_SIDE = 2_000;
-/** A whole page may have small codes; a smaller picture averages noise and blur away. */
+/** Sizes to try for a full page. Small codes need a high resolution, while downscaling reduces noise and blur. */
 const SIDES_OF_A_PAGE = [3_200, 2_000, 1_300];
 
-/** @throws EngineError `bad` for what is no picture, or has no code that can be read */
+/** @throws EngineError with code `bad` if the blob is not an image or contains no readable QR code. */
 export async function readQrCode(picture: Blob): Promise<string> {
   const pixels = await pixelsOf(picture, LONGEST_SIDE);
   try {
@@ -19,7 +19,7 @@ export async function readQrCode(picture: Blob): Promise<string> {
   }
 }
 
-/** Every code on a page, each once. @throws EngineError as `readQrCode` */
+/** Returns the distinct texts of all QR codes on a page. Throws the same errors as `readQrCode`. */
 export async function readQrCodes(picture: Blob): Promise<string[]> {
   const texts = new Set<string>();
   for (const side of SIDES_OF_A_PAGE) {

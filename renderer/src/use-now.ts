@@ -1,4 +1,4 @@
-/** One clock for the whole page: it ticks on the full second, so that all numbers change together. */
+/** A shared clock that ticks on each full second, so that all timers on the page update together. */
 import { useSyncExternalStore } from 'react';
 import type { ExerciseClockView } from '../../electron/contract/tabletop/view.ts';
 
@@ -23,17 +23,23 @@ function subscribe(listener: () => void): () => void {
   };
 }
 
-/** Milliseconds since 1970, to the second. */
+/** Returns the current time in epoch milliseconds, updated once per second. */
 export function useNow(): number {
   return useSyncExternalStore(subscribe, () => now);
 }
 
-/** The time zone's name; null where its time is UTC's, which is found out without the tables of all zones. */
+/**
+ * Returns the time zone name, or null if the offset is zero. Checking the offset first avoids loading the time zone
+ * data.
+ */
 export function timeZoneName(instant: number): string | null {
   return new Date(instant).getTimezoneOffset() === 0 ? null : Intl.DateTimeFormat().resolvedOptions().timeZone;
 }
 
-/** Milliseconds that the exercise clock shows. @param received when the view came, on the clock of `now` */
+/**
+ * Returns the exercise time in milliseconds.
+ * @param received When the view was received, on the same clock as `now`.
+ */
 export function exerciseNow(
   { h_ms, speed }: Pick<ExerciseClockView, 'h_ms' | 'speed'>,
   received: number,

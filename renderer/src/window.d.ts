@@ -2,9 +2,9 @@ import type { ShellBridge, ParticipantsBridge } from '../../electron/contract/br
 
 declare global {
   interface Window {
-    /** Put there by the preload; absent when the page is opened in an ordinary browser. */
+    /** Exposed by the preload script. Undefined if the page is opened in a regular browser. */
     readonly blackstart?: ShellBridge;
-    /** The same for the participants' page. */
+    /** The equivalent bridge for the participants' window. */
     readonly blackstartWall?: ParticipantsBridge;
   }
 }

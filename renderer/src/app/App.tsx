@@ -1,4 +1,4 @@
-/** The window: one screen at a time, dialogs over it, and one place where the engine's state is said. */
+/** Root component. Renders the current screen, any dialogs above it, and the engine status notices. */
 import { Suspense, useEffect, useMemo, useState, type ComponentType } from 'react';
 import type { EngineEvent, RunbookRow } from '../../../electron/contract/methods.ts';
 import { GlyphSprite } from '../components/Glyph.tsx';
@@ -50,7 +50,7 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
   const home = useQuery('home.view', {}, firstHome);
   const notices = useNotices();
   useReloadOnNews(home);
-  // Decided once, by the first answer; afterwards the person decides.
+  // The initial route is derived once, from the first response. After that, only the user navigates.
   if (route === null && home.result !== null) setRoute(openingRoute(home.result));
   const settled = useIsFirstScreenSettled(home.result !== null);
   useEffect(() => (settled ? preloadScreens() : undefined), [settled]);
@@ -144,7 +144,7 @@ function Window({ firstHome }: { firstHome: GreetingHome | null }) {
 
 const noRunbooks: RunbookRow[] = [];
 
-/** @param firstHome Home's answer, where it is there already */
+/** @param firstHome The home view, if it was received before the first render. */
 export function App({ firstHome = null }: { firstHome?: GreetingHome | null }) {
   return (
     <ShortcutProvider>

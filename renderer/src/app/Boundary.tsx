@@ -1,4 +1,6 @@
-/** Where drawing breaks off: the rest of the window stays, and a notice says that nothing else has stopped. */
+/**
+ * Error boundary. A render error replaces only the affected screen with a notice; the rest of the window keeps working.
+ */
 import { Component, type ReactNode } from 'react';
 import { PrimaryButton } from '../components/Buttons.tsx';
 import { Notice } from '../components/StatusLabels.tsx';
@@ -9,7 +11,7 @@ interface Broken {
   why: string | null;
 }
 
-/** React tells a class alone that drawing its children failed. Give it a `key` by what it shows: another screen starts fresh. */
+/** React supports error boundaries only as class components. Key it by route so that navigating clears the error. */
 export class Boundary extends Component<{ children: ReactNode }, Broken> {
   override state: Broken = { why: null };
 

@@ -1,4 +1,4 @@
-/** `Ctrl K`: go anywhere. */
+/** The command palette, opened with Ctrl K. */
 import {
   Autocomplete,
   Input,

@@ -1,4 +1,4 @@
-/** The parts of the present entry, as a row of tabs above its page. */
+/** The tabs of the current sidebar entry, shown above the page. */
 import { createContext, useContext } from 'react';
 import { useQuery } from '../engine-context.ts';
 import type { Part } from './entries.ts';
@@ -14,7 +14,7 @@ export const TabsContext = createContext<Tabs | null>(null);
 
 const isServices = ({ route }: Part): boolean => route.screen === 'services';
 
-/** It needs no navigation where there are no tabs: the page that tells of a failed window has none. */
+/** Does not use the navigation context unless there are tabs, because the fallback error page has no such context. */
 export function EntryTabs() {
   const tabs = useContext(TabsContext);
   return tabs === null || tabs.parts.length < 2 ? null : <TabRow tabs={tabs} />;
@@ -23,7 +23,7 @@ export function EntryTabs() {
 function TabRow({ tabs }: { tabs: Tabs }) {
   const { go } = useNavigation();
   const services = useQuery('outage.view', tabs.parts.some(isServices) ? {} : null).result?.lifelines ?? [];
-  // Where no runbook names a service, there is nothing to mark.
+  // Hide the service status tab if no runbook depends on a service.
   const parts = tabs.parts.filter((part) => !isServices(part) || part === tabs.current || services.length > 0);
   return (
     <nav className="entry-tabs no-print" aria-label={NAVIGATION.parts}>

@@ -1,4 +1,4 @@
-/** What the engine says unasked, and whether it is there. Lines stay until they are put away; none vanishes by itself. */
+/** Engine notifications and connection status. Notices stay until they are dismissed; there is no timeout. */
 import type { ConnectionState } from '../../../electron/contract/bridge.ts';
 import type { ErrorEnvelope } from '../../../electron/contract/errors.ts';
 import type { EngineEvent } from '../../../electron/contract/methods.ts';

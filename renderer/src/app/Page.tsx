@@ -1,4 +1,4 @@
-/** The frame of the quiet screens: bar, rail, page. */
+/** Layout of the screens outside a run: top bar, sidebar and page content. */
 import { type ReactNode, useEffect, useRef } from 'react';
 import { useWindowLayout } from './use-window-layout.ts';
 import type { Mode } from '../../../electron/contract/vocabulary.ts';
@@ -6,8 +6,8 @@ import type { ErrorEnvelope } from '../../../electron/contract/errors.ts';
 import { ErrorMessage } from '../components/ErrorMessage.tsx';
 import { EntryTabs } from './EntryTabs.tsx';
 
-/** The body carries the grid, so that the drawings' style sheets hold as they are. */
-/** @param mode of what the page is about: its frame is around the window */
+/** The grid is set on the body so that the mockups' style sheets apply unchanged. */
+/** @param mode The run mode, which selects the frame drawn around the window. */
 export function Page({
   children,
   className = '',
@@ -52,7 +52,9 @@ export function PageHead({
   );
 }
 
-/** A new screen takes the focus from the button that led to it: Enter is its primary action from now on, and readers begin at its top. */
+/**
+ * Moves focus to a newly mounted screen, so that Enter triggers its primary action and screen readers start at the top.
+ */
 export function useFocusOnArrival<E extends HTMLElement>() {
   const place = useRef<E>(null);
   useEffect(() => {
@@ -61,7 +63,7 @@ export function useFocusOnArrival<E extends HTMLElement>() {
   return place;
 }
 
-/** A screen whose data is not there yet, or could not be had. */
+/** Placeholder for a screen whose data is still loading or failed to load. */
 export function LoadingPage({
   texts,
   error,

@@ -1,4 +1,4 @@
-/** A report exactly as it is saved and printed; nothing in it runs. */
+/** Shows a report exactly as it is saved and printed, with scripts disabled. */
 import { FileText } from 'lucide-react';
 import { useState, type ReactNode, type RefObject } from 'react';
 import type { ErrorEnvelope } from '../../../electron/contract/errors.ts';
@@ -11,12 +11,12 @@ import { Page } from './Page.tsx';
 import { REPORT_PAGE } from './texts.ts';
 
 interface ReportPageProps<F extends string> {
-  /** What it is about; null while that is not known. */
+  /** Subject of the report, or null until it has loaded. */
   title: string | null;
-  /** Of the files, without their ending. */
+  /** File name without the extension. */
   name: string;
   report: Query<{ html: string }>;
-  /** By the ending of the file. */
+  /** Format labels, keyed by file extension. */
   formats: Readonly<Record<F, string>>;
   write(format: F, path: string): Promise<{ path: string }>;
   badges?: ReactNode;
@@ -24,7 +24,7 @@ interface ReportPageProps<F extends string> {
   error?: ErrorEnvelope | null;
   saved?: string | undefined;
   sheet?: RefObject<HTMLIFrameElement | null>;
-  /** Beside the report. */
+  /** Content shown next to the report. */
   children?: ReactNode;
 }
 
@@ -78,7 +78,7 @@ export function ReportPage<F extends string>({
           <FileText size={16} strokeWidth={1.75} aria-hidden="true" />
           {REPORT_PAGE.pdf}
         </Button>
-        {/* Not before: an Enter too many would lead on from a report that nobody has seen. */}
+        {/* Rendered only after loading, so that an extra Enter cannot skip past an unseen report. */}
         {(html !== null || report.error !== null) && primary}
       </div>
       {(fault !== null || done !== null) && (

@@ -1,4 +1,4 @@
-/** `?`: the keys of the screen underneath. */
+/** Lists the keyboard shortcuts of the current screen. Opened with `?`. */
 import { useState } from 'react';
 import { Button } from '../components/Buttons.tsx';
 import { DialogBox } from '../components/DialogBox.tsx';
@@ -7,7 +7,7 @@ import { KEY_NAMES, SHORTCUTS } from './texts.ts';
 
 export function ShortcutsOverlay({ onClose }: { onClose(): void }) {
   const manager = useShortcutManager();
-  // Read once, before the overlay's own layer lies on top.
+  // Read the bindings once, before the overlay pushes its own shortcut layer.
   const [{ primary, bindings }] = useState(() => manager.bindings(0));
   const rows = [
     ['Enter', primary?.label ?? SHORTCUTS.noMainButton],

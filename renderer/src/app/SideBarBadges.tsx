@@ -1,4 +1,6 @@
-/** How much of a screen needs somebody, beside its entry in the side bar: a number, a shape, and words for the pointer and the screen reader. */
+/**
+ * Sidebar badges that count the items needing attention. Each has an icon and a label for tooltips and screen readers.
+ */
 import type { HomeView } from '../../../electron/contract/home.ts';
 import { Glyph, type GlyphShape } from '../components/Glyph.tsx';
 import { useEscrow } from '../screens/escrow/use-escrow.ts';
@@ -6,7 +8,7 @@ import { NAVIGATION } from './texts.ts';
 
 export interface BadgeProps {
   home: HomeView;
-  /** Whether what Home does not need may be asked for. */
+  /** True once queries that the home screen does not need may start. */
   settled: boolean;
 }
 
@@ -25,7 +27,7 @@ function Badge({ count, shape, words }: { count: number; shape: GlyphShape; word
 const overdue = (items: readonly { overdue_days: number }[]): number =>
   items.filter(({ overdue_days }) => overdue_days > 0).length;
 
-/** How many systems are down or could not be recovered; if none, of how many nobody knows it. */
+/** Counts the systems that are down or not recoverable. If there are none, counts those with unknown status. */
 export function SystemsBadge({ home }: BadgeProps) {
   const answers = [...home.systems, ...home.examples.systems].map(({ recoverable }) => recoverable);
   const bad = answers.filter((answer) => answer === 'down' || answer === 'no').length;
@@ -58,7 +60,7 @@ export function ActionItemsBadge({ home: { findings } }: BadgeProps) {
   return <Badge count={overdue(findings)} shape="failed" words={NAVIGATION.overdueItems(overdue(findings))} />;
 }
 
-/** How many escrowed keys need somebody, in the shape of the worst. */
+/** Counts the escrowed keys that need attention, and shows the icon of the most severe state. */
 export function EscrowBadge({ settled }: BadgeProps) {
   const open = (useEscrow(settled).view?.keys ?? []).filter(({ state }) => state !== 'good');
   const words = NAVIGATION.keys(open.length);

@@ -1,4 +1,4 @@
-/** The side bar: its entries, and the runs that are open. */
+/** The sidebar, with the navigation entries and the open runs. */
 import type { HomeView } from '../../../electron/contract/home.ts';
 import { StatusIcon } from '../components/StatusLabels.tsx';
 import { RUN_LABELS } from '../components/texts.ts';
@@ -6,7 +6,7 @@ import { useNavigation } from './navigation.ts';
 import type { Entry } from './entries.ts';
 import { NAVIGATION } from './texts.ts';
 
-/** @param settled whether what Home does not need may be asked for */
+/** @param settled True once queries that the home screen does not need may start. */
 export function Sidebar({
   entries,
   current,

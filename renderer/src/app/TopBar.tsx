@@ -1,4 +1,4 @@
-/** The bar on top of every screen: where one is, the time, and whether the engine is there. */
+/** The top bar of every screen, with the title, the clock and status indicators. */
 import { Moon, Sun, WifiOff, type LucideIcon } from 'lucide-react';
 import { type ReactNode, useSyncExternalStore } from 'react';
 import { formatUtcTime } from '../../../electron/contract/wording.ts';
@@ -62,7 +62,7 @@ export function Today() {
   return <span className="t3">{formatLongDay(now)}</span>;
 }
 
-/** @param children mode and title of a run, or the name of the app; then what stands before the clock */
+/** @param children The run's mode and title, or the app name, followed by any items to the left of the clock. */
 export function TopBar({ children }: { children: ReactNode }) {
   return (
     <header className="bar">
@@ -83,7 +83,7 @@ export function Brand({ onPress }: { onPress(): void }) {
   );
 }
 
-/** A screen that is one press away from those without a side bar. */
+/** A top bar link for screens that have no sidebar. */
 export function BarLink({ to, icon: Icon, children }: { to: Route; icon: LucideIcon; children: ReactNode }) {
   const { go } = useNavigation();
   return (

@@ -1,4 +1,7 @@
-/** The entries of the side bar, each with its parts. The side bar, the tabs, the search and the shortcuts are made from them. */
+/**
+ * Defines the sidebar entries and their tabs. The sidebar, tab row, search and shortcuts are all derived from this
+ * list.
+ */
 import { KeyRound, Laptop, Presentation, RotateCcw, ScrollText, Server, type LucideIcon } from 'lucide-react';
 import type { ComponentType } from 'react';
 import type { HomeView } from '../../../electron/contract/home.ts';
@@ -25,15 +28,15 @@ export interface Entry {
   name: EntryName;
   title: string;
   icon: LucideIcon;
-  /** How much of it needs somebody. */
+  /** Shows how many items need attention. */
   badge: ComponentType<BadgeProps>;
-  /** The entry leads to the first. Two or more are shown as tabs. */
+  /** The entry opens its first part. Two or more parts are shown as tabs. */
   parts: readonly [Part, ...Part[]];
-  /** With Ctrl, from everywhere. */
+  /** Global shortcut key, pressed with Ctrl. */
   shortcut?: string;
 }
 
-/** With an open outage, "Recover" shows it. Without one, it is the way into a recovery. */
+/** "Recover" opens the current incident if there is one, and the start form otherwise. */
 function partsOfRecover(home: HomeView | null): Entry['parts'] {
   const incidents = home?.incidents ?? [];
   const [open] = incidents;
@@ -71,7 +74,7 @@ export function listEntries(home: HomeView | null): Entry[] {
   ];
 }
 
-/** Undefined on a screen that lies deeper than the parts, such as a report. */
+/** Returns the tab that matches the route, or undefined for a nested screen such as a report. */
 export function partAt({ parts }: Entry, at: Route): Part | undefined {
   if (at.screen === 'start' && at.runbook !== null) return undefined;
   const isOutage = (route: Route): boolean => route.screen === 'incident' && route.id !== null;

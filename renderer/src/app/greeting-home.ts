@@ -1,19 +1,22 @@
-/** Home as the engine's greeting says it: it comes while the page is still being put together, so the first thing that is drawn is Home. */
+/**
+ * Takes the home view from the engine's greeting. The greeting arrives during page load, so the first render can show
+ * the home screen.
+ */
 import type { EngineClient } from '../engine-client.ts';
 import type { HomeView } from '../../../electron/contract/home.ts';
 
-/** An engine that takes longer is waited for with the page's frame in sight. */
+/** If the engine takes longer than this, the page renders its layout first and waits for the data. */
 const PATIENCE_MS = 100;
 
 export interface GreetingHome {
   result: HomeView;
-  /** Whether the engine has had news since, which it may lack. */
+  /** Returns true if the engine has reported changes since the greeting. */
   isOutdated(): boolean;
 }
 
 /**
- * @param client one that nobody listens to yet, since the greeting may have come already
- * @returns null when no greeting came in time, or an empty one: then the page has to ask
+ * @param client A client with no listeners yet, because the greeting may already be buffered.
+ * @returns The home view, or null if the greeting timed out or was empty. The page must then query it.
  */
 export function awaitGreetingHome(client: EngineClient): Promise<GreetingHome | null> {
   return new Promise((resolve) => {

@@ -1,13 +1,15 @@
-/** Screens that are not needed for the first one: their code is read when Home stands there, and long before anybody asks. */
+/**
+ * Lazy loading for all screens except the first. Their code is preloaded in idle time after the home screen renders.
+ */
 import { createElement, lazy, useEffect, useState, type ComponentType, type ReactNode } from 'react';
 
-/** The first screen belongs to the person alone for so long. */
+/** Delay before background loading starts, so that the first screen stays responsive. */
 const PAUSE_MS = 500;
-/** How long a window may be busy until the next screen is loaded all the same. */
+/** Maximum time to wait for an idle period before the next screen is loaded anyway. */
 const PATIENCE_MS = 1_000;
 const waiting: (() => Promise<unknown>)[] = [];
 
-/** A screen whose code comes at its first use, or with `preloadScreens`; once it is there, it is drawn without a pause. */
+/** Wraps a screen that is loaded on first use or by `preloadScreens`. Once loaded, it renders without suspending. */
 export function lazyScreen<P extends object>(load: () => Promise<ComponentType<P>>): (props: P) => ReactNode {
   let screen: ComponentType<P> | undefined;
   const read = async (): Promise<{ default: ComponentType<P> }> => {
@@ -17,12 +19,12 @@ export function lazyScreen<P extends object>(load: () => Promise<ComponentType<P
   const Awaited: ComponentType<P> = lazy(read);
   waiting.push(read);
   return function Later(props: P) {
-    const [drawn] = useState<ComponentType<P>>(() => screen ?? Awaited); // one and the same for as long as it is on the page
+    const [drawn] = useState<ComponentType<P>>(() => screen ?? Awaited); // The component type must stay stable while mounted.
     return createElement(drawn, props);
   };
 }
 
-/** One after the other, each when nothing more urgent is to be done. @returns what calls it off */
+/** Loads the remaining screens one at a time during idle periods. Returns a function that cancels the loading. */
 export function preloadScreens(): () => void {
   let idle = 0;
   const next = (): void => {
@@ -39,7 +41,7 @@ export function preloadScreens(): () => void {
   return () => cancelIdleCallback(idle);
 }
 
-/** Whether the first screen has stood there for a while, so that what it does not need may be asked for. */
+/** Returns true shortly after the first screen has rendered, when non-essential queries may start. */
 export function useIsFirstScreenSettled(isThere: boolean): boolean {
   const [settled, setSettled] = useState(false);
   useEffect(() => {

@@ -1,22 +1,27 @@
-/** Where open work is continued, and where an outage is reported. Pure. */
+/** Pure functions that pick the route for open incidents, open runs and incident reports. */
 import { mostUrgentWork, type HomeView } from '../../../electron/contract/home.ts';
 import type { IncidentView } from '../../../electron/contract/incident-view.ts';
 import { isFinalRunStatus } from '../../../electron/contract/run/final-status.ts';
 import type { Route } from './route.ts';
 
-/** The outage of one system is continued in its run, as long as that is not over. */
+/**
+ * Routes a single-system incident to its run while that run is active, and any other incident to the incident screen.
+ */
 export function routeToOutage({ id, members }: Pick<IncidentView, 'id' | 'members'>): Route {
   const run = members.length === 1 ? members[0]?.run : null;
   return run == null || isFinalRunStatus(run.state) ? { screen: 'incident', id } : { screen: 'run', run: run.id };
 }
 
-/** A window that opens during an outage or a live recovery belongs there; in a drill too, if it is the only one that is open. */
+/**
+ * Returns the initial route: an open incident or live recovery if there is one, or an exercise if it is the only open
+ * run.
+ */
 export function openingRoute(home: HomeView): Route {
   const urgent = mostUrgentWork(home.incidents?.[0], home.open_runs[0]);
   if (urgent !== null && 'incident' in urgent) {
     const route = routeToOutage(urgent.incident);
     const other = home.open_runs.find(({ mode, incident }) => mode === 'live' && incident?.id !== urgent.incident.id);
-    // An outage that only waits to be closed does not stand before a recovery that goes on.
+    // An active recovery takes priority over an incident that is only waiting to be closed.
     const isOver = urgent.incident.total.recovered === urgent.incident.total.of && route.screen !== 'run';
     return isOver && other !== undefined ? { screen: 'run', run: other.id } : route;
   }
@@ -26,7 +31,7 @@ export function openingRoute(home: HomeView): Route {
   return only === undefined ? { screen: 'home' } : { screen: 'run', run: only.id };
 }
 
-/** The report of one system's outage is that of its last attempt, which tells of all of them. */
+/** A single-system incident uses the report of its last attempt, which covers all attempts. */
 export function routeToReport({ id, members }: Pick<IncidentView, 'id' | 'members'>): Route {
   const run = members.length === 1 ? members[0]?.run : null;
   return run == null ? { screen: 'incident-report', id } : { screen: 'report', run: run.id };

@@ -2,20 +2,20 @@ import type { HomeView } from '../../../electron/contract/home.ts';
 import type { BackupSource } from '../../../electron/contract/prove.ts';
 import type { Mode } from '../../../electron/contract/vocabulary.ts';
 
-/** Every screen, and what it is opened with; `screens.tsx` says all the rest of it. */
+/** Route parameters of every screen. The rest of each screen's definition is in `screens.tsx`. */
 export interface ScreenParams {
   home: object;
-  runbooks: { add?: string[] }; // opens with the dialog that adds these files or folders
+  runbooks: { add?: string[] }; // Opens the add dialog for these files or folders.
   runbook: { id: string };
   'new-runbook': object;
-  editor: { path: string }; // a runbook, or a page or script to import
-  system: { runbook: string }; // the system of this runbook, with its checks
-  prove: { at?: string[]; source?: BackupSource }; // the first of these backups, opened as that one was
+  editor: { path: string }; // A runbook, or a page or script to import.
+  system: { runbook: string }; // Shows the system that owns this runbook, and its checks.
+  prove: { at?: string[]; source?: BackupSource }; // Opens the first path, reusing the settings of `source`.
   proving: object;
   proof: { id: string };
   'proof-page': { id: string };
   services: object;
-  incident: { id: string | null }; // null: the way to open an outage of several systems
+  incident: { id: string | null }; // Null shows the form for a new multi-system incident.
   'incident-report': { id: string };
   drills: object;
   findings: object;
@@ -24,12 +24,12 @@ export interface ScreenParams {
   'make-escrow': { key: string | null; as: 'new' | 'rotate' | 'reshare' | 'finish' };
   reports: object;
   laptop: object;
-  report: { run: string; ask?: 'hot-wash' }; // opens with that dialog
+  report: { run: string; ask?: 'hot-wash' }; // `ask` opens that dialog on arrival.
   people: object;
   kit: object;
-  start: StartRequest & { from: Route }; // Esc leads back there
+  start: StartRequest & { from: Route }; // Esc returns to `from`.
   run: { run: string };
-  closing: { id: string }; // of an outage
+  closing: { id: string }; // The incident ID.
 }
 
 export type ScreenName = keyof ScreenParams;
@@ -39,15 +39,14 @@ export interface ScreenProps<S extends ScreenName> {
   home: HomeView | null;
 }
 
-/** Where the window is. */
 export type Route = { [S in ScreenName]: { screen: S } & ScreenParams[S] }[ScreenName];
 
-/** The same text for the same place. */
+/** Returns a string that is identical for equal routes. */
 export function routeKey(route: Route): string {
   return JSON.stringify(route);
 }
 
-/** What the Start screen opens with; null means that the person chooses. */
+/** Initial selection of the start screen. A null runbook lets the user pick one. */
 export interface StartRequest {
   runbook: string | null;
   mode: Mode;

@@ -1,4 +1,4 @@
-/** Every screen of the window, and the entry of the side bar that it belongs to. */
+/** Maps each screen to its component and sidebar entry. */
 import type { ComponentType } from 'react';
 import { HomeScreen } from '../screens/home/HomeScreen.tsx';
 import type { EntryName } from './entries.ts';
@@ -7,7 +7,7 @@ import type { Route, ScreenName, ScreenProps } from './route.ts';
 
 interface Screen<S extends ScreenName> {
   component: ComponentType<ScreenProps<S>>;
-  /** Null: it fills the window. */
+  /** Null for a full-window screen without a sidebar. */
   entry: EntryName | null;
 }
 
@@ -120,7 +120,9 @@ export const SCREENS: { readonly [S in ScreenName]: Screen<S> } = {
   },
 };
 
-/** The start of a rehearsal or of a tabletop is an exercise, and no recovery. */
+/**
+ * Returns the sidebar entry for a route. Starting a rehearsal or tabletop exercise belongs to Exercises, not Recover.
+ */
 export function entryOf(route: Route): EntryName | null {
   return route.screen === 'start' && route.mode !== 'live' ? 'exercises' : SCREENS[route.screen].entry;
 }

@@ -1,6 +1,5 @@
-/** The texts of the window around the screens. */
+/** UI strings for the application shell. */
 
-/** The bar at the top of the window. */
 export const TOP_BAR = {
   clock: (time: string) => `${time} UTC`,
   switchTheme: (isDark: boolean) => (isDark ? 'Switch to the light theme' : 'Switch to the dark theme'),
@@ -8,7 +7,7 @@ export const TOP_BAR = {
   brand: 'Blackstart',
 };
 
-/** The entries of the side bar. */
+/** Sidebar labels. */
 export const ENTRY_TITLES = {
   systems: 'Systems',
   recover: 'Recover',
@@ -18,7 +17,7 @@ export const ENTRY_TITLES = {
   laptop: 'This laptop',
 };
 
-/** The parts of an entry, on its tabs and in the search. */
+/** Tab labels, also used in search results. */
 export const PART_TITLES = {
   oneSystem: 'One system',
   outage: (mode: string) => (mode === 'live' ? 'The open outage' : 'The rehearsed outage'),
@@ -33,7 +32,7 @@ export const PART_TITLES = {
   kit: 'Kit',
 };
 
-/** The side bar, and what the numbers in it mean. */
+/** Sidebar labels and badge tooltips. */
 export const NAVIGATION = {
   label: 'Main',
   openRuns: 'Open runs',
@@ -50,7 +49,6 @@ export const NAVIGATION = {
   keys: (count: number) => `${count} ${count === 1 ? 'key needs' : 'keys need'} attention`,
 };
 
-/** Notices above every screen. */
 export const NOTICES = {
   engineStarting: 'Blackstart’s background process is starting. This screen shows older data. Please wait a moment.',
   engineStopped: 'Blackstart’s background process stopped.',
@@ -61,7 +59,6 @@ export const NOTICES = {
   hideMessage: 'Hide message',
 };
 
-/** Search and commands. */
 export const SEARCH = {
   title: 'Search and commands',
   openRun: 'Open run',
@@ -80,7 +77,6 @@ export const SEARCH = {
   nothingFound: 'Nothing found. Try another word.',
 };
 
-/** The list of keyboard shortcuts. */
 export const SHORTCUTS = {
   title: 'Keyboard shortcuts',
   goTo: (title: string) => `Go to ${title}`,
@@ -100,7 +96,6 @@ export const KEY_NAMES: Readonly<Record<string, string>> = {
   Escape: 'Esc',
 };
 
-/** The page around a report. */
 export const REPORT_PAGE = {
   title: (title: string | null) => `Report${title === null ? '' : `, ${title}`}`,
   saveTitle: (format: string) => `Save the report as ${format}`,
@@ -110,7 +105,6 @@ export const REPORT_PAGE = {
   report: 'Report',
 };
 
-/** A screen that failed to load. */
 export const FAILED_SCREEN = {
   head: { title: 'This screen failed to load', detail: 'Your runs continue and nothing is lost. Reload the screen.' },
   reloadScreen: 'Reload the screen',

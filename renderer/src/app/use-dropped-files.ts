@@ -1,7 +1,10 @@
 import { useEffect, useEffectEvent } from 'react';
 import { useEngine } from '../engine-context.ts';
 
-/** Files and folders that are dropped on the window, by their paths. A dialog that is open keeps the window to itself. */
+/**
+ * Calls `onDropped` with the paths of files and folders dropped on the window. Drops are ignored while a dialog is
+ * open.
+ */
 export function useDroppedFiles(isWanted: boolean, onDropped: (paths: string[]) => void): void {
   const { dialogs } = useEngine();
   const handle = useEffectEvent((event: DragEvent) => {

@@ -1,7 +1,7 @@
 import { useLayoutEffect } from 'react';
 import type { Mode } from '../../../electron/contract/vocabulary.ts';
 
-/** Which grid the window has, and the frame around it while a run is on screen. */
+/** Sets the window's grid layout and the mode frame that is shown during a run. */
 export function useWindowLayout(grid: 'app' | 'run' | 'focus' | 'tt', mode: Mode | null): void {
   useLayoutEffect(() => {
     document.body.className = grid;

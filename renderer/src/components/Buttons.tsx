@@ -1,4 +1,4 @@
-/** Buttons: one primary a screen, bound to Enter; the rest are alternatives. */
+/** Each screen has one primary button, which is bound to Enter. All other buttons are secondary. */
 import { CornerDownLeft } from 'lucide-react';
 import { useContext, type ReactNode } from 'react';
 import { NavigationContext } from '../app/navigation.ts';
@@ -14,7 +14,7 @@ export function EnterKey() {
   );
 }
 
-/** What a press does: it leads to a screen, or calls something; what that gives back is left alone. */
+/** A button either navigates to a route or calls a handler. The handler's return value is ignored. */
 type Press = { to: Route; onPress?: never } | { onPress(): unknown; to?: never };
 
 function usePress({ to, onPress }: Press, disabled: boolean): () => void {
@@ -27,11 +27,13 @@ function usePress({ to, onPress }: Press, disabled: boolean): () => void {
 }
 
 interface PrimaryProps {
-  /** Names what the press would do, down to step, attempt and question: a new id means a new guard against held keys. */
+  /**
+   * Identifies the action, including its step, attempt and prompt. A new ID resets the guard against a held Enter key.
+   */
   id: string;
   label: string;
   icon?: ReactNode;
-  /** What is missing, said beside the button; the button is dashed until it is there. */
+  /** Validation message shown next to the button. The button is disabled while this is set. */
   missing?: string | undefined;
   busy?: boolean;
 }
@@ -46,7 +48,7 @@ export function PrimaryButton({ id, label, icon, missing, busy = false, ...does 
         {icon}
         {label} <EnterKey />
       </button>
-      {/* A secret's field is emptied when it is sent. To ask for it meanwhile would look like a refusal. */}
+      {/* Secret fields are cleared on submit, so showing the message while busy would look like a rejection. */}
       {missing !== undefined && !busy && <span className="s13 t2 missing">{missing}</span>}
     </>
   );
@@ -57,7 +59,7 @@ const LOOKS = { plain: '', quiet: ' btn-quiet', danger: ' btn-quiet btn-danger' 
 interface ButtonProps {
   children: ReactNode;
   look?: 'plain' | 'quiet' | 'danger';
-  /** The key that does the same; shown, bound elsewhere by `useShortcuts`. */
+  /** Shortcut key to display. The binding itself is registered with `useShortcuts`. */
   letter?: string;
   tall?: boolean;
   disabled?: boolean;
@@ -92,7 +94,7 @@ export function Button({
   );
 }
 
-/** Text that leads to another screen. */
+/** A text link to another screen. */
 export function ScreenLink({
   to,
   className = '',

@@ -2,7 +2,7 @@ import type { ReactNode } from 'react';
 
 interface CardProps {
   title: string;
-  /** For the screen reader, where the title alone says too little. */
+  /** Accessible name, for when the title alone is not descriptive enough. */
   label?: string;
   className?: string;
   children: ReactNode;

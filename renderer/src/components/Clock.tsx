@@ -1,14 +1,14 @@
-/** One figure in the row of clocks: what it is, its value, and a line under it. */
+/** One tile in the row of clocks, with a label, a value and a note. */
 import type { ReactNode } from 'react';
 import { Glyph } from './Glyph.tsx';
 
 interface ClockProps {
   label: string;
   value: ReactNode;
-  /** Small, after the value. */
+  /** Shown in small type after the value. */
   unit?: string | false;
   note: ReactNode;
-  /** Whether the target was met; colours the note. */
+  /** Whether the objective was met. Sets the colour of the note. */
   met?: boolean | null;
   alert?: 'amber' | 'red' | false;
   className?: string;

@@ -16,7 +16,7 @@ function Pieces({ pieces }: { pieces: readonly CommandPiece[] }) {
   );
 }
 
-/** The program exactly as it runs; the stages of a pipe one under the other. */
+/** Shows a command exactly as it runs, with each stage of a pipeline on its own line. */
 export function CommandText({
   commands,
   label = CONTROLS.command,

@@ -1,4 +1,4 @@
-/** A dialog: Esc or the scrim's edge never decides anything, Enter does its one primary action. */
+/** A modal dialog. Enter triggers its primary action. Esc and clicks on the backdrop never confirm anything. */
 import { type ReactNode, useEffect, useRef } from 'react';
 import { Dialog, Heading, Modal, ModalOverlay } from 'react-aria-components';
 import type { ErrorEnvelope } from '../../../electron/contract/errors.ts';
@@ -8,13 +8,13 @@ import { CONTROLS } from './texts.ts';
 
 export interface DialogBoxProps {
   title: string;
-  /** `alertdialog` where something cannot be undone. */
+  /** Use `alertdialog` for irreversible actions. */
   role?: 'dialog' | 'alertdialog';
   wide?: boolean;
-  /** Beside the Esc key: "decide later", "close". */
+  /** Label next to the Esc key, such as "decide later" or "close". */
   escape?: string;
   error?: ErrorEnvelope | null;
-  /** Buttons, the primary last. */
+  /** Action buttons, with the primary button last. */
   actions: ReactNode;
   children: ReactNode;
   onClose(): void;
@@ -31,12 +31,12 @@ export function DialogBox({
   onClose,
 }: DialogBoxProps) {
   const body = useRef<HTMLDivElement>(null);
-  // After each drawing: a field may come later than its dialog, which has the focus until then.
+  // Runs after every render, because a field may mount later than its dialog, which holds the focus until then.
   useEffect(() => {
     if (body.current !== null && document.activeElement?.contains(body.current) === true)
       focusRequiredField(body.current);
   });
-  // The fault takes room at the foot; the field that it is about stays in sight.
+  // The error message shrinks the dialog body, so scroll the focused field back into view.
   useEffect(() => {
     if (error !== null) document.activeElement?.scrollIntoView({ block: 'nearest' });
   }, [error]);
@@ -67,7 +67,7 @@ export function DialogBox({
 
 type ModalLayerProps = Pick<DialogBoxProps, 'role' | 'children' | 'onClose'> & { className: string };
 
-/** Lies over the screen and takes its keys. */
+/** A modal overlay that captures all keyboard shortcuts. */
 export function ModalLayer({ className, role = 'dialog', children, onClose }: ModalLayerProps) {
   return (
     <ModalOverlay isOpen isDismissable={false} className="scrim" onOpenChange={() => onClose()}>

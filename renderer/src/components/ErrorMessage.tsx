@@ -2,7 +2,7 @@ import type { ErrorEnvelope } from '../../../electron/contract/errors.ts';
 import { Glyph } from './Glyph.tsx';
 import { CONTROLS } from './texts.ts';
 
-/** What went wrong, where, and what to do; stays until the next try. */
+/** Shows an error with its location and hint until the next attempt. */
 export function ErrorMessage({ error }: { error: ErrorEnvelope | null }) {
   if (error === null) return null;
   const at =

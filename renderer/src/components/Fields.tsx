@@ -1,4 +1,4 @@
-/** Form fields with their labels. What is typed into secret fields is read once and wiped; it never becomes state. */
+/** Labelled form fields. Secret fields are read once and then cleared; their values are never stored in React state. */
 import { type ReactNode, type RefObject, useId, useRef, useState } from 'react';
 
 interface FieldProps {
@@ -37,7 +37,7 @@ export interface TextFieldProps extends FieldProps {
   value: string;
   onChange(value: string): void;
   autoFocus?: boolean;
-  /** Nothing goes on without it. */
+  /** Whether the field must be filled in before the form can be submitted. */
   required?: boolean;
   mono?: boolean;
   placeholder?: string;
@@ -87,7 +87,7 @@ export function TextField({
 
 type TextAreaProps = Omit<TextFieldProps, 'suggestions' | 'placeholder' | 'onBlur'> & {
   rows?: number;
-  /** Enter sends the form, and Shift Enter breaks the line. */
+  /** If true, Enter submits the form and Shift Enter inserts a line break. */
   submits?: boolean;
 };
 
@@ -118,7 +118,7 @@ export function TextArea({
   );
 }
 
-/** Text to take elsewhere: reached with Tab, it is selected as a whole, so that one key copies it. */
+/** A read-only field that selects all of its text on focus, so that it can be copied with one keystroke. */
 export function CopyField({ value, ...frame }: FieldProps & { value: string }) {
   const id = useId();
   const rows = Math.min(8, value.split('\n').length);
@@ -171,7 +171,10 @@ export function SelectField<V extends string>({ value, onChange, options, ...fra
   );
 }
 
-/** A field whose content is never React state. The owner reads it through `source` when it submits, and wipes it. */
+/**
+ * An uncontrolled field that keeps the passphrase out of React state. The owner reads and clears it through `source` on
+ * submit.
+ */
 export function PassphraseField({
   source,
   autoFocus = false,
@@ -200,7 +203,7 @@ export function PassphraseField({
   );
 }
 
-/** A `PassphraseField` as its form sees it: whether something is typed, and one chance to read it. */
+/** Connects a form to a `PassphraseField`. It reports whether the field has a value, and `take` reads and clears it. */
 export function usePassphrase() {
   const source = useRef<HTMLInputElement>(null);
   const [isTyped, onPresence] = useState(false);
@@ -210,13 +213,13 @@ export function usePassphrase() {
   };
   const focus = (): void => {
     source.current?.focus();
-    // An error that is drawn next can take the room where the field was.
+    // Wait a frame, because an error message rendered next can push the field out of view.
     requestAnimationFrame(() => source.current?.scrollIntoView({ block: 'center' }));
   };
   return { isTyped, take, focus, field: { source, onPresence } };
 }
 
-/** Takes the text out of a field and leaves it empty. */
+/** Returns the field's value and clears the field. */
 export function takeText(source: RefObject<HTMLInputElement | HTMLTextAreaElement | null>): string {
   const field = source.current;
   if (field === null) return '';
@@ -225,7 +228,7 @@ export function takeText(source: RefObject<HTMLInputElement | HTMLTextAreaElemen
   return text;
 }
 
-/** The same as bytes. The caller overwrites them after they are sent. */
+/** Like `takeText`, but returns bytes. The caller must zero them after sending. */
 export function takeBytes(source: RefObject<HTMLInputElement | HTMLTextAreaElement | null>): Uint8Array<ArrayBuffer> {
   return new TextEncoder().encode(takeText(source));
 }
@@ -254,7 +257,7 @@ interface RadioFieldProps<V extends string> extends Choice<
   legend: string;
   hideLegend?: boolean;
   autoFocus?: boolean;
-  /** Side by side, for short words. */
+  /** Lays out the options horizontally. Suitable for short labels. */
   inline?: boolean;
 }
 
@@ -292,7 +295,7 @@ export function RadioField<V extends string>({
   );
 }
 
-/** Binds a `CheckField` to whether `item` is among the chosen ones. */
+/** Returns `CheckField` props that toggle `item` in the `chosen` list. */
 export function memberOf<T>(chosen: readonly T[], item: T, onChange: (chosen: T[]) => void) {
   return {
     value: chosen.includes(item),

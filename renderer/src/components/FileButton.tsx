@@ -1,14 +1,14 @@
-/** A button that asks for files, whose content goes to the page and nowhere else. */
+/** A file picker button. The file contents are passed only to the renderer. */
 import { useRef, type ReactNode, type RefObject } from 'react';
 import { Button } from './Buttons.tsx';
 
 interface FileButtonProps {
-  /** Names what is chosen. */
+  /** Describes the kind of file to select. */
   picker: string;
   accept?: string;
   multiple?: boolean;
   look?: 'plain' | 'quiet';
-  /** For a key that does the same. */
+  /** Ref to the file input, so that a shortcut can open the picker. */
   source?: RefObject<HTMLInputElement | null>;
   onFiles(files: readonly [File, ...File[]]): unknown;
   children: ReactNode;
@@ -28,7 +28,7 @@ export function FileButton({ picker, accept, multiple, look = 'plain', source, o
         data-picker={picker}
         onChange={(event) => {
           const [first, ...rest] = event.target.files ?? [];
-          event.target.value = ''; // the same file may be chosen again
+          event.target.value = ''; // Allows selecting the same file again.
           if (first !== undefined) onFiles([first, ...rest]);
         }}
       />

@@ -1,11 +1,11 @@
-/** A dialog that asks, and the one button that sends what was said. */
+/** A dialog with a form and a single submit button. */
 import { useState, type ReactNode } from 'react';
 import type { ErrorEnvelope } from '../../../electron/contract/errors.ts';
 import { PrimaryButton } from './Buttons.tsx';
 import { DialogBox, type DialogBoxProps } from './DialogBox.tsx';
 import { CONTROLS } from './texts.ts';
 
-/** What a form holds while somebody fills it in; `field` binds one of its values to a field. */
+/** Holds form state. `field` binds one value to an input. */
 export function useForm<F extends object>(first: F | (() => F)) {
   const [form, setForm] = useState(first);
   const put = (change: Partial<F>): void => setForm((old) => ({ ...old, ...change }));
@@ -18,12 +18,12 @@ export function useForm<F extends object>(first: F | (() => F)) {
 
 export const emptyToNull = (text: string): string | null => (text.trim() === '' ? null : text.trim());
 
-/** The lines of a text area that are not blank. */
+/** Returns the non-blank lines of a text area. */
 export function filledLines(text: string): string[] {
   return text.split('\n').flatMap((line) => emptyToNull(line) ?? []);
 }
 
-/** One call at a time, its error kept until the next try; an `Action` is one. */
+/** Runs one request at a time and keeps its error until the next attempt. `Action` implements this interface. */
 export interface Submission {
   run(): unknown;
   busy: boolean;
@@ -31,13 +31,13 @@ export interface Submission {
 }
 
 interface FormDialogProps extends Omit<DialogBoxProps, 'actions'> {
-  /** Names what the press would do: see `PrimaryButton`. */
+  /** Identifies the action. See `PrimaryButton`. */
   id: string;
   label: string;
-  /** What has to be said before it can be sent. */
+  /** Validation message that blocks submission. */
   missing?: string | undefined;
   submit: Submission;
-  /** Other buttons, before the one that sends. */
+  /** Extra buttons, placed before the submit button. */
   more?: ReactNode;
 }
 
@@ -69,7 +69,7 @@ export function FormDialog({
   );
 }
 
-/** What a form needs before it can be sent, each with the sentence that asks for it: a text that is not blank, or something true. */
+/** Returns the message of the first unmet requirement. A requirement is met by a non-blank string or by true. */
 export function firstMissing(...needs: readonly (readonly [string | boolean, string])[]): string | undefined {
   return needs.find(([given]) => (typeof given === 'string' ? given.trim() === '' : !given))?.[1];
 }

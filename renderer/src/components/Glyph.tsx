@@ -1,4 +1,6 @@
-/** The shapes of the states. Each belongs to one word (README of the drawings); `StatusWord` keeps them together. */
+/**
+ * Status icons. Each shape has one meaning (see the README of the mockups), and `StatusWord` pairs it with its label.
+ */
 import type { CSSProperties, ReactNode } from 'react';
 
 export type GlyphShape =
@@ -134,7 +136,7 @@ const SHAPES: Readonly<Record<GlyphShape, ReactNode>> = {
   dead: <path d="m2.6 2.6 10.8 10.8M13.4 2.6 2.6 13.4" stroke="currentColor" strokeWidth="2" strokeLinecap="round" />,
 };
 
-/** Drawn once; every glyph refers to it. */
+/** The SVG sprite that every glyph references. Render it once. */
 export function GlyphSprite() {
   return (
     <svg width="0" height="0" style={{ position: 'absolute' }} aria-hidden="true">
@@ -149,7 +151,7 @@ export function GlyphSprite() {
   );
 }
 
-/** The shape that a tone has unless another one is named. */
+/** Default shape for each tone. */
 const USUAL_SHAPES = {
   green: 'sensed',
   blue: 'running',
@@ -162,13 +164,13 @@ const USUAL_SHAPES = {
 interface GlyphProps {
   shape?: GlyphShape | undefined;
   tone?: GlyphTone;
-  /** Pixels at the root size of 16: 12, 16 or 24. */
+  /** Size in pixels at a root font size of 16. */
   size?: 12 | 16 | 24;
-  /** Of the ring, 0 to 100. */
+  /** Progress of the ring, from 0 to 100. */
   percent?: number;
 }
 
-/** A shape for the eye only: the word beside it speaks. */
+/** A decorative icon, hidden from screen readers. The adjacent label conveys the status. */
 export function Glyph({ tone = 'grey', shape = USUAL_SHAPES[tone], size = 16, percent }: GlyphProps) {
   const style: (CSSProperties & Record<'--p', string>) | undefined =
     percent === undefined ? undefined : { '--p': String(percent) };

@@ -1,16 +1,16 @@
-/** Small pictures of amounts. Each has its words beside it; they are for the eye only. */
+/** Small decorative charts. Each is shown next to text that conveys the same information. */
 import type { CSSProperties, ReactNode } from 'react';
 import type { GlyphTone } from './Glyph.tsx';
 import { ProofLevel } from '../../../electron/contract/vocabulary.ts';
 
 const LEVELS = ProofLevel.options;
 
-/** From "restored" on it is a backup; below that it is only a file. */
+/** A file counts as a verified backup only at level "restored" or higher. */
 export function countsAsBackup(level: ProofLevel): boolean {
   return LEVELS.indexOf(level) >= LEVELS.indexOf('restored');
 }
 
-/** A value against its target; past it the bar is red and the notch lies within. */
+/** A bar that compares a value with its limit. Over the limit, the bar turns red and the marker moves inside it. */
 export function Meter({ value, target, tone }: { value: number | null; target: number | null; tone?: GlyphTone }) {
   if (value === null) return <span className="meter" />;
   const over = target !== null && value > target;
@@ -27,7 +27,10 @@ export function Meter({ value, target, tone }: { value: number | null; target: n
   );
 }
 
-/** One entry of a legend. @param look the class of the bars that it explains */
+/**
+ * A legend entry.
+ * @param look CSS class of the bars that the entry describes.
+ */
 export function LegendKey({ look, children }: { look: string; children: ReactNode }) {
   return (
     <span>

@@ -6,7 +6,7 @@ import { CONTROLS } from './texts.ts';
 export interface MoreItem {
   id: string;
   label: string;
-  /** The key that does the same. */
+  /** Shortcut key for this item. */
   letter?: string;
   danger?: boolean;
   run(): unknown;
@@ -14,19 +14,19 @@ export interface MoreItem {
 
 const CHEVRON = { size: 14, strokeWidth: 1.75, 'aria-hidden': true } as const;
 
-/** What is seldom needed, one press away, so that the bar keeps to one line. */
+/** An overflow menu for rarely used actions, which keeps the action bar on one line. */
 export function MoreMenu({
   items: offered,
   label = CONTROLS.more,
   below = false,
 }: {
-  /** `false` stands for an item that does not apply now. */
+  /** Pass `false` for an item that is currently unavailable. */
   items: readonly (MoreItem | false)[];
   label?: string;
   below?: boolean;
 }) {
   const wasOpen = useRef(false);
-  // A closed menu gives the focus back to its button, where Enter would open it again instead of taking the primary action.
+  // Closing the menu returns focus to its button, where Enter would reopen it instead of triggering the primary action.
   const passFocusOn = ({ target, relatedTarget }: FocusEvent): void => {
     const isFromMenu = relatedTarget === null || relatedTarget.closest('.more') !== null;
     if (wasOpen.current && isFromMenu && target instanceof HTMLElement) target.blur();

@@ -1,12 +1,12 @@
-/** Who says it: a name for the record, of an enrolled person or of anybody else. */
+/** Name input for audit log entries. It accepts any name, not only those of enrolled users. */
 import { useEffect, useEffectEvent, useState } from 'react';
 import type { Person } from '../../../electron/contract/record.ts';
 import { useQuery } from '../engine-context.ts';
 import { TextField, type TextFieldProps } from './Fields.tsx';
 import { FIELDS } from './texts.ts';
 
-/** Those who are enrolled and were not revoked. */
-/** @param run of a drill, which has people of its own */
+/** Returns the enrolled users who have not been revoked. */
+/** @param run Run ID. The demo has its own set of users. */
 export function useActivePeople(run?: string): Person[] {
   return (useQuery('people.list', run === undefined ? {} : { run }).result?.people ?? []).filter(
     ({ revoked_at }) => revoked_at === null,
@@ -18,8 +18,8 @@ export function usePeopleNames(run?: string): string[] {
 }
 
 /**
- * The name of the person at this laptop, for a `NameField`: what they typed in the last form, also before a restart.
- * @param fallback while nobody has typed one
+ * Returns state for a `NameField`, prefilled with the name last entered in any form. The name persists across restarts.
+ * @param fallback Used if no name has been entered yet.
  */
 export function useYourName(fallback = ''): [string, (name: string) => void] {
   const [kept, setKept] = useState('');

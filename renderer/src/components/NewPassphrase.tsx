@@ -1,11 +1,11 @@
-/** A new passphrase, typed twice, since nobody can see it. */
+/** Fields for a new passphrase. It is entered twice because the input is masked. */
 import { useRef, useState, type RefObject } from 'react';
 import { PassphraseField, takeBytes } from './Fields.tsx';
 import { FIELDS } from './texts.ts';
 
 interface NewPassphrase {
   isComplete: boolean;
-  /** Its bytes, which are the caller's to overwrite; null where the two differ, and both are to be typed again. */
+  /** Returns the passphrase bytes, which the caller must zero, or null if the entries differ and must be retyped. */
   take(): Uint8Array<ArrayBuffer> | null;
   fields: {
     first: RefObject<HTMLInputElement | null>;
@@ -30,7 +30,7 @@ export function useNewPassphrase(): NewPassphrase {
       takeBytes(second).fill(0);
       setTyped(NOTHING);
       setDiffer(!same);
-      // Both are typed again whatever comes next, so the hand goes back to the first.
+      // Both fields are now empty, so move the focus back to the first one.
       first.current?.focus();
       if (same) return bytes;
       bytes.fill(0);

@@ -5,11 +5,11 @@ import { FORM } from './texts.ts';
 
 interface PathFieldProps extends TextFieldProps {
   folder?: boolean;
-  /** Hears of a chosen path, in the place of `onChange`. */
+  /** Called instead of `onChange` when a path is selected in the file dialog. */
   onPick?(path: string): void;
 }
 
-/** A path that is typed or chosen. */
+/** A path input with a browse button. */
 export function PathField({ folder = false, onPick, ...field }: PathFieldProps) {
   const { dialogs } = useEngine();
   const choose = useAction(async () => {

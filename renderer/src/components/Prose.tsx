@@ -1,4 +1,4 @@
-/** Markdown of runbooks as inert text: no raw HTML, no images, no links that lead anywhere. */
+/** Renders runbook Markdown without active content: no raw HTML, images or clickable links. */
 import { type Schema, defaultSchema, sanitize } from 'hast-util-sanitize';
 import { toJsxRuntime } from 'hast-util-to-jsx-runtime';
 import type { Element, ElementContent, Nodes } from 'hast';
@@ -52,7 +52,7 @@ function element(tagName: string, children: ElementContent[], className?: string
   return { type: 'element', tagName, properties: className === undefined ? {} : { className: [className] }, children };
 }
 
-/** An address is shown, not followed: at 03:00 nobody should land on a page that answers something else. */
+/** URLs are shown as text, so that an operator cannot be led to an unexpected page during an incident. */
 const handlers: Handlers = {
   html: (_state, node: { value: string }) => text(node.value),
   image: (_state, node: { alt?: string | null; url: string }) => text(CONTENT.picture(node.alt ?? node.url)),
@@ -70,9 +70,9 @@ const handlers: Handlers = {
   },
 };
 
-/** Runbook Markdown as a tree that holds nothing but text and its structure. */
+/** Parses runbook Markdown into a sanitised tree that contains only text and structure. */
 export function inertTree(markdown: string): Nodes {
-  // The linter refuses such a text, but the record of another laptop may hold one.
+  // The linter rejects deeply nested Markdown, but an audit log imported from another laptop may contain it.
   if (findDeepMarkdown(markdown) !== null) return element('pre', [text(markdown)]);
   const tree = fromMarkdown(markdown, { extensions: [gfm()], mdastExtensions: [gfmFromMarkdown()] });
   return sanitize(toHast(tree, { handlers, allowDangerousHtml: false }), INERT);

@@ -1,11 +1,11 @@
-/** A text as a QR code: dark on white in either theme, with the quiet zone that readers need. */
+/** Renders a QR code. It is dark on white in both themes and includes the quiet zone that scanners need. */
 import encodeQR from 'qr';
 import { useMemo } from 'react';
 
-/** Modules of white around it, by ISO/IEC 18004. */
+/** Width of the quiet zone in modules, as specified by ISO/IEC 18004. */
 const QUIET = 4;
 
-/** One path over all dark modules, a row's neighbours joined. */
+/** Builds one SVG path for all dark modules, merging adjacent modules in a row. */
 function darkPath(rows: readonly (readonly boolean[])[]): string {
   let path = '';
   rows.forEach((row, y) => {

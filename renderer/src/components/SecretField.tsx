@@ -10,7 +10,7 @@ interface SecretFieldProps {
   autoFocus?: boolean;
 }
 
-/** Shown as discs, counted in bytes, never revealed. Several lines may be pasted; Enter hands it over, Shift Enter breaks the line. */
+/** A masked, multi-line input that shows only a byte count. Enter submits it, and Shift Enter inserts a line break. */
 export function SecretField({ label, field, bytes, onBytes, autoFocus = false }: SecretFieldProps) {
   const id = useId();
   return (

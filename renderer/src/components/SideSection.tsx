@@ -1,4 +1,4 @@
-/** A part of the panel beside a screen: its heading, a number or a word at its end, and what it holds. */
+/** A side panel section with a heading, an optional count or status, and content. */
 import type { ReactNode } from 'react';
 
 type SideSectionProps = { title: ReactNode; end?: ReactNode; children: ReactNode };
@@ -15,7 +15,7 @@ export function SideSection({ title, end, children }: SideSectionProps) {
   );
 }
 
-/** Names with their values, in two columns. */
+/** A two-column list of keys and values. */
 export function Pairs({
   rows,
   className = '',
@@ -37,7 +37,7 @@ export function Pairs({
   );
 }
 
-/** A section that is one list. Without items it says `empty`, or is left out. */
+/** A side panel section that contains a list. Without items, it shows `empty`, or is hidden if `empty` is not set. */
 export function SideList({ empty, children, ...head }: SideSectionProps & { empty?: string; children: ReactNode[] }) {
   if (children.length === 0 && empty === undefined) return null;
   return (

@@ -1,11 +1,11 @@
-/** States shown by word, shape and colour at once. */
+/** Status indicators that combine a label, an icon and a colour. */
 import type { ReactNode } from 'react';
 import { Glyph, type GlyphShape, type GlyphTone } from './Glyph.tsx';
 import { CONTENT, type StatusLabel } from './texts.ts';
 
 interface StateWordProps {
   state: StatusLabel;
-  /** Instead of the state's own word. */
+  /** Overrides the default label. */
   children?: ReactNode;
   badge?: boolean;
 }
@@ -19,7 +19,7 @@ export function StatusWord({ state, children, badge = false }: StateWordProps) {
   );
 }
 
-/** A shape in a table cell of its own; its word is for the screen reader and the pointer. */
+/** A status icon for a table cell. The label is exposed as a tooltip and to screen readers. */
 export function StatusIcon({ state, size }: { state: StatusLabel; size?: 12 | 16 | 24 }) {
   return (
     <span className="mark-of" title={state.word}>
@@ -38,7 +38,7 @@ export function Notice({ tone, shape, children }: { tone: GlyphTone; shape?: Gly
   );
 }
 
-/** Where a file was written to. */
+/** Shows the path of a saved file. */
 export function SavedNotice({ path, children = CONTENT.saved }: { path: string | null; children?: ReactNode }) {
   return path === null ? null : (
     <Notice tone="green" shape="confirmed">
@@ -47,7 +47,7 @@ export function SavedNotice({ path, children = CONTENT.saved }: { path: string |
   );
 }
 
-/** Words in a colour, with the usual shape of that colour before them. */
+/** Coloured text, preceded by the default icon for its tone. */
 export function Flag({ tone, children }: { tone: GlyphTone; children: ReactNode }) {
   return (
     <span className={`st c-${tone}`}>
@@ -57,7 +57,7 @@ export function Flag({ tone, children }: { tone: GlyphTone; children: ReactNode 
   );
 }
 
-/** Text from outside, or quiet words that say why there is none. */
+/** Returns the text, or a muted placeholder if it is missing. */
 export function textOr(text: string | null | undefined, absent: string): ReactNode {
   return text == null ? <span className="t3">{absent}</span> : text;
 }

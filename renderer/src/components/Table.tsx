@@ -1,4 +1,4 @@
-/** A column's heading; a hidden one is for the screen reader, a numeric one stands at the right. */
+/** A column heading. Hidden headings are for screen readers only, and numeric ones are right-aligned. */
 import type { ReactNode } from 'react';
 type Column = string | { hidden: string } | { numeric: string };
 

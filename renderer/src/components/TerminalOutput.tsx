@@ -1,4 +1,7 @@
-/** The output of a tool, as a terminal shows it; nothing in it can name the window, open a link or answer the tool. */
+/**
+ * Renders command output in a terminal emulator. The output cannot set the window title, open links or trigger terminal
+ * replies.
+ */
 import { FitAddon } from '@xterm/addon-fit';
 import { type ITheme, Terminal as Xterm } from '@xterm/xterm';
 import '@xterm/xterm/css/xterm.css';
@@ -8,17 +11,17 @@ import { useTheme } from '../theme/theme.ts';
 import { OutputQueue } from './output-queue.ts';
 
 const SCROLLBACK_LINES = 5_000;
-/** Titles, links, colours of the palette, notifications, clipboard, shell integration: none of them is for a tool to set. */
+/** Blocked OSC codes: titles, links, palette colours, notifications, clipboard and shell integration. */
 const OSC = [
   0, 1, 2, 4, 5, 7, 8, 9, 10, 11, 12, 17, 19, 50, 52, 99, 104, 105, 110, 111, 112, 117, 119, 133, 633, 777, 1337,
 ];
 
 export interface OutputSource {
-  /** Calls back with what is there and then with what comes, in order. @returns what ends it */
+  /** Calls `write` with the existing output and then with new output, in order. Returns an unsubscribe function. */
   follow(write: (bytes: Uint8Array) => void): () => void;
 }
 
-/** @param cursor whether a cursor is to be seen: only a tool that asks has one */
+/** @param cursor Whether to show the cursor. Only interactive commands have one. */
 function palette(cursor: boolean): ITheme {
   const style = getComputedStyle(document.documentElement);
   const colour = (name: string): string => style.getPropertyValue(name).trim();
@@ -36,20 +39,21 @@ function palette(cursor: boolean): ITheme {
 function ignoreReports(terminal: Xterm): void {
   for (const ident of OSC) terminal.parser.registerOscHandler(ident, () => true);
   terminal.parser.registerDcsHandler({ intermediates: '$', final: 'q' }, () => true);
-  // Reports that would be typed back (device attributes, status), window operations, mouse tracking by modes.
+  // Ignore queries that would write a reply to stdin (device attributes, status), window operations and mouse tracking
+  // modes.
   for (const final of ['c', 'n', 't']) terminal.parser.registerCsiHandler({ final }, () => true);
   terminal.parser.registerCsiHandler({ prefix: '>', final: 'c' }, () => true);
   terminal.parser.registerCsiHandler({ prefix: '?', final: 'n' }, () => true);
 }
 
-/** Pixels, in step with the rest of the page. */
+/** Returns the font size in pixels, scaled with the root font size. */
 function fontSize(): number {
   return parseFloat(getComputedStyle(document.documentElement).fontSize) * 0.75;
 }
 
 /**
- * A tool that asks gets every key but F6, which leaves, so that nobody is caught in it. One that does not ask gets none: the
- * page's own keys go on working there, and Page Up, Page Down, Home and End scroll.
+ * An interactive command receives every key except F6, which moves the focus out to avoid a keyboard trap. A
+ * non-interactive command receives no keys: page shortcuts keep working, and Page Up, Page Down, Home and End scroll.
  */
 function divideKeys(terminal: Xterm, host: HTMLElement, takesKeys: boolean): void {
   const { textarea } = terminal;
@@ -69,12 +73,12 @@ function divideKeys(terminal: Xterm, host: HTMLElement, takesKeys: boolean): voi
   });
 }
 
-/** Only what a hand typed or pasted: what the terminal would answer by itself never reaches the tool. @returns what ends it */
+/** Forwards only typed and pasted input, never the terminal's automatic replies. Returns a cleanup function. */
 function forwardInput(terminal: Xterm, type: (text: string) => void): () => void {
   const keys = terminal.onKey(({ key }) => type(key));
   terminal.textarea?.addEventListener('paste', ({ clipboardData }) => {
     const text = (clipboardData?.getData('text/plain') ?? '').replaceAll('\u001b', '').replace(/\r?\n/gu, '\r');
-    // A shell that asks for these marks does not run pasted lines before Enter.
+    // With bracketed paste, the shell does not run pasted lines until the user presses Enter.
     type(terminal.modes.bracketedPasteMode ? `\u001b[200~${text}\u001b[201~` : text);
   });
   return () => keys.dispose();
@@ -83,9 +87,9 @@ function forwardInput(terminal: Xterm, type: (text: string) => void): () => void
 interface TerminalProps {
   source: OutputSource;
   label: string;
-  /** Keys that a person types while the tool runs on a terminal of its own; absent for all other tools. */
+  /** Receives keystrokes for a command that runs in a PTY. Omitted for non-interactive commands. */
   onType?: ((text: string) => void) | undefined;
-  /** Of a terminal that a person has opened to work in. It keeps the size that its program was told, and takes the focus. */
+  /** Fixed size of an ad-hoc terminal. Such a terminal keeps the size reported to its process and takes the focus. */
   size?: TerminalSize;
 }
 
@@ -127,7 +131,7 @@ export function TerminalOutput({ source, label, onType, size }: TerminalProps) {
     const stop = source.follow((bytes) => queue.push(bytes));
     const observer = new ResizeObserver(() => {
       const { viewportY, baseY } = terminal.buffer.active;
-      terminal.options.fontSize = fontSize(); // a larger window has larger letters
+      terminal.options.fontSize = fontSize(); // The font size scales with the window.
       if (size === undefined) fit.fit();
       if (viewportY === baseY) terminal.scrollToBottom();
     });

@@ -1,4 +1,7 @@
-/** Keeps a flood of output from freezing the page: one bounded write a frame, the oldest given up first, and said so. */
+/**
+ * Throttles output so that a flood cannot freeze the page. It makes one bounded write per frame. On overflow, it drops
+ * the oldest bytes and inserts a notice.
+ */
 import { CONTENT } from './texts.ts';
 const FRAME_BYTES = 128 * 1024;
 const WAITING_BYTES = 1024 * 1024;
@@ -14,7 +17,10 @@ export class OutputQueue {
   #busy = false;
   #ended = false;
 
-  /** @param write calls back when the terminal has taken the bytes. @param soon runs once, at the next frame */
+  /**
+   * @param write Writes to the terminal and calls back when the bytes have been processed.
+   * @param soon Schedules a callback for the next frame.
+   */
   constructor(write: Write, soon: (run: () => void) => void) {
     this.#write = write;
     this.#soon = soon;

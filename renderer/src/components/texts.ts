@@ -1,4 +1,4 @@
-/** The texts of the shared components. */
+/** UI strings for the shared components. */
 import type { CheckResult } from '../../../electron/contract/readiness.ts';
 import type { StepView } from '../../../electron/contract/run.ts';
 import type { SignatureState } from '../../../electron/contract/runbook.ts';
@@ -6,7 +6,6 @@ import type { ReadinessState, RunStatus } from '../../../electron/contract/vocab
 import type { GlyphShape, GlyphTone } from './Glyph.tsx';
 import { FAILED_BACKUP } from '../../../electron/contract/failed-backup.ts';
 
-/** What many forms say. */
 export const FORM = {
   browse: 'Choose…',
   browseFor: (label: string) => `Choose… ${label}`,
@@ -18,7 +17,6 @@ export const FORM = {
   choose: { value: '', label: 'Choose' },
 };
 
-/** Buttons, dialogs and menus. */
 export const CONTROLS = {
   place: ({ line, column }: { line?: number | undefined; column?: number | undefined }) =>
     line === undefined ? '' : `line ${line}${column === undefined ? '' : `, column ${column}`}`,
@@ -29,7 +27,6 @@ export const CONTROLS = {
   escapeCancels: 'cancel',
 };
 
-/** Fields for names, passphrases and secrets. */
 export const FIELDS = {
   yourName: 'Your name',
   newPassphrase: 'New passphrase',
@@ -41,7 +38,6 @@ export const FIELDS = {
     `${bytes === 0 ? '' : `${bytes} bytes. `}Never shown and never recorded. Only its length is recorded.`,
 };
 
-/** Output, prose and files. */
 export const CONTENT = {
   bytesLeftOut: (bytes: number) =>
     `\r\n[${bytes.toLocaleString('en')} bytes are left out here; open the full output to see them]\r\n`,
@@ -64,7 +60,7 @@ function handMeasure({ assertions, unjudged }: Judged): string {
   return unjudged === undefined ? 'then measured' : 'partly measured';
 }
 
-/** A tick for a machine's measurement and a tick for a person's word never look the same. */
+/** Automated results and manual confirmations always use different icons. */
 function doneLabel(step: Judged): StatusLabel {
   if (step.simulated) return { word: 'Simulated', shape: 'sim', tone: 'violet' };
   if (step.by_hand === true) return { word: `Done by hand, ${handMeasure(step)}`, shape: 'confirmed', tone: 'green' };

@@ -1,7 +1,7 @@
 /**
- * Decides whether Enter may trigger the primary action. A held key must not run two steps: an action that has just
- * appeared takes no Enter until the key has been up and 500 ms have gone by. Where typing made it ready, an Enter that
- * comes sooner is meant for it, and is carried out when that time is over.
+ * Decides whether Enter may trigger the primary action. To stop a held key from running two steps, a new action ignores
+ * Enter until the key has been released and 500 ms have passed. If typing enabled the action, an early Enter is treated
+ * as intentional and runs after the delay.
  */
 const SETTLE_MS = 500;
 
@@ -10,12 +10,15 @@ export class EnterGuard {
   #since = -Infinity;
   #down = false;
   #released = true;
-  /** When something was last typed or chosen, and not run since. */
+  /** Time of the last typing or selection since Enter was last pressed. */
   #typed = -Infinity;
   #byTyping = false;
   #early: { id: string; wait: number } | null = null;
 
-  /** @param id names the action on screen; null when there is none. @param now milliseconds of a monotonic clock */
+  /**
+   * @param id ID of the current primary action, or null if there is none.
+   * @param now Monotonic time in milliseconds.
+   */
   setAction(id: string | null, now: number): void {
     if (id === this.#id) return;
     this.#id = id;
@@ -24,12 +27,12 @@ export class EnterGuard {
     this.#byTyping = now - this.#typed < SETTLE_MS;
   }
 
-  /** A key went into a field or changed a choice. */
+  /** Records that the user typed in a field or changed a selection. */
   noteTyping(now: number): void {
     this.#typed = now;
   }
 
-  /** Enter went down. @returns whether the action may run */
+  /** Handles an Enter keydown. Returns true if the action may run. */
   acceptsEnter(now: number, repeated: boolean): boolean {
     this.#down = true;
     this.#typed = -Infinity;
@@ -41,7 +44,7 @@ export class EnterGuard {
     return wait <= 0;
   }
 
-  /** What the last press was meant for, if it came too soon for it, and in how many milliseconds that may run. */
+  /** The action that an early Enter was meant for and the remaining delay in milliseconds, or null if there is none. */
   get earlyPress(): { id: string; wait: number } | null {
     return this.#early;
   }
@@ -50,7 +53,7 @@ export class EnterGuard {
     return this.#id === id;
   }
 
-  /** Enter went up, or the window lost the focus and will never be told. */
+  /** Call this on Enter keyup, and on window blur, because the keyup event will then never arrive. */
   handleEnterUp(): void {
     this.#down = false;
     this.#released = true;

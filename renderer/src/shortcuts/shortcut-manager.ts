@@ -1,19 +1,21 @@
-/** Where keys go: to the topmost layer (the screen, or the dialog over it), and never letters while a field has the focus. */
+/**
+ * Dispatches keys to the topmost layer (a screen or dialog). Letter shortcuts are ignored while a field has the focus.
+ */
 import { EnterGuard } from './enter-guard.ts';
 
 export interface Shortcut {
-  /** As KeyboardEvent.key, letters in lower case. */
+  /** A `KeyboardEvent.key` value, with letters in lower case. */
   key: string;
-  /** What it does, for the overlay. */
+  /** Description shown in the shortcut list. */
   label: string;
   ctrl?: boolean;
-  /** It fills in an answer, as typing does: an Enter right after it is meant. */
+  /** True if the shortcut selects an answer. Like typing, it marks an immediately following Enter as intentional. */
   isChoice?: boolean;
   run(): unknown;
 }
 
 export interface PrimaryShortcut {
-  /** Changes whenever the action means something else: step, attempt and question belong in it. */
+  /** Must change whenever the action's meaning changes, so it should include the step, attempt and prompt. */
   id: string;
   label: string;
   disabled: boolean;
@@ -28,7 +30,7 @@ export class ShortcutLayer {
     return this.#primary;
   }
 
-  /** @returns what takes the action away again, unless another has taken its place */
+  /** Sets the primary action. Returns a function that removes it, unless it has been replaced in the meantime. */
   offer(primary: PrimaryShortcut): () => void {
     this.#primary = primary;
     return () => {
@@ -37,7 +39,7 @@ export class ShortcutLayer {
   }
 }
 
-/** What the manager needs to know of a key event; a DOM KeyboardEvent is one. */
+/** The subset of `KeyboardEvent` that the manager uses. */
 export interface KeyEvent {
   readonly key: string;
   readonly ctrlKey: boolean;
@@ -48,10 +50,16 @@ export interface KeyEvent {
   readonly shiftKey: boolean;
 }
 
-/** What has the focus, as far as keys care. `native`: Enter already means something there. `primary`: the primary button itself. `menu`: all keys belong to a list. `arrows`: only the arrow keys do (choices, what scrolls). */
+/**
+ * Classifies the focused element for key handling.
+ * - `native`: the element handles Enter itself.
+ * - `primary`: the primary button.
+ * - `menu`: a list that handles all keys.
+ * - `arrows`: an element that handles only the arrow keys, such as a radio group or a scrollable area.
+ */
 export type FocusKind = 'none' | 'line' | 'text' | 'native' | 'primary' | 'menu' | 'arrows';
 
-/** Does something after so many milliseconds. @returns what calls it off */
+/** Schedules a callback after `delay` milliseconds. Returns a function that cancels it. */
 type Later = (act: () => void, delay: number) => () => void;
 
 function afterDelay(act: () => void, delay: number): () => void {
@@ -82,7 +90,7 @@ export class ShortcutManager {
     this.updatePrimary();
   }
 
-  /** Tells the guard which primary action is on top; to be called whenever a layer's primary has changed. */
+  /** Passes the topmost primary action to the guard. Call it whenever a layer's primary action changes. */
   updatePrimary(): void {
     const top = this.#layers.at(-1);
     const primary = top?.primary ?? null;
@@ -92,24 +100,27 @@ export class ShortcutManager {
     );
   }
 
-  /** The keys of the layer under the overlay that asks. @param below how many layers to look under */
+  /**
+   * Returns a layer's bindings for the shortcut list.
+   * @param below Number of layers to skip from the top.
+   */
   bindings(below: number): { primary: PrimaryShortcut | null; bindings: Shortcut[] } {
     const layer = this.#layers.at(-1 - below) ?? this.#layers.at(0);
     return { primary: layer?.primary ?? null, bindings: [...(layer?.bindings ?? [])].flat() };
   }
 
-  /** @returns whether the event is used up, so that the browser must not act on it as well */
+  /** Returns true if the event was handled and the browser's default action must be prevented. */
   handleKeyDown(press: KeyEvent, focus: FocusKind): boolean {
     if (press.isComposing || press.altKey || focus === 'menu') return false;
     if (press.key === 'Enter') return this.#enter(press, focus);
     const used = this.#letter(press, focus);
-    // A space presses a focused button, as Enter does.
+    // Space activates a focused button, so keys pressed on a button do not count as typing.
     if (!used && focus !== 'native' && focus !== 'primary') this.#guard.noteTyping(this.#now());
     return used;
   }
 
   #letter(press: KeyEvent, focus: FocusKind): boolean {
-    // Escape is no character: it leaves a field as it leaves everything else.
+    // Escape does not produce a character, so it also works as a shortcut inside a field.
     if (focus === 'line' || focus === 'text')
       return press.ctrlKey || press.metaKey || press.key === 'Escape' ? this.#bound(press) : false;
     if (focus === 'arrows' && press.key.startsWith('Arrow')) return false;
@@ -125,7 +136,7 @@ export class ShortcutManager {
   }
 
   #enter(press: KeyEvent, focus: FocusKind): boolean {
-    // A held Enter would press a focused button again and again.
+    // Suppress key repeat, which would activate a focused button repeatedly.
     if (focus === 'native') return press.repeat;
     if (press.shiftKey || (focus === 'text' && !press.ctrlKey)) return false;
     this.#forgetEarly();

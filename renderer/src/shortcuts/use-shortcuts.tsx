@@ -1,16 +1,20 @@
 /**
- * The shortcut manager in React: a layer for each screen or dialog, bindings and one primary action in it. All are set
- * before the screen is painted, so a key works as soon as its button can be seen.
+ * React bindings for the shortcut manager. Each screen or dialog has a layer with its bindings and one primary action.
+ * These are registered before paint, so a shortcut works as soon as its button is visible.
  */
 import { createContext, type ReactNode, useContext, useEffectEvent, useLayoutEffect, useState } from 'react';
 import { type Shortcut, type FocusKind, ShortcutManager, ShortcutLayer } from './shortcut-manager.ts';
 
-/** The field that a person has to fill in next gets the keyboard: letters typed beside it would be keys of the screen. */
+/**
+ * Text inputs. The next required one is focused automatically, because typing outside a field would trigger shortcuts.
+ */
 const TYPED_INTO = 'input:not([type=radio], [type=checkbox]), textarea, select';
-/** What lies over the screen keeps the keyboard. */
+/** Overlays, which keep the focus while they are open. */
 const ABOVE = '[role=menu], [role=dialog], [role=alertdialog]';
 
-/** @returns whether a field was found; nobody is called away from where they type */
+/**
+ * Focuses the next required field and returns true if there is one. It never takes the focus from another text input.
+ */
 export function focusRequiredField(place: HTMLElement): boolean {
   const active = document.activeElement;
   const above = active?.closest(ABOVE) ?? null;
@@ -29,9 +33,9 @@ function focusOf(target: EventTarget | null): FocusKind {
   if (!(target instanceof HTMLElement)) return 'none';
   if (target.dataset['palette'] !== undefined || target.dataset['keys'] === 'own') return 'menu';
   if (target.dataset['primary'] !== undefined) return 'primary';
-  if (target.dataset['keys'] === 'line') return 'line'; // takes characters itself, as a field of one line does
-  if (target.dataset['keys'] === 'text') return 'text'; // and Enter too
-  // Output that nobody can write into, which scrolls.
+  if (target.dataset['keys'] === 'line') return 'line'; // Handles characters like a single-line field.
+  if (target.dataset['keys'] === 'text') return 'text'; // Also handles Enter.
+  // A read-only textarea needs only the arrow keys, for scrolling.
   if (target instanceof HTMLTextAreaElement && target.readOnly) return 'arrows';
   if (target instanceof HTMLTextAreaElement) return target.dataset['enter'] === 'submits' ? 'line' : 'text';
   if (target instanceof HTMLInputElement)
@@ -70,7 +74,7 @@ export function ShortcutProvider({ children }: { children: ReactNode }) {
   );
 }
 
-/** Everything inside speaks for itself while it is mounted; what lies under it hears no keys. */
+/** Pushes a shortcut layer while mounted. The layers below it receive no keys. */
 export function ShortcutScope({ children }: { children: ReactNode }) {
   const manager = useShortcutManager();
   const [layer] = useState(() => new ShortcutLayer());
@@ -93,7 +97,7 @@ function useLayer(): ShortcutLayer {
   return layer;
 }
 
-/** @param offered `false` stands for a shortcut that does not apply now */
+/** @param offered Pass `false` for a shortcut that is currently unavailable. */
 export function useShortcuts(offered: readonly (Shortcut | false)[]): void {
   const bindings = offered.filter((binding) => binding !== false);
   const layer = useLayer();
@@ -118,7 +122,7 @@ export function useShortcuts(offered: readonly (Shortcut | false)[]): void {
   }, [layer, shape]);
 }
 
-/** Registers the layer's one primary action while mounted. */
+/** Registers the layer's primary action while the component is mounted. */
 export function usePrimaryShortcut(id: string, label: string, disabled: boolean, run: () => void): void {
   const layer = useLayer();
   const manager = useShortcutManager();
@@ -138,7 +142,10 @@ export function usePrimaryShortcut(id: string, label: string, disabled: boolean,
   }, [layer, manager, id, label, disabled]);
 }
 
-/** J, K and the arrow keys go through a list. @param what one of its items, in words */
+/**
+ * Returns J, K and arrow key bindings for navigating a list.
+ * @param what Name of a list item, used in the shortcut labels.
+ */
 export function listShortcuts(what: string, move: (by: 1 | -1) => void): Shortcut[] {
   const next = {
     label: `Next ${what}`,
@@ -156,7 +163,7 @@ export function listShortcuts(what: string, move: (by: 1 | -1) => void): Shortcu
   ];
 }
 
-/** The item so many places away; at the ends the last one stays. */
+/** Returns the next or previous item, clamped to the ends of the list. */
 export function neighbour<T>(items: readonly T[], isCurrent: (item: T) => boolean, by: 1 | -1): T | undefined {
   return items[Math.min(items.length - 1, Math.max(0, items.findIndex(isCurrent) + by))];
 }

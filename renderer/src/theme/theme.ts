@@ -1,4 +1,7 @@
-/** Dark or light: the attribute on the root is the theme, whoever sets it. The shell serves the page in the one that was chosen last. */
+/**
+ * The root element's attribute is the source of truth for the theme. The shell serves the page with the last selected
+ * theme.
+ */
 import { useSyncExternalStore } from 'react';
 import type { Theme } from '../../../electron/contract/preferences.ts';
 

@@ -1,11 +1,14 @@
-/** Makes its content as small as it must be to fit. What would be too small to read in a room goes on pages that turn. */
+/**
+ * Shrinks content to fit its container. Content that would be too small to read across a room is split into rotating
+ * pages.
+ */
 import { type ReactNode, useLayoutEffect, useRef, useState } from 'react';
 import { WALL } from './texts.ts';
 
 const SMALLEST_PX = 16;
 const PAGE_MS = 45_000;
 
-/** @returns the number of pages */
+/** Fits the content to the box and returns the number of pages. */
 function fit(box: HTMLElement): number {
   box.classList.remove('paged');
   box.style.removeProperty('font-size');
@@ -19,7 +22,7 @@ function fit(box: HTMLElement): number {
   return Math.round(box.scrollWidth / box.clientWidth);
 }
 
-/** Give it a new `key` for content that begins on its first page. */
+/** Change the `key` to restart from the first page. */
 export function FitText({ children }: { children: ReactNode }) {
   const box = useRef<HTMLDivElement>(null);
   const [pages, setPages] = useState(1);

@@ -1,4 +1,7 @@
-/** What the participants see: what is new, what is down, how long it has been, which step they are at. No answers, no notes. */
+/**
+ * The participants' view: the latest inject, services that are down, the elapsed time and the current step. It never
+ * shows answers or notes.
+ */
 import { type CSSProperties, useEffect, useState } from 'react';
 import type { ConnectionState, ParticipantsBridge } from '../../../electron/contract/bridge.ts';
 import { EventBatch } from '../../../electron/contract/rpc.ts';
@@ -65,7 +68,8 @@ export function ParticipantsPage({ bridge }: { bridge: ParticipantsBridge }) {
 function Situation({ seen: { view, received } }: { seen: Seen }) {
   const now = useNow();
   const h_ms = exerciseNow(view.clock, received, now);
-  // What was down in the exercise, and how late it was there, must not be taken for real or for still going on.
+  // After the exercise, hide the simulated service status and clock so that they are not mistaken for a real or ongoing
+  // incident.
   if (view.ended !== null)
     return (
       <main className="stage alone">
@@ -185,7 +189,7 @@ function KnownFacts({ view }: { view: ParticipantsView }) {
 
 type Share = CSSProperties & Record<'--done', string>;
 
-/** A phase is as wide as it has steps, and filled as far as they are over. */
+/** Sizes a stage in proportion to its step count, and fills it by the fraction of finished steps. */
 function share(steps: number, done: number): Share {
   return { flexGrow: Math.max(1, steps), '--done': `${(done / Math.max(1, steps)) * 100}%` };
 }

@@ -1,4 +1,4 @@
-/** What stands in the middle of the projector: the opening, the newest inject, or the debrief. */
+/** The main slide of the projector view: the opening, the latest inject or the debrief. */
 import { formatExerciseTime, RATING_WORDS } from '../../../electron/contract/tabletop/plan.ts';
 import type { DebriefView, ParticipantsView } from '../../../electron/contract/tabletop/view.ts';
 import { Glyph } from '../components/Glyph.tsx';

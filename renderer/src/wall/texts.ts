@@ -1,6 +1,5 @@
-/** The texts of the participants’ window. */
+/** UI strings for the participants' window. */
 
-/** The bar at the top, and the newest inject. */
 export const WALL = {
   wrongWindow: 'This page belongs to the participants’ window of an exercise.',
   mode: (isStopped: boolean) => (isStopped ? 'Exercise stopped' : 'Exercise, nothing runs'),
@@ -18,7 +17,7 @@ export const WALL = {
   withdrawn: (heading: string) => `Withdrawn: ${heading}`,
 };
 
-/** What is known, and how far the recovery is. */
+/** Service status and recovery progress. */
 export const FACTS = {
   whatIsKnown: 'What is known',
   down: 'Known to be down',
@@ -35,7 +34,6 @@ export const FACTS = {
   timeLeft: (isOver: boolean) => (isOver ? 'Time is up, over by' : 'Time left'),
 };
 
-/** The debrief. */
 export const DEBRIEF = {
   title: 'Debrief',
   notRated: 'Not rated yet',
@@ -47,7 +45,6 @@ export const DEBRIEF = {
   owner: (owner: string | null, due: string | null) => `${owner ?? 'No owner yet'}${due === null ? '' : `, by ${due}`}`,
 };
 
-/** After the exercise. */
 export const ENDED = {
   after: (duration: string) => `Ended after ${duration}`,
   exerciseIsOver: 'The exercise is over',

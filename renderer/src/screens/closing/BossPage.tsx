@@ -1,4 +1,4 @@
-/** The first page of the report, as it follows from the answers so far. */
+/** Live preview of the report's first page, based on the current form values. */
 import type { OutagePage } from '../../../../electron/contract/outage-words.ts';
 import { Flag } from '../../components/StatusLabels.tsx';
 import { CLOSING } from './texts.ts';

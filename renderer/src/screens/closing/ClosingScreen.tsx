@@ -1,4 +1,4 @@
-/** The end of an outage: does it work, what is open, what the runbook keeps, and the signature. */
+/** The form that closes an incident: service status, follow-up work, runbook updates and signature. */
 import type { WorksAnswer } from '../../../../electron/contract/closing.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import {

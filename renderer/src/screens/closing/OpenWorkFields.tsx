@@ -1,4 +1,4 @@
-/** What is still open after an outage. Each line becomes an action item. */
+/** Inputs for the follow-up work of an incident. Each row becomes an action item. */
 import type { OpenWork } from '../../../../electron/contract/closing.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { TextField } from '../../components/Fields.tsx';

@@ -1,13 +1,13 @@
-/** What has been filled in before an outage is closed. Pure. */
+/** Form state for closing an incident. */
 import type { ClosingAnswers } from '../../../../electron/contract/closing.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { parseUtc } from '../start/OutageField.tsx';
 
 export interface ClosingDraft extends Pick<ClosingAnswers, 'works' | 'note' | 'what' | 'open'> {
   since: string;
-  /** The ids of the offers that the runbook keeps. */
+  /** IDs of the suggested changes to save to the runbook. */
   keep: string[];
-  /** Why it is closed while a run has not ended. */
+  /** Reason for closing the incident while a run is unfinished. */
   reason: string;
   by: string;
 }

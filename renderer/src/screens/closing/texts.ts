@@ -1,4 +1,4 @@
-/** The texts of the screen that closes an outage. */
+/** UI strings for closing an incident. */
 import type { OpenWork } from '../../../../electron/contract/closing.ts';
 import { systemName } from '../../wording.ts';
 

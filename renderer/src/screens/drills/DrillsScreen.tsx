@@ -1,4 +1,4 @@
-/** Exercises: the next tabletop, which drills are due, what can be practised, and what the earlier ones achieved. */
+/** The Exercises screen: tabletop planning, the exercise schedule, runbooks to practise and past results. */
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import { Card } from '../../components/Card.tsx';
 import { Table } from '../../components/Table.tsx';
@@ -17,7 +17,7 @@ import { TabletopPlanner } from './plan/TabletopPlanner.tsx';
 import { EarlierTabletops } from './EarlierTabletops.tsx';
 import { Practise } from './Practise.tsx';
 
-/** One click from the calendar to the question how to begin. */
+/** Returns a handler that opens the start form for a scheduled exercise, or the Keys screen for a key check. */
 function useBegin(): (drill: ScheduledDrill | TriggeredDrill) => void {
   const { go, start } = useNavigation();
   return ({ runbook, kind }) => {
@@ -122,7 +122,7 @@ function AfterEvents({ drills, now }: { drills: readonly TriggeredDrill[]; now: 
   );
 }
 
-/** Only of one's own systems: nobody owes the drills of an example. */
+/** Lists overdue exercises of the user's own systems. Exercises of the examples are never reported as overdue. */
 function LateDrills({ drills, systems }: { drills: readonly ScheduledDrill[]; systems: readonly { id: string }[] }) {
   const begin = useBegin();
   const late = drills.filter(({ overdue_days, system }) => overdue_days > 0 && systems.some(({ id }) => id === system));

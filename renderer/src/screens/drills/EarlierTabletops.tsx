@@ -1,4 +1,4 @@
-/** The tabletops that were held: how each ended, and what is still to do. */
+/** Lists past tabletop exercises with their results and open action items. */
 import type { DrillResult } from '../../../../electron/contract/drill.ts';
 import { movesDueDate } from '../../../../electron/contract/tabletop/result.ts';
 import { Button } from '../../components/Buttons.tsx';

@@ -1,4 +1,4 @@
-/** What can be practised at any time: each of one's own runbooks, and the First drill. */
+/** Lists what can be practised outside the schedule: the user's runbooks and the demo. */
 import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
 import { useNavigation } from '../../app/navigation.ts';
 import { Button } from '../../components/Buttons.tsx';

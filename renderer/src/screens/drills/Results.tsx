@@ -1,4 +1,4 @@
-/** What drills achieved: a row each, and the trend of a runbook's times against its target. */
+/** Exercise results, with a trend chart of each runbook's measurements against its RTO and RPO. */
 import type { DrillResult } from '../../../../electron/contract/drill.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
@@ -9,7 +9,7 @@ import { RESULTS, RESULT_LABELS } from './texts.ts';
 import { formatDuration } from '../../../../electron/contract/wording.ts';
 import { layoutTrend, type TrendPoint } from './trend-layout.ts';
 
-/** A small picture of how a figure moved from drill to drill; the table below it has the words. */
+/** Size of the trend chart. The chart is decorative, because the table below it has the same data. */
 const WIDTH = 360;
 const HEIGHT = 72;
 
@@ -50,7 +50,9 @@ function Trend({ title, points }: { title: string; points: readonly TrendPoint[]
   );
 }
 
-/** The history's own verdict stands beside ours: it may have judged by other targets. */
+/**
+ * Also shows the result recorded in the runbook's history, which may have been assessed against different objectives.
+ */
 function Verdict({ result }: { result: DrillResult }) {
   return (
     <>

@@ -1,4 +1,4 @@
-/** The texts of Exercises. */
+/** UI strings for the Exercises screen. */
 import {
   describeEmulation,
   type DrillResult,
@@ -10,7 +10,6 @@ import { DAY_MS, formatDuration, pluralize } from '../../../../electron/contract
 import type { StatusLabel } from '../../components/texts.ts';
 import { MODE_LABELS, formatShortDay } from '../../wording.ts';
 
-/** The head of the screen. */
 export const DRILLS = {
   title: 'Exercises',
   loading: 'Loading the exercises.',
@@ -40,7 +39,7 @@ export const DRILL_KINDS: Readonly<Record<DrillKind, { word: string; mode: Mode 
   rehearsal: { word: 'Rehearsal', mode: 'rehearsal' },
   'restore-test': { word: 'Restore test', mode: 'rehearsal' },
   tabletop: { word: 'Tabletop', mode: 'tabletop' },
-  escrow: { word: 'Key check', mode: null }, // no run: custodians' shares are checked
+  escrow: { word: 'Key check', mode: null }, // Verifies key shares without starting a run.
 };
 
 export function inDays(at: string, now: number): string {
@@ -55,7 +54,7 @@ export function dueState({ overdue_days, at }: ScheduledDrill, now: number): Sta
     : { word: 'Not due yet', shape: 'pending', tone: 'grey' };
 }
 
-/** Planned drills, and drills after an event. */
+/** Scheduled and event-triggered exercises. */
 export const CALENDAR = {
   title: 'Planned drills',
   goal: (objective: string) => `Goal: ${objective}`,
@@ -78,7 +77,6 @@ export const CALENDAR = {
   },
 };
 
-/** Results and their trend. */
 export const RESULTS = {
   title: 'Drill results',
   recordedAs: (verdict: string) => `recorded as “${verdict}”`,

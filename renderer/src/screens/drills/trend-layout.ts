@@ -1,9 +1,9 @@
-/** Where the points of a trend stand. Pure. */
+/** Computes the coordinates of a trend chart. */
 import { scaleLinear, scaleUtc } from 'd3-scale';
 
 export interface TrendPoint {
-  at: string; // RFC 3339 UTC
-  value: number | null; // seconds
+  at: string; // RFC 3339, in UTC.
+  value: number | null; // In seconds.
   target: number | null;
 }
 
@@ -16,15 +16,15 @@ export interface PlottedPoint {
 }
 
 export interface TrendLayout {
-  points: PlottedPoint[]; // oldest first
-  /** Height of the newest target's line, or null without a target. */
+  points: PlottedPoint[]; // Oldest first.
+  /** Y coordinate of the line for the latest objective, or null if there is no objective. */
   target: number | null;
 }
 
-/** Room for the marks at the edges. */
+/** Padding that keeps the markers inside the chart. */
 const EDGE = 8;
 
-/** @returns null where fewer than two values were measured: one is no trend */
+/** Returns null if there are fewer than two measurements. */
 export function layoutTrend(points: readonly TrendPoint[], width: number, height: number): TrendLayout | null {
   const measured = points
     .flatMap(({ at, value, target }) => (value === null ? [] : [{ at, value, target }]))

@@ -1,4 +1,7 @@
-/** A runbook's text beside its page. A page or script opens here as a draft, whose steps are accepted one by one. */
+/**
+ * Runbook editor with a live preview. An imported page or script opens as a draft whose steps must be accepted
+ * individually.
+ */
 import { useMemo, useRef, useState } from 'react';
 import type { OpenedText } from '../../../../electron/contract/authoring.ts';
 import type { Runbook, Step } from '../../../../electron/contract/runbook.ts';
@@ -17,10 +20,12 @@ import { EDITOR } from './texts.ts';
 import { useRunbookFile } from './use-runbook-file.ts';
 import { useSettledQuery } from './use-settled-query.ts';
 
-/** By path, with the file as it was then: a look at another screen loses nothing, and saving still notices a changed file. */
+/**
+ * Unsaved edits by path, so that they survive navigation. The original file is kept to detect external changes on save.
+ */
 const unsaved = new Map<string, { opened: OpenedText; text: string }>();
 
-/** What a command gets besides its arguments, and the values in them. */
+/** Returns a command's working directory, environment, stdin and referenced parameters as label and value pairs. */
 function surroundingsOf({ block }: Step, runbook: Runbook | null): [string, string][] {
   if (block.kind !== 'run') return [];
   const rows = Object.entries(block.env ?? {}).map(([name, value]): [string, string] => [

@@ -1,4 +1,4 @@
-/** Five questions, and beside them the runbook that the answers make. */
+/** A five-question form with a live preview of the generated runbook. */
 import { useState } from 'react';
 import { NEW_RUNBOOK_QUESTIONS, NO_ANSWERS } from '../../../../electron/contract/new-runbook.ts';
 import { useNavigation } from '../../app/navigation.ts';

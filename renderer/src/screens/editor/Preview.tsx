@@ -1,4 +1,4 @@
-/** The page beside what is typed. */
+/** Live preview of the runbook being edited. */
 import { useState, type ReactNode } from 'react';
 import type { CheckedText } from '../../../../electron/contract/authoring.ts';
 import type { Runbook, Step } from '../../../../electron/contract/runbook.ts';

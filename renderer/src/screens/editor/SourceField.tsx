@@ -1,4 +1,4 @@
-/** The text of a runbook with its errors in place: a plain text area over a copy of its lines, which carries the marks. */
+/** Runbook source editor with inline errors. A plain textarea overlays a copy of the text that renders the markers. */
 import type { RefObject } from 'react';
 import type { LintFinding } from '../../../../electron/contract/runbook.ts';
 import { Glyph } from '../../components/Glyph.tsx';
@@ -15,7 +15,7 @@ export function goToLine(area: HTMLTextAreaElement | null, line: number, column 
 
 interface SourceFieldProps {
   text: string;
-  /** Null until the text was checked. */
+  /** Lint findings, or null until the text has been checked. */
   findings: readonly LintFinding[] | null;
   area: RefObject<HTMLTextAreaElement | null>;
   onChange(text: string): void;
@@ -35,7 +35,7 @@ export function SourceField({ text, findings, area, onChange }: SourceFieldProps
               const finding = byLine.get(index + 1);
               return (
                 <div key={index} data-severity={finding?.severity}>
-                  {/* JSX would escape the line, and it must wrap exactly like the textarea above it. */}
+                  {/* Bypass JSX escaping, because the line must wrap exactly like the textarea above it. */}
                   {createElement('span', null, line)}
                   {finding !== undefined && <em>{finding.message}</em>}
                 </div>

@@ -1,4 +1,4 @@
-/** The texts of the screens on which a runbook is written. */
+/** UI strings for creating and editing runbooks. */
 import { pluralize } from '../../../../electron/contract/wording.ts';
 
 export const NEW = {

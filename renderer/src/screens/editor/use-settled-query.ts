@@ -1,11 +1,11 @@
-/** A call that follows what is typed: made when the typing pauses, with the former answer on screen meanwhile. */
+/** A debounced query. The previous result stays visible until the new one arrives. */
 import { useEffect, useState } from 'react';
 import type { MethodName, MethodParams, MethodResult } from '../../../../electron/contract/methods.ts';
 import { useQuery } from '../../engine-context.ts';
 
 const PAUSE_MS = 250;
 
-/** @param params the same object for as long as nothing in it changes */
+/** @param params Must keep its identity while its contents are unchanged. */
 export function useSettledQuery<M extends MethodName>(method: M, params: MethodParams<M>) {
   const [settled, setSettled] = useState(params);
   useEffect(() => {

@@ -1,4 +1,7 @@
-/** "Add an action item" and "Change the action item": what is said goes into the record under a name, and nothing that was said is lost. */
+/**
+ * Dialogs for adding and editing action items. Every change is appended to the audit log with its author, and earlier
+ * values are kept.
+ */
 import { type ReactNode, useState } from 'react';
 import {
   ACTION_ITEM_FIELDS,
@@ -53,7 +56,7 @@ function WhatFields({ of: { form, field }, first = false, children }: WhatFields
   );
 }
 
-/** @param of the run that found it, or the runbooks that it may be about */
+/** @param of The run that raised the item, or the runbooks that it can be assigned to. */
 export function NewActionItemDialog({
   of,
   onClose,
@@ -102,7 +105,7 @@ export function NewActionItemDialog({
   );
 }
 
-/** @param runs that may have retested it, newest first */
+/** @param runs Runs that can be selected as the retest, latest first. */
 export function EditActionItemDialog({
   finding,
   runs,
@@ -168,7 +171,7 @@ export function EditActionItemDialog({
   );
 }
 
-/** Everything that was said of it, oldest first. */
+/** Shows the item's change history, oldest first. */
 function Said({ finding: { history } }: { finding: ActionItem }) {
   if (history.length === 0) return null;
   return (

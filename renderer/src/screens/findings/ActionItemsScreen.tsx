@@ -1,4 +1,4 @@
-/** Action items: the improvement plan. What is to be done, by whom, until when; what is late stands first. */
+/** The action item list (the improvement plan), with owners and due dates. Overdue items come first. */
 import { LoadingPage, Page, PageHead } from '../../app/Page.tsx';
 import { Table } from '../../components/Table.tsx';
 import { useState } from 'react';
@@ -106,7 +106,10 @@ function Plan({
   );
 }
 
-/** Folded: they are many, and known to every reader of the runbook. One that gets a date or an owner here joins the plan. */
+/**
+ * Known issues are collapsed because they are numerous and already listed in the runbook. Assigning a due date or owner
+ * moves an issue into the plan.
+ */
 function Gaps(props: Omit<Parameters<typeof Plan>[0], 'label'>) {
   if (props.findings.length === 0) return null;
   return (
@@ -132,7 +135,7 @@ export function ActionItemsScreen() {
   };
   const sound = (books.result?.runbooks ?? []).filter((row) => row.error === null);
   const offered = sound.filter(({ hidden }) => hidden !== true);
-  // A tabletop of a scenario has no runbook, so its run gives the title.
+  // A scenario-based tabletop exercise has no runbook, so its title comes from the run.
   const titles = new Map([
     ...(runs.result?.runs ?? []).map(({ runbook, title }) => [runbook.id, title] as const),
     ...sound.map(({ id, title }) => [id, title] as const),

@@ -1,4 +1,4 @@
-/** What a form about a finding holds while somebody types, and what it comes to. Pure. */
+/** Form state and validation for action items. */
 import {
   ACTION_ITEM_FIELDS,
   ActionItemPatch,
@@ -8,7 +8,7 @@ import {
 import { FORM } from '../../components/texts.ts';
 import { ITEM_FORM } from './texts.ts';
 
-/** Text as it is typed; empty where nothing is said. */
+/** Raw input values. An empty string means that the field is not set. */
 export type ActionItemDraft = Record<ActionItemField | 'by' | 'reason' | 'without_retest', string>;
 
 export const EMPTY_ACTION_ITEM_DRAFT: ActionItemDraft = {
@@ -34,7 +34,7 @@ export function toActionItemDraft(finding: ActionItem): ActionItemDraft {
   };
 }
 
-/** Only what is another than before; an emptied field takes back what was said. */
+/** Returns only the fields that changed. A cleared field becomes null, which removes its value. */
 export function changedFields(
   draft: ActionItemDraft,
   before: ActionItem | null,
@@ -52,14 +52,14 @@ export function actionItemProblems(draft: ActionItemDraft): Partial<Record<Actio
   return problems;
 }
 
-/** Whether closing it takes the reason for doing so untested. */
+/** Returns true if closing the item requires a reason for skipping the retest. */
 export function needsReasonWithoutRetest(draft: ActionItemDraft, before: ActionItem): boolean {
   const closes = draft.status === 'done' || draft.status === 'accepted';
   const severe = [draft.severity, before.severity].some((severity) => severity === 'high' || severity === 'critical');
   return closes && (!before.closed || draft.status !== before.status) && severe && draft.retest_run === '';
 }
 
-/** Why it cannot be sent yet; undefined when it can. */
+/** Returns the first validation message, or undefined if the draft can be submitted. */
 export function missingInDraft(draft: ActionItemDraft, before: ActionItem | null): string | undefined {
   if (draft.title.trim() === '') return ITEM_FORM.enterTitle;
   if (Object.keys(actionItemProblems(draft)).length > 0) return ITEM_FORM.correctMarkedField;

@@ -1,11 +1,10 @@
-/** The texts of the Action items screen. */
+/** UI strings for the Action items screen. */
 import { type ActionItem, describeDueDate } from '../../../../electron/contract/after-action.ts';
 import type { ActionItemStatus } from '../../../../electron/contract/vocabulary.ts';
 import { pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 import { formatShortDay } from '../../wording.ts';
 
-/** The screen. */
 export const ACTION_ITEMS = {
   title: 'Action items',
   loading: 'Loading the action items.',
@@ -41,7 +40,6 @@ export const ACTION_ITEMS = {
   addRunbookFirst: 'Add a runbook first.',
 };
 
-/** Add or change an action item. */
 export const ITEM_FORM = {
   addDialog: { title: 'Add an action item', label: 'Add action item' },
   changeDialog: { title: 'Change the action item', label: 'Save changes' },
@@ -104,7 +102,7 @@ export function actionItemLabel({ status, overdue_days }: Pick<ActionItem, 'stat
   return isLate ? { ...STATUS_LABELS[status], shape: 'failed', tone: 'red' } : STATUS_LABELS[status];
 }
 
-/** `1 Oct, 12 days overdue`, `1 Dec`, `no date`. */
+/** Formats a due date, for example `1 Oct, 12 days overdue`, `1 Dec` or `no date`. */
 export function formatDueDate(finding: Pick<ActionItem, 'due' | 'overdue_days' | 'closed'>, now: number): string {
   if (finding.due === null) return 'no date';
   return finding.overdue_days > 0

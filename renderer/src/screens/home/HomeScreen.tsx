@@ -1,4 +1,4 @@
-/** The start page: could each of one's own systems be recovered now, and what is down. */
+/** The home screen, which shows whether each system is recoverable and which systems are down. */
 import type { ScreenProps } from '../../app/route.ts';
 import { useDeferredValue } from 'react';
 import { useNavigation } from '../../app/navigation.ts';
@@ -47,7 +47,7 @@ function Head({ view, next, offersProof }: { view: HomeView; next: FirstStep | u
 }
 
 export function HomeScreen({ home: view }: ScreenProps<'home'>) {
-  const below = useDeferredValue(true, false); // the head, with what to press, stands a moment sooner
+  const below = useDeferredValue(true, false); // Lets the header and its buttons render first.
   const { client } = useEngine();
   const { go } = useNavigation();
   const openDropped = useAction(async (paths: string[]) => {
@@ -91,7 +91,7 @@ export function HomeScreen({ home: view }: ScreenProps<'home'>) {
   );
 }
 
-/** It follows the page's clock, since the window may have been open while the laptop slept. */
+/** Uses the page's clock, because the window may have stayed open while the laptop was asleep. */
 function LongPause({ view }: { view: HomeView }) {
   const pause = describeLongPause(view, useNow());
   return pause === null ? null : (
@@ -101,7 +101,7 @@ function LongPause({ view }: { view: HomeView }) {
   );
 }
 
-/** Home of a new laptop: a place for a backup, and the two other ways to begin. */
+/** The home screen on first launch: a drop zone for a backup and two other ways to get started. */
 function FirstStart({ steps }: { steps: readonly FirstStep[] }) {
   const navigation = useNavigation();
   return (
@@ -120,7 +120,7 @@ function FirstStart({ steps }: { steps: readonly FirstStep[] }) {
   );
 }
 
-/** @param next the one whose button is the page's primary action */
+/** @param next The step whose button is the page's primary action. */
 function FirstSteps({ steps, next }: { steps: readonly FirstStep[]; next: FirstStep | undefined }) {
   const navigation = useNavigation();
   return (
@@ -143,7 +143,7 @@ function FirstSteps({ steps, next }: { steps: readonly FirstStep[]; next: FirstS
   );
 }
 
-/** The systems that come with Blackstart, folded away, with the one switch that says whether they count. */
+/** A collapsed list of the built-in examples, with a toggle that hides them from the rest of the app. */
 function Examples({ examples: { hidden, names, systems } }: Pick<HomeView, 'examples'>) {
   const { client } = useEngine();
   const navigation = useNavigation();
@@ -167,7 +167,7 @@ function Examples({ examples: { hidden, names, systems } }: Pick<HomeView, 'exam
   );
 }
 
-/** Runs that nobody has ended: the first thing on Home. */
+/** Lists unfinished runs at the top of the home screen. */
 function OpenRuns({ runs }: { runs: readonly RunSummary[] }) {
   const now = useNow();
   return (

@@ -1,4 +1,4 @@
-/** Before everything else while an outage is open: what is down, how much time is left, and the way back to the work. */
+/** The banner for an open incident. It shows what is down and the remaining RTO, and links to the recovery. */
 import type { HomeView } from '../../../../electron/contract/home.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { formatClock } from '../../../../electron/contract/wording.ts';

@@ -4,7 +4,7 @@ import { Button } from '../../components/Buttons.tsx';
 import { MoreMenu } from '../../components/MoreMenu.tsx';
 import { SYSTEMS } from './texts.ts';
 
-/** Leads to the start form of the system's runbook. Of several runbooks, the person chooses one. */
+/** Opens the start form for the system's runbook. If the system has several runbooks, the user selects one. */
 export function RecoverButton({ row, titles }: { row: SystemRow; titles: readonly { id: string; title: string }[] }) {
   const { start } = useNavigation();
   const recover = (runbook: string | null): void => start({ runbook, mode: 'live' });

@@ -1,4 +1,4 @@
-/** A row for each system: could we recover it now, how long would it take, how much would be lost. */
+/** The systems table, with the recoverability, recovery time and data loss of each system. */
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { Meter } from '../../components/Measures.tsx';

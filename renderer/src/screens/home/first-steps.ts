@@ -1,4 +1,4 @@
-/** The first things to do on a laptop. Each is judged by itself, from what the record says. */
+/** The onboarding checklist. The completion of each step is derived independently from the audit log. */
 import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
 import { type HomeView, isRehearsed } from '../../../../electron/contract/home.ts';
 import type { Navigation } from '../../app/route.ts';
@@ -9,7 +9,7 @@ export interface FirstStep {
   id: 'prove' | 'drill' | 'runbook' | 'people' | 'check' | 'rehearse';
   isDone: boolean;
   detail: string;
-  /** Null while there is nothing to do it with. */
+  /** Null while the step's prerequisites are missing. */
   action: { label: string; run(navigation: Navigation): void } | null;
 }
 
@@ -77,7 +77,10 @@ export function listFirstSteps({ setup, systems }: Pick<HomeView, 'setup' | 'sys
   ];
 }
 
-/** What Enter does. Once there is a system, only work on it stands before "Something is down". */
+/**
+ * Returns the step bound to Enter. Once a system exists, only checking and rehearsing it take priority over "Start
+ * recovery".
+ */
 export function nextFirstStep(steps: readonly FirstStep[], hasSystems: boolean): FirstStep | undefined {
   return steps.find(({ id, isDone }) => !isDone && (!hasSystems || id === 'check' || id === 'rehearse'));
 }

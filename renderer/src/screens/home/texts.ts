@@ -1,4 +1,4 @@
-/** The texts of the start page. Its headline comes from the engine. */
+/** UI strings for the home screen. The headline comes from the engine. */
 import type { Recoverable, SystemRow } from '../../../../electron/contract/home.ts';
 import { formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
@@ -106,7 +106,7 @@ export const ANSWER_LOOKS: Readonly<Record<Recoverable, Omit<StatusLabel, 'word'
   yes: { shape: 'sensed', tone: 'green' },
 };
 
-/** Runs and outages that nobody has ended. */
+/** Open runs and incidents. */
 export const OPEN_WORK = {
   runs: 'Open runs',
   open: 'Open',

@@ -1,4 +1,4 @@
-/** Every run of an outage, oldest first, also those that were given up. */
+/** Lists all runs of an incident, oldest first, including aborted ones. */
 import { compareCodeUnits } from '../../../../electron/contract/compare-code-units.ts';
 import { ScreenLink } from '../../components/Buttons.tsx';
 import { StatusWord } from '../../components/StatusLabels.tsx';

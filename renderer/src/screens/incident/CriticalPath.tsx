@@ -1,4 +1,4 @@
-/** The systems in time, and which of them decide when the last one is back. */
+/** A timeline of the systems in an incident that highlights the critical path. */
 import type { CSSProperties } from 'react';
 import { LegendKey } from '../../components/Measures.tsx';
 import { formatHourMinute, parseMillis, systemName } from '../../wording.ts';
@@ -6,7 +6,7 @@ import type { IncidentMember, IncidentView } from '../../../../electron/contract
 import { barPosition } from './next-action.ts';
 import { CRITICAL_PATH, describePathPart } from './texts.ts';
 
-/** Wall milliseconds of a member's recovery, done or to come; null when that is not known. */
+/** Returns the actual or forecast interval of a system's recovery in epoch milliseconds, or null if unknown. */
 function stretch({
   run,
   recovered_at,
@@ -25,7 +25,7 @@ export function CriticalPath({ view, now }: { view: IncidentView; now: number })
   const lasts = rows.flatMap(({ at }) => (at === null ? [] : at.to));
   const isOver = view.total.achieved_s !== null || view.state === 'closed';
   const known = Math.max(outage + 60_000, ...lasts, ...(isOver ? [] : [now]));
-  // A target far beyond everything else would press the picture together.
+  // Ignore distant RTO deadlines, which would compress the rest of the chart.
   const end = Math.max(known, ...targets.filter((target) => target - outage < 2 * (known - outage)));
   const onPath = new Set(view.critical.map(({ runbook }) => runbook));
   return (

@@ -1,4 +1,4 @@
-/** The whole: time since the one outage, when the last system is back, how many are. */
+/** Incident totals: elapsed time, the number of recovered systems, and when the last one recovers. */
 import { formatClock, formatDuration } from '../../../../electron/contract/wording.ts';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { Clock } from '../../components/Clock.tsx';

@@ -1,4 +1,4 @@
-/** What people say of an incident, each with their name. */
+/** Dialogs for opening and editing an incident. Each change is recorded with its author. */
 import { useState } from 'react';
 import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
 import type { IncidentMember, IncidentMode, IncidentView } from '../../../../electron/contract/incident-view.ts';
@@ -11,7 +11,10 @@ import { systemName } from '../../wording.ts';
 import { type OutageInput, OutageField } from '../start/OutageField.tsx';
 import { MEMBERS, MODES, OPEN_INCIDENT, REMOVE_MEMBER } from './texts.ts';
 
-/** Runbooks that can be read and are not in yet; the First drill keeps a record of its own. */
+/**
+ * Returns the valid runbooks that are not yet part of the incident. The demo is excluded because it has its own audit
+ * log.
+ */
 function useRunbooks(without: readonly string[]): { id: string; title: string; system: string }[] {
   const books = useQuery('runbook.list', {});
   return (books.result?.runbooks ?? []).filter(
@@ -100,7 +103,7 @@ interface Given {
   onClose(): void;
 }
 
-/** Adds systems, or changes what one of them waits for and where it stands. */
+/** Adds systems to the incident, or edits one system's dependencies and position in the recovery order. */
 export function MembersDialog({ view, member, onChanged, onClose }: Given & { member: IncidentMember | null }) {
   const books = useRunbooks(view.members.map(({ runbook }) => runbook));
   const [runbooks, setRunbooks] = useState<string[]>(member === null ? [] : [member.runbook]);

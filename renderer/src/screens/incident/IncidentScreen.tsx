@@ -1,4 +1,6 @@
-/** An outage: its systems side by side, each with its attempts. Without one, the way to open an outage of several systems. */
+/**
+ * Shows an incident's systems and their attempts. Without an incident ID, it offers to open a multi-system incident.
+ */
 import type { ScreenProps } from '../../app/route.ts';
 import { useState } from 'react';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';

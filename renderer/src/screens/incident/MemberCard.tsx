@@ -19,7 +19,7 @@ interface MemberCardProps {
   onRemove(): void;
 }
 
-/** One system: where its run stands, its clock against its target, and what it waits for. */
+/** Shows one system's run status, its recovery time against the RTO, and its pending dependencies. */
 export function MemberCard({
   view,
   member,

@@ -1,4 +1,4 @@
-/** One outage: its clocks, a card for each system, and what decides when the last is back. */
+/** Shows an incident's clocks, a card for each system, and the critical path. */
 import { OtherIncidents } from './OtherIncidents.tsx';
 import { listShortcuts, neighbour, useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
 import { useState } from 'react';

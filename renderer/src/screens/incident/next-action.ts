@@ -1,9 +1,9 @@
-/** Which system of an incident is the most urgent, and what to do next. Pure. */
+/** Pure functions that pick the most urgent system of an incident and the next action. */
 import { systemName } from '../../wording.ts';
 import type { IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { NEXT_ACTION, OVER, missingDependencyNames } from './texts.ts';
 
-/** The most urgent comes first: what failed, what asks, what could begin, what runs by itself. */
+/** Returns the most urgent system. The order is: failed, waiting for input, ready to start, running. */
 export function mostUrgentMember({ members }: IncidentView): IncidentMember | null {
   const rank = ({ state, run }: IncidentMember): number => {
     if (state === 'open')
@@ -43,7 +43,7 @@ export function nextIncidentAction(view: IncidentView, member: IncidentMember | 
   }
 }
 
-/** Where a stretch of time lies between the outage and the end of the picture, in percent. */
+/** Returns a bar's offset and width as percentages of the range from the incident start to the end of the chart. */
 export function barPosition(from: number, to: number, outage: number, end: number): { left: number; width: number } {
   const whole = Math.max(1, end - outage);
   const left = Math.min(100, Math.max(0, ((from - outage) / whole) * 100));

@@ -1,10 +1,9 @@
-/** The texts of an outage. */
+/** UI strings for the incident screen. */
 import type { CriticalPathPart, IncidentMember, IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { formatDuration, pluralize } from '../../../../electron/contract/wording.ts';
 import { type StatusLabel, RUN_LABELS } from '../../components/texts.ts';
 import { formatDayTime, formatHourMinute, formatMinutes, systemName } from '../../wording.ts';
 
-/** The screen, its report, and the list of other outages. */
 export const INCIDENT = {
   title: 'Is more than one system down?',
   introduction: 'Put them into one outage. Blackstart then shows their order, and when the last one is back.',
@@ -42,7 +41,7 @@ export function headline({ opened, closed, total, state }: IncidentView, now: nu
   return `${back}. ${state === 'open' ? `Opened by ${opened.by}, ${formatDayTime(opened.at, now)} UTC.` : ''}`;
 }
 
-/** The main button. */
+/** Labels of the primary button. */
 export const NEXT_ACTION = {
   report: 'Report',
   addSystems: 'Add systems…',
@@ -74,7 +73,6 @@ export function memberStatusLabel({ state, run }: IncidentMember): StatusLabel {
   }
 }
 
-/** The clocks. */
 export const CLOCKS = {
   label: 'Clocks of the outage',
   totalRecoveryTime: 'Total recovery time',
@@ -96,7 +94,7 @@ export const CLOCKS = {
       : `${formatDuration(seconds)} after the outage, from planned and measured times`,
 };
 
-/** The card of one system. */
+/** Labels on a system's card. */
 export const MEMBER = {
   criticalPath: 'on the critical path',
   startedEarly: (systems: string, by: string, reason: string) =>
@@ -119,7 +117,7 @@ function describeSlack(seconds: number | null): string {
   return seconds === null ? '' : ` (${formatMinutes(Math.abs(seconds))} ${seconds < 0 ? 'past' : 'before'} the target)`;
 }
 
-/** What it does, or what it waits for. */
+/** Describes a system's current step, or the dependencies that it is waiting for. */
 export function describeMember(view: IncidentView, member: IncidentMember): string {
   const { state, run, recovered_at, begins_at, forecast_at, slack_s } = member;
   const current = run?.current ?? null;
@@ -135,7 +133,7 @@ export function describeMember(view: IncidentView, member: IncidentMember): stri
   return `${step}${forecast}`;
 }
 
-/** Follows the time since the outage; `spent` is null where the outage was closed before the system was back. */
+/** Returns the caption for the elapsed time. `spent` is null if the incident was closed before the system recovered. */
 export function describeTarget(
   { achieved_s, target_s, met }: IncidentMember,
   late: boolean,
@@ -148,7 +146,6 @@ export function describeTarget(
   return late || achieved_s !== null ? `${what}over the target of ${target}` : `${what}target ${target}`;
 }
 
-/** The critical path. */
 export const CRITICAL_PATH = {
   title: 'Critical path: what delays the full recovery',
   label: 'Critical path',
@@ -162,7 +159,7 @@ export const CRITICAL_PATH = {
   span: (from: string, to: string, isMeasured: boolean) => `${from} to ${to}${isMeasured ? '' : ', forecast'}`,
 };
 
-/** Why a system is on the critical path: what waits for it, then what it waits for. */
+/** Explains why a system is on the critical path: first what depends on it, then what it depends on. */
 export function describePathPart(
   { critical, members }: Pick<IncidentView, 'critical' | 'members'>,
   part: CriticalPathPart,
@@ -180,7 +177,6 @@ export function describePathPart(
   return `${role} Its recovery started ${delay} after ${before === undefined ? 'the outage' : `${before} was back`}.`;
 }
 
-/** Open an outage. */
 export const OPEN_INCIDENT = {
   dialog: { title: 'Open an outage of several systems', label: 'Open the outage' },
   none: 'None.',
@@ -197,7 +193,7 @@ export const MODES = [
   { value: 'rehearsal', label: 'Rehearsal', detail: 'Real programs on temporary copies.' },
 ] as const;
 
-/** Add systems, or change their order. */
+/** The dialog that adds systems or changes their order. */
 export const MEMBERS = {
   addTitle: 'Add systems',
   orderTitle: (system: string) => `When to recover ${system}`,
@@ -211,7 +207,6 @@ export const MEMBERS = {
   submit: (isNew: boolean) => (isNew ? 'Add systems' : 'Save the order'),
 };
 
-/** Remove a system. */
 export const REMOVE_MEMBER = {
   title: (system: string) => `Remove ${system} from the outage`,
   consequence: 'Other systems no longer wait for it. You can add it again.',

@@ -1,4 +1,4 @@
-/** Importing a kit: what the stick holds and what it would change, then the import with its progress, then the result. */
+/** The kit import dialog: a preview of the kit's contents and changes, then progress, then the result. */
 import { NameField } from '../../components/NameField.tsx';
 import { type ReactNode, useState } from 'react';
 import type { InstalledKit, KitImportPlan, KitImportProgress } from '../../../../electron/contract/kit.ts';
@@ -17,7 +17,7 @@ import { RemovedFiles, MissingItems } from './MissingItems.tsx';
 import { OnlyRunbooks, SignKitDialog } from './SignKitDialog.tsx';
 import { IMPORT, shortList } from './texts.ts';
 
-/** So many paths are named; the rest is a number. */
+/** Maximum number of paths to list. The rest are shown as a count. */
 const NAMED = 6;
 
 function ChangeLine({ word, paths }: { word: string; paths: readonly string[] }) {
@@ -66,7 +66,7 @@ function PlanFacts({ plan, folder }: { plan: KitImportPlan; folder: string }) {
   );
 }
 
-/** Takes the focus from the field that went away: a second Enter would press whatever button came first. */
+/** Takes the focus when the previous field unmounts. Otherwise a second Enter would activate the first button. */
 function Holder({ children }: { children: ReactNode }) {
   const place = useFocusOnArrival<HTMLDivElement>();
   return (
@@ -129,7 +129,9 @@ function Result({ kit, onClose }: { kit: InstalledKit; onClose(): void }) {
   );
 }
 
-/** A signer that nobody knows here can be vouched for, by its key; nothing else that is wrong can be talked away. */
+/**
+ * Lets the user trust an unknown signer by entering its public key. No other verification failure can be overridden.
+ */
 function TrustQuestion({ vkey, onChange }: { vkey: string; onChange(vkey: string): void }) {
   return (
     <>
@@ -169,7 +171,7 @@ function Import({ folder, by, signing, onClose }: { folder: string; by: string; 
       }),
     );
   });
-  // Signing is never offered for a kit that was changed after it was signed.
+  // Signing is never offered for a kit that was modified after it was signed.
   if (look.error?.reason === 'not-signed') return signing;
   if (look.error?.reason === 'not-a-kit') return <OnlyRunbooks folder={folder} onClose={onClose} />;
   if (placed !== null) return <Result kit={placed} onClose={onClose} />;
@@ -191,7 +193,7 @@ function Import({ folder, by, signing, onClose }: { folder: string; by: string; 
       </DialogBox>
     );
   }
-  // a key that does not read is asked for again
+  // Prompt again if the key that was entered is invalid.
   const isStranger = look.error !== null && (trust !== null || look.error.reason === 'unknown-signer');
   return (
     <DialogBox

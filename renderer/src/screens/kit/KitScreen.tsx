@@ -1,4 +1,4 @@
-/** The kit board: the laptop's whole state on one sheet, to look at and to put into the lid of its case. */
+/** A one-page status summary of the recovery kit, meant to be printed and kept in the laptop's case. */
 import { TableHead } from '../../components/Table.tsx';
 import { HardDriveDownload } from 'lucide-react';
 import { useState } from 'react';
@@ -102,7 +102,7 @@ function Sheet({ board }: { board: KitOverview }) {
   );
 }
 
-/** Asks for the folder on the stick; null while none is chosen. */
+/** Prompts for the kit folder on the USB drive. `folder` is null until one is selected. */
 function useChosenFolder() {
   const { dialogs } = useEngine();
   const [folder, setFolder] = useState<{ path: string; toSign: boolean } | null>(null);

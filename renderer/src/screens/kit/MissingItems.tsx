@@ -1,4 +1,4 @@
-/** What checks name and the kit has not, and what went away with the kit before. */
+/** Lists items that checks require but the kit lacks, and files removed since the previous kit. */
 import type { KitFile, MissingItem } from '../../../../electron/contract/kit.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { StatusWord } from '../../components/StatusLabels.tsx';

@@ -1,4 +1,4 @@
-/** Makes a folder a kit, on the word of the person who put it together. */
+/** Signs a folder as a kit after the user confirms that they trust its contents. */
 import { useState } from 'react';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { DialogBox } from '../../components/DialogBox.tsx';
@@ -12,7 +12,7 @@ import { SIGN } from './texts.ts';
 
 interface SignKitProps {
   folder: string;
-  /** The person wanted to import it. */
+  /** True if the dialog was opened because an import of this folder was rejected. */
   wasRefused: boolean;
   onSigned(by: string): void;
   onClose(): void;
@@ -48,7 +48,7 @@ export function SignKitDialog({ folder, wasRefused, onSigned, onClose }: SignKit
   );
 }
 
-/** Signing such a folder as a kit would replace the signature of its authors. */
+/** Shown for a folder of signed runbooks. Signing it as a kit would replace its authors' signature. */
 export function OnlyRunbooks({ folder, onClose }: Pick<SignKitProps, 'folder' | 'onClose'>) {
   const add = <PrimaryButton id="only runbooks" label={SIGN.onlyRunbooks} to={{ screen: 'runbooks', add: [folder] }} />;
   return (

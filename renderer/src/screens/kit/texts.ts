@@ -1,4 +1,4 @@
-/** The texts of the Kit screen. */
+/** UI strings for the recovery kit screen. */
 import type { KitRowState, KitSummary } from '../../../../electron/contract/kit.ts';
 import { formatBytes, formatDuration, formatUtcDateTime, pluralize } from '../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../components/texts.ts';
@@ -28,7 +28,7 @@ export const STATES: Readonly<Record<KitRowState, StatusLabel>> = {
   failed: { word: 'failed', shape: 'failed', tone: 'red' },
 };
 
-/** The sheet. */
+/** The printable kit summary. */
 export const BOARD = {
   title: 'Kit board',
   subtitle: 'Everything that a recovery needs without any network',
@@ -61,7 +61,6 @@ export const MISSING = {
     `${pluralize(count, 'file', 'files')} of the previous kit ${count === 1 ? 'is' : 'are'} not in the new one`,
 } as const;
 
-/** Import a kit. */
 export const IMPORT = {
   title: 'Import a kit',
   reading: 'Reading the kit’s list.',
@@ -106,7 +105,6 @@ export const IMPORT = {
   done: 'Done',
 };
 
-/** Sign a folder as a kit. */
 export const SIGN = {
   title: 'Sign a folder as a kit',
   holdsRunbooks: 'This folder holds signed runbooks',

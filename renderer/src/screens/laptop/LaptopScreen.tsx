@@ -1,4 +1,4 @@
-/** This laptop: whether its record is whole, the key that signs it, its copies, and the credentials. */
+/** The settings screen: audit log integrity, the device key, audit log copies and credentials. */
 import { useState } from 'react';
 import { FIRST_DRILL_ID } from '../../../../electron/contract/drill.ts';
 import type { RecordVerification } from '../../../../electron/contract/record.ts';
@@ -47,7 +47,7 @@ function VerificationResult({ result }: { result: RecordVerification }) {
   );
 }
 
-/** What was measured of the laptop itself. */
+/** Shows the results of the laptop's own health checks. */
 function Condition({ rows }: { rows: HomeView['kit'] }) {
   if (rows.length === 0) return null;
   return (

@@ -1,4 +1,4 @@
-/** The texts about the laptop itself. Those about its record are with the record. */
+/** UI strings for the laptop status. The audit log strings are in `record/texts.ts`. */
 import type { HomeView } from '../../../../electron/contract/home.ts';
 import type { StatusLabel } from '../../components/texts.ts';
 

@@ -1,4 +1,4 @@
-/** The people that the runbooks notify, by their contacts files: cards with the day on which somebody last got through. */
+/** Shows the contacts from the runbooks' contacts files, with the date each was last verified. */
 import { Printer } from 'lucide-react';
 import { useState } from 'react';
 import type { ContactBook, ContactCard } from '../../../../electron/contract/comms.ts';

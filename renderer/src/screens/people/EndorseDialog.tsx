@@ -1,4 +1,7 @@
-/** Somebody who was enrolled earlier signs that a newcomer is who they say; from then on the newcomer may approve. */
+/**
+ * Lets a previously enrolled user sign a confirmation of a new user's identity, which allows the new user to approve
+ * steps.
+ */
 import { useState } from 'react';
 import type { Person } from '../../../../electron/contract/record.ts';
 import { PassphraseField, SelectField, usePassphrase } from '../../components/Fields.tsx';
@@ -7,7 +10,7 @@ import { FORM } from '../../components/texts.ts';
 import { useAction, useEngine } from '../../engine-context.ts';
 import { ENDORSE } from './texts.ts';
 
-/** Who was here before. */
+/** Returns the active users who were enrolled before `person`. */
 export function eligibleEndorsers(person: Person, people: readonly Person[]): Person[] {
   return people.filter(
     (other) => other.revoked_at === null && Date.parse(other.enrolled_at) < Date.parse(person.enrolled_at),

@@ -1,4 +1,4 @@
-/** People: who may operate and approve at this laptop. */
+/** Manages the users who can operate and approve runs on this laptop. */
 import { useState } from 'react';
 import type { Person } from '../../../../electron/contract/record.ts';
 import { Page, PageHead } from '../../app/Page.tsx';
@@ -169,7 +169,7 @@ function RevokeDialog({ person, people, onClose }: PeopleDialogProps & { person:
   );
 }
 
-/** `operator, dba` as roles, each once; a problem when a word cannot be one. */
+/** Parses a list such as `operator, dba` into unique roles. `problem` is set if a role name is invalid. */
 export function parseRoles(text: string): { roles: string[]; problem: string | null } {
   const words = [...new Set(text.split(/[\s,;]+/u).filter((word) => word !== ''))];
   const wrong = words.find((word) => !Id.safeParse(word).success);

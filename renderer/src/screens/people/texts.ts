@@ -1,9 +1,8 @@
-/** The texts of the People screen. */
+/** UI strings for the People screen. */
 import type { ContactBook } from '../../../../electron/contract/comms.ts';
 import { pluralize } from '../../../../electron/contract/wording.ts';
 import { formatShortDay } from '../../wording.ts';
 
-/** Who is enrolled. */
 export const PEOPLE = {
   title: 'People',
   introduction:
@@ -27,7 +26,6 @@ export const PEOPLE = {
 export const ENROLLED = { word: 'Enrolled', shape: 'confirmed', tone: 'green' } as const;
 export const REVOKED = { word: 'Revoked', shape: 'out', tone: 'grey' } as const;
 
-/** The contacts of the runbooks. */
 export const CONTACTS = {
   contacts: 'Contacts',
   contactsOfRunbooks: 'Contacts of the runbooks',
@@ -48,7 +46,6 @@ export const CONTACTS = {
   mail: 'Mail',
 };
 
-/** Enrol a person. */
 export const ENROL = {
   title: 'Enrol a person',
   name: 'Name',
@@ -65,7 +62,7 @@ export const ENROL = {
   submit: (name: string) => (name === '' ? 'Enrol' : `Enrol ${name}`),
 };
 
-/** Confirm the identity of a person. */
+/** The "Confirm identity" dialog. */
 export const ENDORSE = {
   title: (name: string) => `Confirm the identity of ${name}`,
   introduction:
@@ -74,7 +71,6 @@ export const ENDORSE = {
   chooseWhoEndorses: 'Choose who confirms it.',
 };
 
-/** Revoke a person. */
 export const REVOKE = {
   title: (name: string) => `Revoke ${name}`,
   consequence:

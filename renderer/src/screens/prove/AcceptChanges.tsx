@@ -6,14 +6,14 @@ import { useCall } from '../../engine-context.ts';
 import { COMPARED } from './texts.ts';
 
 interface Props {
-  /** Of the comparison. */
+  /** ID of the comparison. */
   id: string;
   name: string;
   isRansomware: boolean;
   onAccepted(): void;
 }
 
-/** The button and the dialog with which an operator accepts the changes that a comparison found. */
+/** Button and dialog for accepting the changes found by a backup comparison. */
 export function AcceptChanges({ onAccepted, ...props }: Props) {
   const [isAsking, setIsAsking] = useState(false);
   const close = (): void => {

@@ -6,7 +6,7 @@ import type { BackupAccess } from './use-backup.ts';
 
 export const isInStore = (at: string): boolean => /^\W*s3:/iu.test(at);
 
-/** Asks only for what is missing. */
+/** Prompts only for the credentials or settings that are still missing. */
 export function AccessCard({ access: { backup, source, field, passphrase, wasTried } }: { access: BackupAccess }) {
   if (backup?.needs === 'key' || backup?.needs === 'passphrase')
     return (

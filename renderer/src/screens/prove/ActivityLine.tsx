@@ -3,7 +3,7 @@ import { Glyph } from '../../components/Glyph.tsx';
 import { PROVING } from './texts.ts';
 import { useEngineEvents, useQuery } from '../../engine-context.ts';
 
-/** The way back to a restore that runs, or that ended while nobody looked. */
+/** Links to a restore test that is running, or that finished while another screen was open. */
 export function ActivityLine() {
   const { activity } = useActivity();
   if (activity === null) return null;
@@ -19,7 +19,9 @@ export function ActivityLine() {
   );
 }
 
-/** The engine keeps the restore, so every screen, and a window that was opened again, finds it. */
+/**
+ * Returns the current restore test. The engine holds this state, so it survives navigation and reopening the window.
+ */
 export function useActivity() {
   const query = useQuery('prove.activity', {});
   useEngineEvents(({ event }) => event === 'prove.changed' && query.reload());

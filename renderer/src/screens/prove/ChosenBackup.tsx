@@ -1,4 +1,4 @@
-/** What was recognised, what is still missing, and what a restore will do. */
+/** Shows the detected backup, any missing inputs, and what the restore test will do. */
 import { useState } from 'react';
 import type { BackupSource } from '../../../../electron/contract/prove.ts';
 import { Size } from '../../../../electron/contract/scalars.ts';
@@ -24,7 +24,7 @@ import { useBroughtBackups } from './DropZone.tsx';
 
 export function ChosenBackup({ first, others }: { first: BackupSource; others: readonly string[] }) {
   const { go } = useNavigation();
-  // An s3:// address does not say whose store it is: nothing is sent before the person has.
+  // An s3:// URL does not identify the provider, so send no request until the user has confirmed the endpoint.
   const access = useBackup(first, !isInStore(first.at) || first.endpoint !== undefined);
   const { backup, source, error, open } = access;
   const [by, setBy] = useYourName(access.by);
@@ -44,7 +44,7 @@ export function ChosenBackup({ first, others }: { first: BackupSource; others: r
   );
   const isOpen = backup?.needs === null;
   useBroughtBackups(backup?.needs == null ? undefined : ([path = '']) => access.field('key_file').onChange(path));
-  // The same Page as below: a new one would take the focus from the passphrase field.
+  // Use the same Page element as below. Remounting it would take the focus from the passphrase field.
   if (access.isLoading)
     return (
       <Page className="prove">

@@ -19,7 +19,7 @@ interface Props {
   onAccepted(): void;
 }
 
-/** This copy against the one before: what changed, and the counts of both. */
+/** Compares this backup with the previous one, showing the changes and the counts of both. */
 export function ComparisonCard({ view, comparison, onAccepted }: Props) {
   const { id, changes, counts } = comparison;
   const leftOut = describeLeftOut(comparison.left_out);

@@ -4,7 +4,7 @@ import { COPIES } from './texts.ts';
 
 const MAX_BARS = 60;
 
-/** Sizes side by side: a copy that is suddenly small shows before anything is restored. */
+/** Charts the backup sizes, so that a sudden drop is visible before any restore. */
 export function CopiesCard({ backup }: { backup: RecognisedBackup }) {
   const shown = backup.copies.slice(0, MAX_BARS).reverse();
   const [oldest, newest] = [shown[0], shown.at(-1)];

@@ -6,7 +6,7 @@ import { useAction } from '../../engine-context.ts';
 import { readQrCode } from '../../read-qr.ts';
 import { PICK } from './texts.ts';
 
-/** With neither, the newest. */
+/** If neither field is set, the latest restore point is used. */
 export interface CopyPick {
   copy?: string | undefined;
   words?: string;

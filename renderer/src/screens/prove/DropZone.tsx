@@ -8,10 +8,13 @@ import './prove.css';
 import { CHOOSE } from './texts.ts';
 import { useDroppedFiles } from '../../app/use-dropped-files.ts';
 
-/** Other text may be a passphrase that was meant for a field, and must not appear on the screen. */
+/** Accept only paths and URLs. Other pasted text could be a passphrase meant for a field, and must not be displayed. */
 const ADDRESS = /^["']?(?:s3:\/\/|file:\/\/|~?\/|[a-z]:\\|\\\\).+$/iu;
 
-/** A backup that is dropped on the window, or whose address is pasted, is opened. @param onDropped where a file may be something else */
+/**
+ * Opens a backup that is dropped on the window or whose path or URL is pasted.
+ * @param onDropped Custom drop handler, for screens that also accept other kinds of files.
+ */
 export function useBroughtBackups(onDropped?: (paths: string[]) => void): void {
   const { go } = useNavigation();
   useDroppedFiles(true, onDropped ?? ((at) => go({ screen: 'prove', at })));
@@ -26,7 +29,7 @@ export function useBroughtBackups(onDropped?: (paths: string[]) => void): void {
   }, [go]);
 }
 
-/** The whole window takes the drop; this says so, and has the buttons for the keyboard. */
+/** The entire window accepts drops. This component only shows the hint and provides buttons for keyboard users. */
 export function DropZone() {
   const { dialogs } = useEngine();
   const { go } = useNavigation();

@@ -1,4 +1,4 @@
-/** Makes a system of a proof, or adds the proof to one. */
+/** Saves a restore test as a new system, or adds it to an existing one. */
 import type { ProposedCheck } from '../../../../electron/contract/proposed-check.ts';
 import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
 import type { ProofView } from '../../../../electron/contract/prove-methods.ts';
@@ -19,12 +19,12 @@ import { KEEP } from './texts.ts';
 import { useReopening } from './use-reopening.tsx';
 
 interface KeepForm {
-  /** The system that it is added to; empty for a new one. */
+  /** The system to add the backup to, or empty for a new system. */
   system: string;
   name: string;
   into: string;
   answers: Answers;
-  /** By part. A place that nobody has typed follows the name and the host. */
+  /** User edits by part. An unedited target is derived from the system name and host. */
   changes: Record<string, Partial<PartDraft>>;
   rehearse: boolean;
   hasSecret: boolean;
@@ -32,7 +32,7 @@ interface KeepForm {
   keyFile: string;
 }
 
-/** By proof: a second try begins with the answers of the first. */
+/** Submitted forms by restore test ID, so that a retry starts with the previous answers. */
 const submitted = new Map<string, KeepForm>();
 
 function firstForm({ proof, folder, is_unisolated }: ProofView): KeepForm {

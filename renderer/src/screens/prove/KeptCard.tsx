@@ -1,4 +1,4 @@
-/** The system that was saved: which steps have worked, and both files, to read and to sign. */
+/** Shows a saved system: which steps passed the rehearsal, and both generated files for review and signing. */
 import { describeTried, type KeptRunbook } from '../../../../electron/contract/proposed-check.ts';
 import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
 import { Button } from '../../components/Buttons.tsx';

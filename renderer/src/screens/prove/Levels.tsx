@@ -4,7 +4,7 @@ import type { LadderLevel } from '../readiness/ladder.ts';
 import { BACKUP } from '../readiness/texts.ts';
 import { LEVEL_QUESTIONS, PROVING } from './texts.ts';
 
-/** Before the end only one thing is certain: that the copy is there. */
+/** Returns the levels for an unfinished test. Only the existence of the backup is verified at this point. */
 export function pendingLevels(seen: string, running: ProofLevel | null): LadderLevel[] {
   return ProofLevel.options.map((level) => {
     if (level === 'seen') return { level, state: 'proven', detail: seen };

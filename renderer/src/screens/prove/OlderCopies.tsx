@@ -11,7 +11,7 @@ import { OLDER, proofStatus } from './texts.ts';
 import { useReopening } from './use-reopening.tsx';
 import { ownTables } from '../../../../electron/contract/prove.ts';
 
-/** Offered where there is something to ask: the copy fails, or a table is empty. */
+/** Offers a search of older backups if the test failed or a table is empty. */
 export function OlderCopies({ view }: { view: ProofView }) {
   const { proof, search } = view;
   const { client } = useEngine();

@@ -1,4 +1,7 @@
-/** What lies beside a backup and is no part of its proof: other backups, each to prove, and files that are none. */
+/**
+ * Lists files in the same location that this test does not cover: other backups to test, and files that are not
+ * backups.
+ */
 import {
   type BackupSource,
   countUncovered,
@@ -9,7 +12,7 @@ import { ScreenLink } from '../../components/Buttons.tsx';
 import { Card } from '../../components/Card.tsx';
 import { CHOSEN } from './texts.ts';
 
-/** A proof keeps only the files that were passed over. */
+/** A stored restore test has only the list of skipped files, so the other fields are optional. */
 type BackupPlace = Pick<RecognisedBackup, 'source'> &
   Partial<Pick<RecognisedBackup, 'others' | 'other_folders' | 'other_stanzas' | 'passed_over'>>;
 

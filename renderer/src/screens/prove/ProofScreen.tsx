@@ -1,4 +1,7 @@
-/** One proof: what came back and the checks to keep, the runbook that was kept, or why nothing is proven. */
+/**
+ * Shows the result of a restore test: the restored contents and proposed checks, the saved runbook, or why the backup
+ * was not verified.
+ */
 import { useState } from 'react';
 import { NOT_ISOLATED } from '../../../../electron/contract/isolation.ts';
 import type { ProofView } from '../../../../electron/contract/prove-methods.ts';
@@ -30,7 +33,7 @@ import { ComparisonCard } from './ComparisonCard.tsx';
 import { findAlarm } from '../../../../electron/contract/comparison.ts';
 import { factsOf } from '../../../../electron/contract/backup-facts.ts';
 
-/** By proof, so that a look at the signed page does not undo them. */
+/** Edited checks by restore test ID, so that opening the test report does not reset them. */
 const editedChecks = new Map<string, CheckDraft[]>();
 
 function isRestored({ outcome, level }: BackupProof): boolean {
@@ -114,7 +117,7 @@ interface NextStepsProps {
   onDialog(dialog: 'sign' | 'nightly'): void;
 }
 
-/** Signing is a part of saving, so it comes before anything else. */
+/** Signing completes the save, so it is the primary action until the files are signed. */
 function NextSteps({ id, runbook, needsSignature, onDialog }: NextStepsProps) {
   const { start } = useNavigation();
   const nightly = (): void => onDialog('nightly');

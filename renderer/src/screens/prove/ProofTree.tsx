@@ -3,7 +3,7 @@ import { StatusWord } from '../../components/StatusLabels.tsx';
 import { Table } from '../../components/Table.tsx';
 import { TREE } from './texts.ts';
 
-/** The copy, and below it each dump, database and archive that was found inside. */
+/** Shows the backup and the dumps, databases and archives nested inside it. */
 export function ProofTree({ tree }: { tree: ProofNode }) {
   return (
     <section className="card" aria-label={TREE.label}>

@@ -62,14 +62,14 @@ export function ProposedChecks({
   );
 }
 
-/** The limits of proposed checks as people type them. Pure. */
+/** A proposed check with its threshold as the user typed it. */
 export type CheckDraft = ProposedCheck & { typed: string };
 
 export function draftCheck(check: ProposedCheck): CheckDraft {
   return { ...check, typed: check.unit === 'hour' ? formatAmount(check.limit, 'hour') : formatCount(check.limit) };
 }
 
-/** Null unless it is a whole number, or whole hours, above zero. */
+/** Returns the threshold, or null unless it is a positive integer or a positive whole number of hours. */
 export function parseLimit({ typed, unit }: Pick<CheckDraft, 'typed' | 'unit'>): number | null {
   const text = typed.trim().replaceAll(/(?<=\d)[,. '](?=\d{3}\b)/gu, '');
   const limit = unit === 'hour' ? durationSeconds(parseTypedDuration(text) ?? '0s') / 3600 : Number(text);

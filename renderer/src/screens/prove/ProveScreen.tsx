@@ -1,4 +1,4 @@
-/** Choosing a backup, and the proofs that were made before. */
+/** The backup picker and the list of past restore tests. */
 import { useState } from 'react';
 import { Page, PageHead } from '../../app/Page.tsx';
 import type { ScreenProps } from '../../app/route.ts';

@@ -1,4 +1,4 @@
-/** A restore while it runs. It leads on to its result, or says why there is none. */
+/** Shows the progress of a restore test, then navigates to its result or explains why there is none. */
 import { useEffect, useState } from 'react';
 import type { ProveActivity } from '../../../../electron/contract/prove-methods.ts';
 import type { ProofProgress } from '../../../../electron/contract/prove.ts';
@@ -112,7 +112,7 @@ function Ended({ activity: { task, source, proof, error, was_stopped } }: { acti
 
 export function ProvingScreen() {
   const { activity, isLoaded, error } = useActivity();
-  // The engine forgets it once it is shown.
+  // Keep the result in local state, because the engine discards it once it has been shown.
   const [ended, setEnded] = useState<ProveActivity | null>(null);
   if (ended === null && activity?.state === 'ended') setEnded(activity);
   if (ended !== null) return <Ended activity={ended} />;

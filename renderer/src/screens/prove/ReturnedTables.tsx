@@ -8,7 +8,7 @@ import { nameForPeople } from '../../../../electron/contract/proof-tree.ts';
 const LARGEST = 8;
 const EMPTY = 3;
 
-/** The largest, and the empty ones, which are the likeliest surprise. */
+/** Shows the largest tables and the empty ones, which are the most likely to indicate a problem. */
 export function ReturnedTables({ group }: { group: TableGroup }) {
   const { tables } = group;
   const [showsAll, setShowsAll] = useState(false);

@@ -1,4 +1,4 @@
-/** The questions that make a system of a proof: its parts with their places, its targets, its service. */
+/** Form fields for saving a restore test as a system: its parts and their targets, its RTO and RPO, and its service. */
 import {
   answerProblem,
   databaseLoginProblem,
@@ -68,7 +68,7 @@ export function ServiceFields(props: AnswerProps) {
 
 interface PartProps {
   part: PartDraft;
-  /** By SSH; empty for this laptop. */
+  /** SSH host, or empty for this laptop. */
   host: string;
   onChange(change: Partial<PartDraft>): void;
 }

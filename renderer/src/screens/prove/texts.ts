@@ -1,4 +1,4 @@
-/** The texts of "Prove a backup". What a backup is, and how its restore ended, comes from the engine. */
+/** UI strings for restore tests. Backup descriptions and result summaries come from the engine. */
 import type { KeptStep, ProposedCheck } from '../../../../electron/contract/proposed-check.ts';
 import type { ProveActivity, TimerView } from '../../../../electron/contract/prove-methods.ts';
 import {

@@ -5,7 +5,10 @@ import { usePassphrase } from '../../components/Fields.tsx';
 import { emptyToNull, useForm } from '../../components/FormDialog.tsx';
 import { useAction, useEngine, useQuery } from '../../engine-context.ts';
 
-/** What is at an address, and the form for what it takes to open it. @param isWanted false: nothing is read until `open` */
+/**
+ * Detects the backup at a path or URL, and holds the form state for its credentials.
+ * @param isWanted If false, nothing is read until `open` is called.
+ */
 export function useBackup(first: BackupSource, isWanted = true) {
   const { client } = useEngine();
   const query = useQuery('prove.recognise', isWanted ? { source: first } : null);

@@ -5,7 +5,7 @@ import { PassphraseField, usePassphrase } from '../../components/Fields.tsx';
 import { useEngine } from '../../engine-context.ts';
 import { ACCESS } from './texts.ts';
 
-/** Before the backup of a proof is read again: asks for its passphrase if the engine no longer has it. */
+/** Prompts for the passphrase before a tested backup is read again, if the engine no longer has it cached. */
 export function useReopening({ proof: { backup } }: ProofView) {
   const { client } = useEngine();
   const passphrase = usePassphrase();

@@ -8,7 +8,7 @@ import './readiness.css';
 import { BACKUP } from './texts.ts';
 import { factsOf } from '../../../../electron/contract/backup-facts.ts';
 
-/** The backup that the ladder shows: the selected one, else the one that climbed highest. */
+/** Returns the selected backup check, or else the one with the highest verification level. */
 function shown(report: ReadinessReport, selected: CheckResult | null): CheckResult | null {
   if (selected?.kind === 'backup') return selected;
   const backups = report.checks.filter((check) => check.kind === 'backup');
@@ -49,7 +49,7 @@ function RestoreLine({ rate }: { rate: RestoreRate }) {
   );
 }
 
-/** @param rto of the runbook, as it writes it */
+/** @param rto The runbook's RTO as a duration string. */
 export function BackupLadder({
   report,
   selected,

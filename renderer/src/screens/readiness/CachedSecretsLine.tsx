@@ -1,4 +1,4 @@
-/** Says that secrets are in memory, and lets them be forgotten. */
+/** Shows which secrets are cached in memory, with a button to clear them. */
 import { useState } from 'react';
 import { Button } from '../../components/Buttons.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
@@ -24,11 +24,11 @@ export function CachedSecretsLine({ held: { names, forget } }: { held: CachedSec
   );
 }
 
-/** Secrets that a person gave for the checks of a runbook, by name: the engine has them, the page never does. */
+/** Names of the secrets cached for a runbook's checks. The values are held by the engine, never by the renderer. */
 export interface CachedSecrets {
   names: readonly string[];
   forget: Action<[]>;
-  /** What the engine has just said of them. */
+  /** Updates the list with the names that the engine just returned. */
   show(names: readonly string[]): void;
 }
 
@@ -40,7 +40,7 @@ export function useCachedSecrets(runbook: string | null): CachedSecrets {
   const forget = useAction(async () => {
     if (runbook !== null) show((await client.call('readiness.forget', { id: runbook })).held);
   });
-  // An engine that started again has none: what it is asked then replaces what came before.
+  // A restarted engine has no cached secrets, so a fresh query result replaces the earlier list.
   return {
     names: newest !== null && newest.asked === query.result ? newest.names : (query.result?.held ?? []),
     forget,

@@ -8,7 +8,7 @@ import { formatDayTime } from '../../wording.ts';
 import type { ReadinessDialog } from './ReadinessDialogs.tsx';
 import { CHECKS, formatEvidence, evidenceLabel } from './texts.ts';
 
-/** Evidence as rows for people: names in words, sizes and times as they are said. Pure. */
+/** Formats check evidence as rows with readable labels, sizes and times. */
 interface EvidenceRow {
   label: string;
   value: string;
@@ -17,7 +17,7 @@ interface EvidenceRow {
 
 const MONO = /(?:sha|digest|path|fingerprint|serial)/u;
 
-/** Shown as the ladder. */
+/** Evidence fields that the verification levels already display. */
 const ON_THE_LADDER: ReadonlySet<string> = new Set([
   'rungs',
   'wanted',
@@ -49,7 +49,7 @@ interface CheckDetailProps {
   check: CheckResult;
   busy: boolean;
   onCheck(): unknown;
-  /** Restores the backup here, and asks it whatever the runbook has to ask. */
+  /** Restores the backup on this laptop and runs all of the runbook's assertions against it. */
   onProve(): unknown;
   onDialog(dialog: ReadinessDialog): void;
 }

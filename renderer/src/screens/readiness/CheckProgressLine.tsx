@@ -3,7 +3,7 @@ import { Glyph } from '../../components/Glyph.tsx';
 import { Meter } from '../../components/Measures.tsx';
 import { READINESS, describeProgress } from './texts.ts';
 
-/** What is being checked just now: how much, of what, how long yet. */
+/** Shows the running checks with their progress and estimated time remaining. */
 export function CheckProgressLine({
   running,
   report,

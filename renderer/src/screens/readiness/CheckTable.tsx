@@ -59,7 +59,7 @@ export function CheckTable({ report, selected, running, onSelect }: CheckTablePr
   );
 }
 
-/** Checks in the order in which a person thinks of them. Pure. */
+/** Checks grouped by topic, in display order. */
 interface CheckGroup {
   title: string;
   checks: CheckResult[];
@@ -72,7 +72,7 @@ export function groupChecks(checks: readonly CheckResult[]): CheckGroup[] {
   })).filter((group) => group.checks.length > 0);
 }
 
-/** Seconds that the checks took the last time; null when none has run yet. */
+/** Returns the total duration of the last run in seconds, or null if no check has run yet. */
 export function expectedCheckSeconds(checks: readonly CheckResult[]): number | null {
   const known = checks.flatMap((check) => (check.duration_ms === null ? [] : [check.duration_ms]));
   return known.length === 0 ? null : Math.ceil(known.reduce((sum, ms) => sum + ms, 0) / 1000);

@@ -1,4 +1,4 @@
-/** The checks of a runbook: what is proven, what is not, and for how long it stays so. */
+/** Shows a runbook's readiness checks, their results and how long each result is valid. */
 import { useState } from 'react';
 import type { UnavailableDependency } from '../../../../electron/contract/outage.ts';
 import type { ReadinessReport } from '../../../../electron/contract/readiness.ts';
@@ -38,7 +38,7 @@ export function CheckAllButton({ readiness, report }: { readiness: ReadinessQuer
   );
 }
 
-/** The check that is looked at: the one chosen by hand, else the first that failed, else the first. */
+/** Returns the check that the user selected, or else the first failed check, or else the first check. */
 function useSelection(report: ReadinessReport | null) {
   const [selected, setSelected] = useState<string | null>(null);
   const ordered = report === null ? [] : groupChecks(report.checks).flatMap((group) => group.checks);
@@ -55,7 +55,7 @@ function useSelection(report: ReadinessReport | null) {
 interface ChecksProps {
   readiness: ReadinessQuery;
   report: ReadinessReport;
-  /** Those of the same system, to choose from. */
+  /** Runbooks of the same system that the user can switch to. */
   runbooks: readonly { id: string; title: string; rto: string | null }[];
   params: ParamValues;
   onValues(): void;
@@ -144,7 +144,7 @@ export function Checks(props: ChecksProps) {
   );
 }
 
-/** Dependencies of the runbook that are down, above its checks: without an alternative the recovery would fail. */
+/** Lists the runbook's dependencies that are down. The recovery would fail if one has no fallback. */
 function UnavailableDependencies({ dependencies }: { dependencies: readonly UnavailableDependency[] }) {
   if (dependencies.length === 0) return null;
   return (

@@ -1,4 +1,4 @@
-/** What a person adds to readiness: an override, a sign-off, a secret, values. */
+/** Dialogs for manual readiness input: overrides, sign-offs, secrets and parameters. */
 import { useRef, useState } from 'react';
 import type { CheckResult, ReadinessReport } from '../../../../electron/contract/readiness.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
@@ -23,7 +23,7 @@ interface DialogsProps {
   runbook: string;
   params: ParamValues;
   onReport(report: ReadinessReport): void;
-  /** A secret has been handed over: what is held now. */
+  /** Called with the names of all cached secrets after a secret is provided. */
   onHeld(secrets: readonly string[]): void;
   onClose(): void;
 }
@@ -128,11 +128,11 @@ function SecretDialog({ check, runbook, onHeld, onClose }: OfCheck) {
 
 type ValuesProps = Pick<DialogsProps, 'runbook' | 'params' | 'onClose'> & { onParams(params: ParamValues): void };
 
-/** Not one of the dialogs above: those go with the report, which is asked for again after each value. */
+/** Separate from the dialogs above, which unmount when the report is refetched after each parameter change. */
 export function ValuesDialog({ runbook, params, onParams, onClose }: ValuesProps) {
   const prepared = usePreparedStart(runbook, 'live', params);
   const questions = prepared.shown?.questions ?? [];
-  // Only a reset makes the fields anew: that takes the focus from them.
+  // Remount the fields only on reset, because remounting loses the focus.
   const [resets, setResets] = useState(0);
   const reset = (): void => {
     onParams({});
@@ -161,7 +161,7 @@ export function ValuesDialog({ runbook, params, onParams, onClose }: ValuesProps
   );
 }
 
-/** Which secrets a check uses, so that nobody is asked to choose among those of the whole runbook. Pure. */
+/** Returns the secrets that a check uses, so that the user does not have to pick from all secrets of the runbook. */
 function secretsOfCheck(block: CheckBlock): string[] {
   switch (block.kind) {
     case 'known-answer':
@@ -175,7 +175,7 @@ function secretsOfCheck(block: CheckBlock): string[] {
   }
 }
 
-/** All secrets of a runbook, those of one check first. */
+/** Returns all secrets of a runbook, with those used by the given check first. */
 export function sortedSecretNames(all: readonly string[], block: CheckBlock | null): string[] {
   const own = block === null ? [] : secretsOfCheck(block).filter((name) => all.includes(name));
   return [...own, ...all.filter((name) => !own.includes(name))];

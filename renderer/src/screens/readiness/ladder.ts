@@ -1,4 +1,4 @@
-/** The proof ladder of one backup, from the evidence of its check. Pure. */
+/** Derives a backup's verification levels from the evidence of its check. */
 import type { CheckResult } from '../../../../electron/contract/readiness.ts';
 import { ProofLevel } from '../../../../electron/contract/vocabulary.ts';
 import { countsAsBackup } from '../../components/Measures.tsx';
@@ -7,9 +7,9 @@ import { factsOf } from '../../../../electron/contract/backup-facts.ts';
 
 export interface LadderLevel {
   level: ProofLevel;
-  /** `counts`: proven, and high enough to call it a backup. */
+  /** `counts` means verified at a level high enough to count as a backup. */
   state: 'proven' | 'counts' | 'failed' | 'open' | 'running';
-  /** What proved it or what did not hold. */
+  /** The evidence for this level, or the reason why it failed. */
   detail: string;
 }
 
@@ -17,7 +17,7 @@ export function provenLevel(check: Pick<CheckResult, 'evidence'>): ProofLevel | 
   return factsOf(check.evidence).level ?? null;
 }
 
-/** How many levels are proven, from none to all six. */
+/** Returns the number of verified levels, from 0 to 6. */
 export function countProvenLevels(check: Pick<CheckResult, 'evidence'>): number {
   const level = provenLevel(check);
   return level === null ? 0 : ProofLevel.options.indexOf(level) + 1;
@@ -33,7 +33,7 @@ export function ladderLevels(check: Pick<CheckResult, 'evidence' | 'outcome'>): 
       (trial === undefined && tried.size === 0 && check.outcome === 'fail' && index === reached)
     )
       return { level, state: 'failed', detail: trial?.detail ?? BACKUP.failed };
-    // A level that could not be tested is not proven by the ones above it.
+    // Passing a higher level does not verify a level that could not be tested.
     if (trial?.ok === null) return { level, state: 'open', detail: trial.detail };
     if (index >= reached)
       return { level, state: 'open', detail: check.outcome === 'pass' ? BACKUP.notAsked : BACKUP.notProven };

@@ -1,4 +1,4 @@
-/** What a restore on this laptop took, and what it says of the full size against the target. Pure. */
+/** Extrapolates the measured restore speed to the full backup size and compares the result with the RTO. */
 import type { CheckResult } from '../../../../electron/contract/readiness.ts';
 import { durationSeconds } from '../../../../electron/contract/scalars.ts';
 import { formatBytes, formatDuration } from '../../../../electron/contract/wording.ts';
@@ -6,17 +6,20 @@ import { BACKUP } from './texts.ts';
 import { factsOf } from '../../../../electron/contract/backup-facts.ts';
 
 export interface RestoreRate {
-  /** `Restored 2.1 GB in 3 min 12 s, 11 MB a second.` */
+  /** For example, `Restored 2.1 GB in 3 min 12 s (11 MB/s).` */
   measured: string;
-  /** `All 48 GB would take 1 h 13 min`; the projection alone, without its verdict. */
+  /** The estimate without the RTO comparison, for example `At this rate, 48 GB would take 1 h 13 min`. */
   projected: string;
-  /** Against the RTO; null where the runbook has none. */
+  /** Comparison with the RTO, or null if the runbook has no RTO. */
   verdict: { within: boolean; words: string } | null;
   projectedSeconds: number;
   targetSeconds: number | null;
 }
 
-/** @param rto as the runbook writes it @returns null while nothing was restored */
+/**
+ * Returns null if nothing has been restored yet.
+ * @param rto The runbook's RTO as a duration string.
+ */
 export function restoreRate(check: Pick<CheckResult, 'evidence'>, rto: string | null): RestoreRate | null {
   const { restored_bytes, restore_ms, restore_rate, fetch_ms, full_size, projected_ms } = factsOf(check.evidence);
   if (
@@ -51,7 +54,7 @@ function against(projected: number, target: number): { within: boolean; words: s
   };
 }
 
-/** Below a minute a tenth of a second tells something. */
+/** Formats a duration, with tenths of a second if it is under a minute. */
 function spoken(milliseconds: number): string {
   return milliseconds < 60_000 ? `${(milliseconds / 1000).toFixed(1)} s` : formatDuration(milliseconds / 1000);
 }

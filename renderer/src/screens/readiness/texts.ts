@@ -1,4 +1,4 @@
-/** The texts of the checks on a system’s page. */
+/** UI strings for the readiness checks on the system screen. */
 import type { ReactNode } from 'react';
 import type { CheckProgress, CheckResult, Evidence, ReadinessReport } from '../../../../electron/contract/readiness.ts';
 import type { ProofLevel } from '../../../../electron/contract/vocabulary.ts';
@@ -16,7 +16,6 @@ import { formatDayTime } from '../../wording.ts';
 import { FORM } from '../../components/texts.ts';
 import { isFailedBackup } from '../../../../electron/contract/failed-backup.ts';
 
-/** The head of the checks, and the notices under it. */
 export const READINESS = {
   title: 'Checks',
   expiredShortcut: 'Check only what expired or never ran',
@@ -39,7 +38,7 @@ export const READINESS = {
   noChecks: 'This runbook has no checks.',
 };
 
-/** `3.2 GB of 305 GB, about 14 min left`. */
+/** Formats progress, for example `3.2 GB of 305 GB, about 14 min left`. */
 export function describeProgress(progress: CheckProgress): string {
   const amount = (value: number): string =>
     progress.unit === 'bytes' ? formatBytes(value) : value.toLocaleString('en');
@@ -59,7 +58,7 @@ export const WHY_DOWN = {
   scenario: 'is lost in this scenario, so the recovery cannot use it',
 } as const;
 
-/** The checks, and the selected one. */
+/** The check table and the detail panel. */
 export const CHECKS = {
   checks: 'Checks',
   columns: [{ hidden: 'State' }, 'Check', 'What was found', { numeric: 'Valid for' }],
@@ -89,7 +88,7 @@ export function validFor(check: CheckResult, now: number): string {
   return check.expired ? 'expired' : formatRoughDuration(left / 1000);
 }
 
-/** How far a backup is proven, and how fast it is restored. */
+/** Verification levels and restore speed. */
 export const BACKUP = {
   age: (age: string) => `${age} old`,
   label: (title: string, level: string | null) => `Proof of ${title}: ${level ?? 'nothing proven'}`,
@@ -114,7 +113,7 @@ export const LEVEL_MEANINGS: Readonly<Record<ProofLevel, string>> = {
   'key-proven': 'the key opens its encrypted data',
 };
 
-/** Sign off or override a check. */
+/** The dialog that signs off or overrides a check. */
 export const SIGN_OFF = {
   title: (title: string) => `Override: ${title}`,
   consequence:
@@ -125,7 +124,6 @@ export const SIGN_OFF = {
   submit: (override: boolean) => (override ? 'Override check' : 'Sign off'),
 };
 
-/** Provide a secret. */
 export const SECRET = {
   dialog: { title: 'Provide a secret for the checks', label: 'Provide secret' },
   introduction:
@@ -137,7 +135,6 @@ export const SECRET = {
   tooShort: 'The secret must have at least 6 bytes, so that it can be hidden in outputs.',
 };
 
-/** Values for the checks. */
 export const VALUES = {
   title: 'Values for the checks',
   resetToRunbook: 'Use the runbook’s values',
@@ -145,12 +142,12 @@ export const VALUES = {
   empty: 'This runbook asks for no values.',
 };
 
-/** Never ran, or ran too long ago. */
+/** Returns true if the check has never run or its result has expired. */
 export function isStale(check: CheckResult): boolean {
   return check.checked_at === null || check.expired;
 }
 
-/** `11 of 13 checks passed, one is overridden, one has expired.` */
+/** Returns a summary such as `11 of 13 checks passed, 1 overridden, 1 expired.` */
 export function summariseChecks(report: ReadinessReport): string {
   const { checks } = report;
   if (checks.length === 0) return 'This runbook has no checks, so nothing proves that a recovery would work.';

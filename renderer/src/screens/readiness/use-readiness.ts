@@ -1,4 +1,4 @@
-/** A runbook's readiness as it changes: the report, and what runs just now. */
+/** Tracks a runbook's readiness report and its running checks. */
 import { useState } from 'react';
 import type { CheckProgress, ReadinessReport } from '../../../../electron/contract/readiness.ts';
 import { type Action, type Query, useAction, useEngine, useEngineEvents, useQuery } from '../../engine-context.ts';
@@ -7,7 +7,7 @@ import type { ParamValues } from '../start/param-values.ts';
 export interface ReadinessQuery {
   report: ReadinessReport | null;
   query: Query<ReadinessReport>;
-  /** Checks under way, with what each is doing when it has said so. */
+  /** Running checks, each with its latest progress, or null if it has not reported any. */
   running: ReadonlyMap<string, CheckProgress | null>;
   start: Action<[only: string[] | null, prove?: boolean]>;
   cancel: Action<[]>;
@@ -28,7 +28,7 @@ export function useReadiness(id: string | null, params: ParamValues): ReadinessQ
     }
     if (event.event === 'readiness.changed' && event.report.runbook.id === id) {
       setRunning((old) => stillRunning(old, newest?.report ?? query.result, event.report));
-      // A report for other values says nothing about these.
+      // A report for different parameters does not apply, so refetch instead.
       if (JSON.stringify(event.report.params ?? {}) === JSON.stringify(params)) show(event.report);
       else query.reload();
     }
@@ -49,13 +49,13 @@ export function useReadiness(id: string | null, params: ParamValues): ReadinessQ
     setRunning(new Map());
     query.reload();
   });
-  // A newly asked report replaces what came before it.
+  // A refetched report replaces any report that was received earlier.
   const report =
     newest !== null && newest.asked === query.result ? newest.report : (query.result ?? newest?.report ?? null);
   return { report, query, running, start, cancel, show };
 }
 
-/** A check has ended when its result is of another moment than before. */
+/** Removes finished checks. A check has finished when the timestamp of its result changes. */
 function stillRunning(
   running: ReadonlyMap<string, CheckProgress | null>,
   before: ReadinessReport | null,

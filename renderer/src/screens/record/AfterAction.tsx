@@ -1,4 +1,4 @@
-/** Beside the report of a run that is over: its debrief, and the action items that it left. */
+/** Shows the debrief and action items next to the report of a finished run. */
 import { useState } from 'react';
 import type { RecordedHotWash } from '../../../../electron/contract/after-action.ts';
 import { Button, ScreenLink } from '../../components/Buttons.tsx';
@@ -11,9 +11,9 @@ import { REPORT } from './texts.ts';
 
 interface AfterActionProps {
   run: string;
-  /** Its debrief is held before its end, so there is no form for one here. */
+  /** A tabletop exercise includes its own debrief, so no debrief form is offered. */
   isTabletop: boolean;
-  /** The debrief is to be open at once. */
+  /** Whether to open the debrief dialog immediately. */
   asked: boolean;
   onChanged(): void;
 }

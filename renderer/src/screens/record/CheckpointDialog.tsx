@@ -7,7 +7,9 @@ import { QrCode } from '../../components/QrCode.tsx';
 import { useCall } from '../../engine-context.ts';
 import { CHECKPOINT } from './texts.ts';
 
-/** A signed checkpoint as words to write down or read aloud, and as a QR code to photograph: what anchors the record outside this laptop. */
+/**
+ * Shows a signed checkpoint as words and as a QR code. Stored elsewhere, it anchors the audit log outside this laptop.
+ */
 export function CheckpointDialog({ onClose }: { onClose(): void }) {
   const [checkpoint, setCheckpoint] = useState<Checkpoint | null>(null);
   const make = useCall('record.checkpoint', {}, setCheckpoint);

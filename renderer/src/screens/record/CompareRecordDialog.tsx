@@ -1,4 +1,4 @@
-/** "Compare with a checkpoint": words that were noted, a note, or a picture of the code, held against the record. */
+/** Compares the audit log with a checkpoint given as words, a signed note or a photo of the QR code. */
 import { useId, useState } from 'react';
 import type { RecordMatch } from '../../../../electron/contract/record.ts';
 import { Button } from '../../components/Buttons.tsx';

@@ -1,4 +1,7 @@
-/** "Complete the report": what only a person knows. It stands in the report as said by them, apart from what was measured. */
+/**
+ * Collects audit details that only the user can supply. The report attributes them to the user and keeps them separate
+ * from measurements.
+ */
 import { Fragment, type ReactNode } from 'react';
 import { RecoveryTrigger, type ReportFactName, Severity } from '../../../../electron/contract/report-facts.ts';
 import type { ReportStatus } from '../../../../electron/contract/report-signature.ts';
@@ -17,7 +20,7 @@ const choices = (values: readonly string[]): { value: string; label: string }[] 
   ...values.map((value) => ({ value, label: capitalize(value) })),
 ];
 
-/** The fields that ask for each fact. The facts without one are given on the command line. */
+/** Returns the input for each detail. Details without an input can only be set from the command line. */
 function factFields(
   field: (name: keyof FactsDraft) => { value: string; onChange(value: string): void },
   problems: ReturnType<typeof factsDraftProblems>,
@@ -57,7 +60,9 @@ function factFields(
   };
 }
 
-/** Nothing was declared, ended or notified in a tabletop. */
+/**
+ * Details that apply to a tabletop exercise, which has no disaster declaration, stand-down or regulator notification.
+ */
 const OF_TABLETOP: ReportFactName[] = ['people', 'reviewer', 'retention', 'next_due', 'third_parties', 'assumptions'];
 
 export function CompleteReportDialog({

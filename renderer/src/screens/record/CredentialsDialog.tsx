@@ -1,4 +1,4 @@
-/** The credentials that this laptop keeps: names to see, values to set, never to read. */
+/** Manages stored credentials. Names are listed, but values are write-only. */
 import { useRef, useState } from 'react';
 import {
   CredentialName,
@@ -178,7 +178,7 @@ function AddCredentialDialog({
     } finally {
       passphrase.fill(0);
     }
-    // Taken only now: with a wrong passphrase it need not be typed again.
+    // Read the value only after unlocking, so that a wrong passphrase does not force the user to retype it.
     const secret = takeBytes(value);
     setBytes(0);
     try {

@@ -1,4 +1,4 @@
-/** Choosing what guards the key of this laptop, and unlocking it. */
+/** Dialogs for protecting and unlocking the device key. */
 import { useRef, useState } from 'react';
 import type { DeviceKeyView } from '../../../../electron/contract/credentials.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';

@@ -1,4 +1,4 @@
-/** A facilitator needs no enrolment to hold a tabletop, but needs one to sign its report. */
+/** A facilitator can run a tabletop exercise without being enrolled, but must enroll to sign its report. */
 import { useQuery } from '../../engine-context.ts';
 import { EnrolDialog } from '../people/PeopleScreen.tsx';
 

@@ -1,4 +1,4 @@
-/** The debrief (hot wash in the record): five questions at the end of a run, while it is fresh. */
+/** The five-question debrief at the end of a run. The audit log calls it a hot wash. */
 import { useState } from 'react';
 import {
   HOT_WASH_PARTS,

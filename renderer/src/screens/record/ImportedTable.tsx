@@ -1,4 +1,7 @@
-/** Runs of other laptops, from their evidence bundles: to read only, verified each time they are shown. */
+/**
+ * Lists runs imported from other laptops' evidence bundles. They are read-only and are verified each time they are
+ * shown.
+ */
 import { useState } from 'react';
 import type { ImportedRun } from '../../../../electron/contract/record.ts';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
@@ -11,7 +14,7 @@ import { useNow } from '../../use-now.ts';
 import { TakeOverDialog } from './TakeOverDialog.tsx';
 import { BROKEN, IMPORTED, UNKNOWN_LAPTOP, VERIFIED } from './texts.ts';
 
-/** @param own the runs of this laptop: one of them may go on with an imported one */
+/** @param own Local runs, one of which may have taken over an imported run. */
 export function ImportedTable({ runs, own }: { runs: readonly ImportedRun[]; own: readonly RunSummary[] }) {
   const [taking, setTaking] = useState<ImportedRun | null>(null);
   return (

@@ -1,4 +1,4 @@
-/** What is guarded on this laptop: the key that signs the record, and the credentials that runbooks look up. */
+/** Cards for the device key, which signs the audit log, and for the credentials that runbooks use. */
 import { KeyRound, LockKeyhole } from 'lucide-react';
 import { useState } from 'react';
 import { Button } from '../../components/Buttons.tsx';

@@ -1,4 +1,4 @@
-/** Copies of the record in a locked bucket: when, where, up to which entry; and the way to make the next one. */
+/** Lists the copies of the audit log in Object Lock buckets, and lets the user create another. */
 import { CloudUpload } from 'lucide-react';
 import { useState } from 'react';
 import type { Replication, ReplicationProgress } from '../../../../electron/contract/replication.ts';
@@ -135,7 +135,8 @@ function ReplicateDialog({
     [/^[1-9]\d*(?:d|mo|y)$/u.test(asked.retain.trim()), COPY.lockFormat],
   );
   const title = done !== null ? COPY.resultTitle(done.state === 'done') : COPY.title(copy.busy);
-  // One dialog and one primary action all the way: what has the focus stays, so that an Enter too many closes nothing.
+  // Reuse one dialog and one primary button for all stages. The focus then stays put, so an extra Enter cannot close
+  // the dialog.
   return (
     <DialogBox
       title={title}

@@ -1,4 +1,4 @@
-/** Beside the report: its parts to go to, and how anybody checks it without this console. */
+/** The panel next to a report, with a table of contents and instructions for independent verification. */
 import { type ReactNode, type RefObject, useMemo } from 'react';
 import { REPORT } from './texts.ts';
 
@@ -7,7 +7,7 @@ interface Part {
   title: string;
 }
 
-/** The headings of the document, without the remarks beside them; parsing runs nothing of it. */
+/** Returns the report's headings without their annotations. DOMParser does not execute scripts. */
 function partsOf(html: string): Part[] {
   const headings = new DOMParser().parseFromString(html, 'text/html').querySelectorAll('h2[id]');
   return [...headings].map((heading) => ({ id: heading.id, title: (heading.firstChild?.textContent ?? '').trim() }));
@@ -25,7 +25,7 @@ export function ReportParts({
   children?: ReactNode;
 }) {
   const parts = useMemo(() => partsOf(html), [html]);
-  // The frame is sealed off; that it moves to one of its own places is all that can be asked of it.
+  // The iframe is sandboxed, so navigating it to a fragment is the only way to scroll it.
   const goTo = (id: string): void => sheet.current?.contentWindow?.location.replace(`about:srcdoc#${id}`);
   return (
     <aside className="parts no-print">

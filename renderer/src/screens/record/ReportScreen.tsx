@@ -1,4 +1,7 @@
-/** The report of a run, as it is printed; nothing in it runs. A signed one is saved as the file that was signed. */
+/**
+ * Shows a run report as it is printed, with scripts disabled. Saving a signed report writes the exact file that was
+ * signed.
+ */
 import { ReportPage } from '../../app/ReportPage.tsx';
 import type { ScreenProps } from '../../app/route.ts';
 import { useRef, useState } from 'react';

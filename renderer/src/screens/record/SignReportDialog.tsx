@@ -1,4 +1,4 @@
-/** A signature under the report, with a passphrase that is checked at this laptop. */
+/** Signs a report with a user's passphrase, which is verified locally. */
 import { useState } from 'react';
 import type { ReportStatus } from '../../../../electron/contract/report-signature.ts';
 import { PassphraseField, SelectField, usePassphrase } from '../../components/Fields.tsx';

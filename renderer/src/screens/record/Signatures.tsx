@@ -1,4 +1,4 @@
-/** Beside the report: who signed it, who may, and what nobody has said yet. */
+/** The panel next to a report that shows its signatures, eligible signers and missing audit details. */
 import type { ReportStatus } from '../../../../electron/contract/report-signature.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { Glyph } from '../../components/Glyph.tsx';

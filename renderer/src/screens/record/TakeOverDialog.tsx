@@ -1,4 +1,4 @@
-/** Goes on here with a run of another laptop: who, why, and what has to be accepted for it. */
+/** Takes over a run from another laptop. It asks for the operator, a reason and any required acknowledgements. */
 import { useState } from 'react';
 import type { ImportedRun } from '../../../../electron/contract/record.ts';
 import { useNavigation } from '../../app/navigation.ts';
@@ -11,7 +11,7 @@ import { useAction, useEngine, useQuery } from '../../engine-context.ts';
 import { OperatorFields, useOperatorChoice } from '../start/OperatorFields.tsx';
 import { TAKE_OVER } from './texts.ts';
 
-/** `name=value`, one a line; null when a line is neither that nor empty. */
+/** Parses one `name=value` pair per line. Returns null if any non-blank line is malformed. */
 export function parseParamLines(text: string): Record<string, string> | null {
   const pairs = filledLines(text).map((line) => /^([a-z][a-z0-9_]*)\s*=\s*(.*)$/u.exec(line));
   return pairs.some((pair) => pair === null)

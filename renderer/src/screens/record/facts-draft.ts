@@ -1,4 +1,4 @@
-/** What the form holds while somebody types, and the facts that it comes to. */
+/** Form state for a report's audit details, and its conversion to `ReportFacts`. */
 import {
   REPORT_FACT_FIELDS,
   REPORT_FACT_NAMES,
@@ -8,7 +8,7 @@ import {
 import { parseUtc } from '../start/OutageField.tsx';
 import { COMPLETE } from './texts.ts';
 
-/** Text as it is typed; empty where nothing is said. */
+/** Raw input values. An empty string means that the field is not set. */
 export const EMPTY_FACTS_DRAFT = {
   reason: '',
   trigger: '',
@@ -31,7 +31,7 @@ export const EMPTY_FACTS_DRAFT = {
 };
 export type FactsDraft = typeof EMPTY_FACTS_DRAFT;
 
-/** @param open the places in the report that are empty */
+/** @param open Report fields that are still empty. */
 export function splitFacts(open: readonly string[]): { lacking: ReportFactName[]; others: ReportFactName[] } {
   const isLacking = (name: ReportFactName): boolean => open.includes(REPORT_FACT_FIELDS[name]);
   return { lacking: REPORT_FACT_NAMES.filter(isLacking), others: REPORT_FACT_NAMES.filter((name) => !isLacking(name)) };
@@ -44,7 +44,7 @@ function oneOf<T extends string>(all: readonly T[], text: string): T | undefined
   return all.find((one) => one === text);
 }
 
-/** Lines that say something. */
+/** Returns the non-blank lines, or undefined if there are none. */
 function lines(text: string): string[] | undefined {
   const all = text
     .split('\n')
@@ -57,13 +57,13 @@ function line(text: string): string | undefined {
   return text.trim() === '' ? undefined : text.trim();
 }
 
-/** RFC 3339 of what somebody typed; undefined when it is empty or no time. */
+/** Converts user input to RFC 3339. Returns undefined if it is empty or invalid. */
 function instant(text: string, now: number): string | undefined {
   const at = parseUtc(text, now);
   return at === null ? undefined : new Date(at).toISOString();
 }
 
-/** `What: why` a line. */
+/** Parses one `item: reason` pair per line. */
 function exclusions(text: string): ReportFacts['exclusions'] {
   return lines(text)?.map((one) => {
     const [what = '', ...why] = one.split(':');
@@ -71,7 +71,7 @@ function exclusions(text: string): ReportFacts['exclusions'] {
   });
 }
 
-/** Which fields cannot be read, by name. */
+/** Returns validation errors by field name. */
 export function factsDraftProblems(draft: FactsDraft, now: number): Partial<Record<keyof FactsDraft, string>> {
   const problems: Partial<Record<keyof FactsDraft, string>> = {};
   for (const name of ['deactivated_at', 'regulator_at'] as const)
@@ -85,7 +85,7 @@ export function factsDraftProblems(draft: FactsDraft, now: number): Partial<Reco
   return problems;
 }
 
-/** Only what was said: an empty field leaves what stands. */
+/** Returns only the fields that were filled in. An empty field keeps its existing value. */
 export function toReportFacts(draft: FactsDraft, now: number): ReportFacts {
   const at = instant(draft.regulator_at, now);
   const facts: { [K in keyof ReportFacts]: ReportFacts[K] | undefined } = {

@@ -1,19 +1,19 @@
-/** Which signatures a report still waits for. Pure. */
+/** Pure functions that determine which signatures a report still needs. */
 import type { ReportStatus } from '../../../../electron/contract/report-signature.ts';
 
 type Signing = Pick<ReportStatus, 'over' | 'roles'>;
 
-/** Roles that nobody has signed in yet and somebody here may. */
+/** Returns the unsigned roles that have an eligible signer on this laptop. */
 export function unsignedRoles({ roles }: Signing): Signing['roles'] {
   return roles.filter(({ signed, may }) => signed === null && may.length > 0);
 }
 
-/** Every run has an operator. Another role that nobody holds is no lack. */
+/** The operator role is always shown. Any other role is hidden if it is unsigned and has no eligible signer. */
 export function shownRoles({ roles }: Signing): Signing['roles'] {
   return roles.filter(({ role, signed, may }) => role === 'operator' || signed !== null || may.length > 0);
 }
 
-/** `signer`: it has no signature, and nobody here may give one. */
+/** Returns `signer` if the report is unsigned and this laptop has no eligible signer. */
 export function signingNeed(status: Signing): 'first' | 'further' | 'signer' | null {
   if (!status.over) return null;
   const isSigned = status.roles.some(({ signed }) => signed !== null);

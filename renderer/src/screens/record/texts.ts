@@ -1,4 +1,4 @@
-/** The texts of the record and of the Report screen. */
+/** UI strings for the audit log and the report screen. */
 import type { ReactNode } from 'react';
 import type { CredentialStore, CredentialsView, DeviceKeyView } from '../../../../electron/contract/credentials.ts';
 import type { Replication } from '../../../../electron/contract/replication.ts';
@@ -7,7 +7,7 @@ import { formatUtcDateTime, pluralize } from '../../../../electron/contract/word
 import type { StatusLabel } from '../../components/texts.ts';
 import { rich } from '../../rich.ts';
 
-/** The record, on the page of this laptop. */
+/** The audit log section in Settings. */
 export const RECORD = {
   title: 'The record of this laptop',
   introduction:
@@ -19,7 +19,7 @@ export const RECORD = {
   verify: (busy: boolean) => (busy ? 'Verifying every entry' : 'Verify the record'),
 };
 
-/** The result of verifying the record or a report. */
+/** Results of verifying the audit log or a report. */
 export const VERIFICATION = {
   recordIsIntact: 'The record is intact.',
   verified: (entries: number, checkpoints: number) =>
@@ -38,7 +38,6 @@ export const VERIFICATION = {
   digest: (sha256: string) => `SHA-256 ${sha256}`,
 };
 
-/** The runs of this laptop. */
 export const RUNS = {
   missed: (text: string) => `${text}, missed`,
   evidenceBundleSaved: 'Evidence bundle saved:',
@@ -52,7 +51,7 @@ export const RUNS = {
   bundleKinds: [{ name: 'Evidence bundle', extensions: ['zip'] }],
 };
 
-/** The runs of other laptops. */
+/** Runs imported from other laptops. */
 export const IMPORTED = {
   title: 'From other laptops, read-only',
   columns: ['Run', 'From', 'Bundle', 'Run status', 'Recovery time (RTO)', { hidden: 'Actions' }],
@@ -69,7 +68,6 @@ export const BROKEN = { word: 'Invalid', shape: 'failed', tone: 'red' } as const
 export const VERIFIED = { word: 'Verified', shape: 'sensed', tone: 'green' } as const;
 export const UNKNOWN_LAPTOP = { word: 'Valid, laptop unknown', shape: 'unknown', tone: 'amber' } as const;
 
-/** Take over a run. */
 export const TAKE_OVER = {
   dialog: { title: 'Take over the run', label: 'Take over the run' },
   introduction: (run: ReactNode, device: ReactNode) =>
@@ -89,7 +87,6 @@ export const TAKE_OVER = {
   valueFormat: 'Write each value as name=value.',
 };
 
-/** Create a checkpoint. */
 export const CHECKPOINT = {
   title: 'Checkpoint of the record',
   print: 'Print',
@@ -105,7 +102,6 @@ export const CHECKPOINT = {
   signedNote: 'Signed note',
 };
 
-/** Compare with a checkpoint. */
 export const COMPARE = {
   dialog: { title: 'Compare the record with a checkpoint', label: 'Compare the words', escape: 'close' },
   introduction:
@@ -122,7 +118,7 @@ export const COMPARE = {
   typeWordsFirst: 'Type the words first.',
 };
 
-/** Copies in a locked bucket. */
+/** Copies of the audit log in an Object Lock bucket. */
 export const COPIES = {
   title: 'Copies in a locked bucket',
   aws: 'AWS',
@@ -151,7 +147,7 @@ export function copyLabel({ state }: Replication, running: boolean): StatusLabel
   }
 }
 
-/** Copy the record. */
+/** The dialog that copies the audit log to a bucket. */
 export const COPY = {
   resultTitle: (isDone: boolean) => (isDone ? 'The record is copied' : 'The copy is not valid'),
   title: (busy: boolean) => (busy ? 'Copying the record' : 'Copy the record into a locked bucket'),
@@ -188,7 +184,7 @@ export const COPY = {
   submit: (busy: boolean) => (busy ? 'Copying' : 'Copy and verify'),
 };
 
-/** The cards of the signing key and of the credentials. */
+/** The device key and credentials cards. */
 export const KEYS = {
   signingKey: 'The key that signs this record',
   unlock: 'Unlock…',
@@ -206,7 +202,6 @@ export function keyState({ guards, locked }: DeviceKeyView): StatusLabel {
     : { word: 'Protected', shape: 'sensed', tone: 'green' };
 }
 
-/** Protect the signing key. */
 export const PROTECT = {
   title: 'Protect the signing key of this laptop',
   introduction:
@@ -241,7 +236,6 @@ export const PROTECTIONS = [
   },
 ] as const;
 
-/** Unlock the signing key. */
 export const UNLOCK = {
   dialog: { title: 'Unlock the signing key of this laptop', escape: 'cancel' },
   introduction: 'Runs continue while the key is locked. Their record is signed as soon as you unlock it.',
@@ -252,7 +246,6 @@ export const UNLOCK = {
   locked: (why: string) => `The key is locked: ${why}.`,
 };
 
-/** The credentials of this laptop. */
 export const CREDENTIALS = {
   title: 'Credentials of this laptop',
   loading: 'Blackstart is reading the keyring.',
@@ -284,7 +277,6 @@ export const FILE_STATES: Readonly<Record<CredentialsView['vault']['state'], str
   broken: 'Blackstart cannot use it.',
 };
 
-/** Add a credential. */
 export const ADD_CREDENTIAL = {
   dialog: { title: 'Add or replace a credential', label: 'Save credential' },
   name: {
@@ -306,7 +298,7 @@ export const ADD_CREDENTIAL = {
   needPassphrase: 'Enter the passphrase of the encrypted file.',
 };
 
-/** The report of a run, and the panel beside it. */
+/** The run report and its side panel. */
 export const REPORT = {
   inThisReport: 'In this report',
   verifyItYourself: 'Verify it yourself',
@@ -345,7 +337,7 @@ export function signingStatus({ issued, over }: ReportStatus): string {
     : `The record changed after revision ${issued.number}: this is a draft of the next revision.`;
 }
 
-/** Facts that only a person can add to the report. */
+/** The "Add audit details" dialog. */
 export const COMPLETE = {
   dialog: { title: 'Add facts to the report', label: 'Add to the report' },
   introduction: (isUnsigned: boolean) =>
@@ -384,7 +376,6 @@ export const COMPLETE = {
 
 export const NO_CHANGE = { value: '', label: 'No change' };
 
-/** Sign the report. */
 export const SIGN_REPORT = {
   dialog: { title: 'Sign the report', label: 'Sign the report' },
   firstSignature: 'You sign the report as it is now. Later changes get a new revision.',
@@ -394,7 +385,6 @@ export const SIGN_REPORT = {
   noSigner: 'Nobody on this laptop can sign in this role.',
 };
 
-/** The debrief. */
 export const DEBRIEF = {
   title: 'Debrief',
   introduction:

@@ -10,7 +10,7 @@ export interface BundleExport {
   write(run: string): Promise<boolean>;
 }
 
-/** Asks where to, and writes the signed evidence bundle of a run there. */
+/** Prompts for a path and writes a run's signed evidence bundle to it. */
 export function useBundleExport(): BundleExport {
   const { client, dialogs } = useEngine();
   const [done, setDone] = useState<BundleExport['done']>(null);

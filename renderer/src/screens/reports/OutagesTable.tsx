@@ -1,4 +1,4 @@
-/** A row for each outage, with its attempts under its title. */
+/** Lists incidents, each with its attempts below the title. */
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { metRpo, metRto, summariseOutage } from '../../../../electron/contract/outage-summary.ts';
 import type { RunView } from '../../../../electron/contract/run.ts';
@@ -15,7 +15,10 @@ import { OUTAGE_LABELS, OUTAGES } from './texts.ts';
 
 type Measured = { achieved_s: number | null; target_s: number | null; met: boolean | null };
 
-/** Of several systems, the one to speak of: one that missed its target, else one that is not measured, else the highest. */
+/**
+ * Picks the measurement to show for several systems: a missed objective first, then an unmeasured one, then the
+ * highest.
+ */
 function worstOf(figures: readonly Measured[]): Measured | undefined {
   return (
     figures.find(({ met }) => met === false) ??
@@ -26,12 +29,11 @@ function worstOf(figures: readonly Measured[]): Measured | undefined {
 
 interface RowProps {
   outage: IncidentView;
-  /** Oldest first. */
   attempts: readonly RunView[];
   onExport(run: string): void;
 }
 
-/** Its figures are those of its report, in which the word of the person who closed it counts. */
+/** Uses the figures from the incident report, where the status given when closing the incident takes precedence. */
 function Row({ outage, attempts, onExport }: RowProps) {
   const now = useNow();
   const { id, mode, state, members } = outage;

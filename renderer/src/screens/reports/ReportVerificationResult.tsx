@@ -4,7 +4,7 @@ import { Glyph } from '../../components/Glyph.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { VERIFICATION } from '../record/texts.ts';
 
-/** What a check of a saved report found. */
+/** Shows the result of verifying a saved report. */
 export function ReportVerificationResult({ ok, run, revision, signatures, problems, sha256 }: ReportVerification) {
   return (
     <Notice tone={ok ? 'green' : 'red'}>

@@ -1,4 +1,4 @@
-/** Reports: a row for each outage and for each other run, of this laptop and of others. */
+/** The Reports screen, which lists incidents and other runs, both local and imported. */
 import { useState } from 'react';
 import type { ImportedRun } from '../../../../electron/contract/record.ts';
 import type { ReportVerification } from '../../../../electron/contract/report-signature.ts';
@@ -16,7 +16,7 @@ import { RunsTable } from './RunsTable.tsx';
 import { REPORTS } from './texts.ts';
 import '../record/record.css';
 
-/** What can be done with a file, and the newest result of each. */
+/** Provides the import, verify and export actions, with the latest result of each. */
 function useFiles(onImported: () => void) {
   const { client, dialogs } = useEngine();
   const [imported, setImported] = useState<ImportedRun | null>(null);
@@ -76,7 +76,7 @@ export function ReportsScreen() {
   if (list.result === null || (incidents.result ?? incidents.error) === null)
     return <LoadingPage texts={REPORTS} error={list.error} />;
   const { runs } = list.result;
-  // A rehearsal keeps its own report, also as a part of a rehearsed outage.
+  // A rehearsal always has its own report, even when it is part of a rehearsed incident.
   const others = runs.filter(({ mode, incident }) => mode !== 'live' || !outages.some(({ id }) => id === incident?.id));
   const onExport = (run: string): void => void files.bundle.write(run);
   return (

@@ -1,4 +1,4 @@
-/** The texts of the list of reports. */
+/** UI strings for the Reports screen. */
 import type { ReactNode } from 'react';
 import type { IncidentView } from '../../../../electron/contract/incident-view.ts';
 import { pluralize } from '../../../../electron/contract/wording.ts';
@@ -54,7 +54,7 @@ export const OUTCOME_LABELS: Readonly<Record<ExerciseOutcome, StatusLabel>> = {
   unfinished: { word: OUTCOME_WORDS.unfinished, shape: 'pending', tone: 'grey' },
 };
 
-/** A tabletop that has ended shows its result, since "succeeded" would read as a pass. */
+/** A finished tabletop exercise shows its result, because "succeeded" would suggest that it passed. */
 export function runLabel({ state, finished_at, tabletop }: RunSummary): StatusLabel {
   return tabletop === undefined || finished_at === null ? RUN_LABELS[state] : OUTCOME_LABELS[tabletop.outcome];
 }

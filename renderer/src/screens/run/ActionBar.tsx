@@ -1,4 +1,4 @@
-/** The bar under the step: the one primary action, then what else may be done. */
+/** The action bar below the step, with the primary action followed by secondary actions. */
 import { StepActions } from './StepActions.tsx';
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { useNavigation } from '../../app/navigation.ts';
@@ -37,7 +37,7 @@ export function PrimaryAction({ run, action, answer, onPress }: PrimaryActionPro
   );
 }
 
-/** What is seldom needed; while a program runs, note and attach stand in the bar instead. */
+/** Returns the overflow menu items. While a command runs, Note and Attach move to the bar instead. */
 function moreItems({ view, step, onDialog }: ActionBarProps, can: AllowedActions, attach: () => unknown) {
   const open = (dialog: RunDialog) => (): void => onDialog(dialog);
   const ask = (verb: ReasonedCommand) => open({ kind: 'reason', verb });
@@ -69,7 +69,7 @@ function moreItems({ view, step, onDialog }: ActionBarProps, can: AllowedActions
 export function ActionBar(props: ActionBarProps) {
   const { run, view, step, action, answer, onPress, onDialog } = props;
   const over = takesNoCommands(view);
-  // Beside "Start stage", "Skip" would seem to mean the whole stage.
+  // Hide step actions next to "Start stage", where "Skip" would appear to skip the whole stage.
   const can = step === null || over || lineStartedBy(view, step) !== undefined ? NO_ACTIONS : allowedActions(step);
   const { go } = useNavigation();
   const ended = view.finished_at !== null;
@@ -139,7 +139,7 @@ export function ActionBar(props: ActionBarProps) {
   );
 }
 
-/** The audience that is due first, else the first that may be notified. */
+/** Returns the audience that is due first, or else the first one that can be notified. */
 function firstDue({ audiences }: RunView): string | null {
   const due = audiences
     .filter(({ due_in_s }) => due_in_s !== null)

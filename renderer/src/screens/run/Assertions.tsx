@@ -2,7 +2,7 @@ import type { StepView } from '../../../../electron/contract/run.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { EXPECTATIONS } from './texts.ts';
 
-/** A few lines of it; the whole is in the report and under the pointer. */
+/** Truncates text to a few lines. The full text is in the tooltip and in the report. */
 function Cut({ text }: { text: string }) {
   return (
     <span className="few-lines" title={text}>
@@ -13,7 +13,7 @@ function Cut({ text }: { text: string }) {
 
 const UNDECIDED: ReadonlySet<StepView['state']> = new Set(['pending', 'waiting', 'running']);
 
-/** What must hold; the ones that do not come first and alone are bold. Before they are judged: what is expected. */
+/** Lists a step's assertions, with failed ones first and in bold. Before evaluation, it lists the expected results. */
 export function Assertions({ step }: { step: Pick<StepView, 'assertions' | 'unjudged' | 'expected' | 'state'> }) {
   if (step.assertions.length === 0 && step.expected.length === 0) return null;
   const judged = [...step.assertions].sort((a, b) => Number(a.ok) - Number(b.ok));

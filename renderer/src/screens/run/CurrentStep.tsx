@@ -1,4 +1,4 @@
-/** The current step: what it is for, what exactly runs, what came out, what must hold. */
+/** Shows the current step: its description, exact command, output and assertions. */
 import { stepStatusLabel } from '../../components/texts.ts';
 import { StepHead } from './StepHead.tsx';
 import { Pairs } from '../../components/SideSection.tsx';
@@ -35,7 +35,9 @@ import { RunTools } from './unplanned/RunTools.tsx';
 import type { RunSession } from './use-run.ts';
 import { actionsShown } from '../../../../electron/contract/run/step-commands.ts';
 
-/** A step that is late, or has no expected time, is forecast to end now; the page's clock may be a little behind that. */
+/**
+ * An overdue step, or one without an estimate, is forecast to end now. This allows for the page's clock lagging behind.
+ */
 const CLOCK_LAG_MS = 2000;
 
 function Time({ step }: { step: StepView }) {
@@ -56,7 +58,7 @@ function Time({ step }: { step: StepView }) {
   );
 }
 
-/** Of a program that never ran there is nothing to show, and no room to give to it. */
+/** Returns false for a command that never started, so that no empty output pane is shown. */
 function hasOutput({ state, missing, exit_codes, output, pid }: StepView): boolean {
   const neverRan = state === 'failed' && missing.length > 0 && exit_codes.length === 0 && (output?.size ?? 0) === 0;
   return !neverRan && (output !== null || pid !== null || state === 'running');
@@ -91,7 +93,7 @@ function Body({
       </>
     );
   const areCommandsLast = failed || (says && actionsShown(step).length > 0);
-  // While a line runs by itself, the command and its output come before the explanation.
+  // While a stage runs automatically, show the command and its output above the description.
   const isProseLast = view.pace !== undefined && isWorking(step) && step.tty !== true;
   return (
     <>
@@ -126,7 +128,7 @@ function Body({
   );
 }
 
-/** While the run follows the old text, so that nobody wonders why a correction does nothing. */
+/** Warns that the run still uses the previous runbook version, so the user knows why an edit has no effect. */
 function Edited({ view: { edited }, onChoose }: { view: RunView; onChoose(): void }) {
   const steps = edited === undefined ? 0 : edited.changed.length + edited.added.length + edited.removed.length;
   if (steps === 0) return null;
@@ -140,7 +142,10 @@ function Edited({ view: { edited }, onChoose }: { view: RunView; onChoose(): voi
   );
 }
 
-/** A step is read from its top, and answered without Tab: the keyboard is on its first tick, or where Enter is the main action. */
+/**
+ * Scrolls to the top of the step and focuses its first unchecked box, or the step itself so that Enter triggers the
+ * primary action.
+ */
 function prepareForAnswer(place: HTMLElement): void {
   place.querySelector('.scroll')?.scrollTo({ top: 0 });
   if (document.activeElement?.closest('.ask, [role=menu], [role=dialog], [role=alertdialog]') != null) return;
@@ -151,7 +156,7 @@ interface CurrentStepProps {
   run: RunSession;
   view: RunView;
   step: StepView | null;
-  /** A dialog lies over it, and says itself what the engine refused. */
+  /** True while a dialog is open. The dialog then displays any engine error itself. */
   covered: boolean;
   /** The action bar under the step. */
   children: ReactNode;
@@ -161,7 +166,8 @@ interface CurrentStepProps {
 
 export function CurrentStep({ run, view, step, covered, children, onDialog, onSelect }: CurrentStepProps) {
   const place = useRef<HTMLElement>(null);
-  // Not to the button that opened the dialog: Enter is the primary action again, as on arrival.
+  // When a dialog closes, focus the step rather than the button that opened it, so that Enter triggers the primary
+  // action.
   useEffect(() => {
     if (!covered) place.current?.focus({ preventScroll: true });
   }, [covered]);

@@ -1,4 +1,4 @@
-/** What the checks of a step found after it was interrupted. */
+/** Shows the results of a step's checks after the step was interrupted. */
 import type { StepView } from '../../../../electron/contract/run.ts';
 import { Notice } from '../../components/StatusLabels.tsx';
 

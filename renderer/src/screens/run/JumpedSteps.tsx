@@ -1,10 +1,10 @@
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { GO_TO, stepName } from './dialogs/texts.ts';
 
-/** See `jump` in `reduce-step.ts`. */
+/** Keep in sync with `jump` in `reduce-step.ts`. */
 const NOT_BEGUN: ReadonlySet<string> = new Set(['pending', 'waiting', 'deferred']);
 
-/** The steps that a jump leaves out. */
+/** Lists the steps that a jump would skip. */
 export function JumpedSteps({ view, from, to }: { view: RunView; from: StepView; to: StepView }) {
   const between = view.steps.filter(
     ({ number, state }) => number > from.number && number < to.number && NOT_BEGUN.has(state),

@@ -8,7 +8,7 @@ import type { RunDialog } from './dialogs/RunDialogs.tsx';
 import { OUTPUT } from './texts.ts';
 import { useKeystrokes, useOutput } from './use-run.ts';
 
-/** The tool's own words, live; the whole is one key away. */
+/** Streams a command's output, with a shortcut to the full output. */
 export function LiveOutput({
   view,
   step,

@@ -1,4 +1,4 @@
-/** The clocks: time left first, since it is what decides. */
+/** The run's clocks. The remaining RTO comes first because it drives decisions. */
 import type { CSSProperties } from 'react';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { formatRoughDuration, formatClock, formatDuration } from '../../../../electron/contract/wording.ts';
@@ -46,7 +46,10 @@ function TimeLeft({ view, clocks }: { view: RunView; clocks: RunClocks }) {
   );
 }
 
-/** Service may be back well before the last step; the slack is that of the service, so the moment is named where the two differ. */
+/**
+ * Returns when the service is expected to recover, or null if that is within a minute of the run's end. The RTO margin
+ * refers to this time, which can be well before the last step.
+ */
 function serviceBack(view: RunView): number | null {
   const until = recoveryDeadline(view);
   const finish = parseMillis(view.forecast_finish);
@@ -98,7 +101,9 @@ function DataLost({ view }: { view: RunView }) {
   return <Clock {...measured} met={met !== false} note={note} />;
 }
 
-/** Elapsed against the target: whose time it was, where the forecast lies. */
+/**
+ * Shows the elapsed time against the RTO, split into automated, manual and third-party time, with a forecast marker.
+ */
 function ElapsedBar({ view, clocks }: { view: RunView; clocks: RunClocks }) {
   const target = view.rto.target_s ?? Math.max(clocks.elapsed_s ?? 0, 1);
   const share = (seconds: number): string => `${Math.min(100, (seconds / target) * 100)}%`;
@@ -133,14 +138,17 @@ function NextStatus({ view, now }: { view: RunView; now: number }) {
   );
 }
 
-/** The alarm is quiet: words, a shape and a colour in a place that is always there while anybody is due. */
+/**
+ * Shows the next notification that is due. The alert is deliberately silent and static, and always in the same
+ * position.
+ */
 function NextMessage({ view, received, now }: { view: RunView; received: number; now: number }) {
   const due = dueNotifications(view, received, now);
   const [next] = due;
   if (view.finished_at !== null) return null;
   if (next === undefined) return <NextStatus view={view} now={now} />;
   const sinceNotified = (now - Date.parse(next.audience.told.at(-1)?.at ?? '')) / 1000;
-  const isJustNotified = sinceNotified < next.in_s; // a short cadence is due soon as soon as it begins
+  const isJustNotified = sinceNotified < next.in_s; // Otherwise a short interval would always be "due soon".
   const late = due.filter(({ in_s }) => in_s < 0).length;
   return (
     <Clock

@@ -1,4 +1,4 @@
-/** The run: one current step, the clocks, what is next due from a person, and where everything stands in time. */
+/** The run screen: the current step, the clocks, the operator's next action and the timeline. */
 import { useState } from 'react';
 import { CircleDashed, House, Layers, Unplug, Users, Zap } from 'lucide-react';
 import type { ScreenProps } from '../../app/route.ts';
@@ -166,8 +166,9 @@ function isQuestion(step: StepView | undefined): boolean {
 }
 
 /**
- * The step that is shown: the run's current one, or another until the run moves on. Lines move on by themselves, so there a
- * question stays until it is answered or left: what is being typed, and its Enter, must not reach another step.
+ * Returns the displayed step: the current one, or one that the user selected, until the run advances. Stages advance
+ * automatically, so a prompt stays selected until it is answered or left. Otherwise, typed input and Enter could go to
+ * a different step.
  */
 function useSelectedStep(view: RunView): [StepView | null, (id: string | null) => void] {
   const [looked, setLooked] = useState<{ step: string; from: string | null; isHeld: boolean } | null>(null);

@@ -3,7 +3,10 @@ import { CommandText } from '../../components/CommandText.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
 import { LEFT_RUNNING } from './texts.ts';
 
-/** Services that a live recovery brought back: they outlive it, so its last screen says how each is stopped. */
+/**
+ * Lists the services that a live recovery started. They outlive the run, so the final screen shows how to stop each
+ * one.
+ */
 export function ServicesLeftRunning({ view }: { view: RunView }) {
   const services = view.left_running ?? [];
   if (view.finished_at === null || services.length === 0) return null;

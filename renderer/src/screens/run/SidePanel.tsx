@@ -1,4 +1,4 @@
-/** What surrounds the step: warnings, who is here, who was notified, what was noted. */
+/** The run's side panel, with warnings, people, notifications and notes. */
 import type { ReactNode } from 'react';
 import { SideSection, Pairs, SideList } from '../../components/SideSection.tsx';
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';

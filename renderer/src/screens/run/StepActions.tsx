@@ -1,4 +1,4 @@
-/** What may be done with a step instead of its primary action, each with its key: the same in a run and in an exercise. */
+/** Secondary step actions and their shortcuts, shared by runs and tabletop exercises. */
 import type { StepView } from '../../../../electron/contract/run.ts';
 import { Button } from '../../components/Buttons.tsx';
 import { useShortcuts } from '../../shortcuts/use-shortcuts.tsx';
@@ -6,7 +6,7 @@ import type { AllowedActions } from './allowed-actions.ts';
 import type { RunDialog } from './dialogs/RunDialogs.tsx';
 import { ACTIONS } from './texts.ts';
 
-/** A program can be run elsewhere, and what it printed be judged; of everything else there is only a person's word. */
+/** A command can be run elsewhere and its output verified. Any other step can only be confirmed manually. */
 function byHandDialog(step: StepView | null): RunDialog {
   return step?.kind === 'run' && !step.simulated ? { kind: 'hand' } : { kind: 'reason', verb: 'done' };
 }
@@ -15,11 +15,11 @@ interface StepActionsProps {
   can: AllowedActions;
   step: StepView | null;
   onDialog(dialog: RunDialog): void;
-  /** In a tabletop, D writes down a decision. */
+  /** Overrides the key for Defer, because D records a decision in a tabletop exercise. */
   deferLetter?: string;
 }
 
-/** Binds their keys too. */
+/** Returns the available step actions and registers their shortcuts. */
 export function useStepActions({ can, step, onDialog, deferLetter = 'D' }: StepActionsProps) {
   const action = (letter: string, word: string, label: string, dialog: RunDialog) => ({
     letter,

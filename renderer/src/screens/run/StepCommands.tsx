@@ -3,7 +3,7 @@ import { CommandText } from '../../components/CommandText.tsx';
 import { ROWS } from './texts.ts';
 import { actionsShown } from '../../../../electron/contract/run/step-commands.ts';
 
-/** What a step runs, and where. */
+/** Shows a step's commands and the target that they run on. */
 export function StepCommands({ step, ...named }: { step: StepView; label?: string }) {
   const actions = actionsShown(step);
   return (
@@ -14,10 +14,10 @@ export function StepCommands({ step, ...named }: { step: StepView; label?: strin
   );
 }
 
-/** Longer ones are scripts, which few people read at night. */
+/** Longer commands are usually scripts, which few operators read during an incident, so they are collapsed. */
 const MOST_SHOWN_CHARACTERS = 240;
 
-/** What is done or long takes one line, so that the action under way stays in sight. */
+/** Collapses finished and long actions to one line, so that the running action stays visible. */
 function Actions({ actions }: { actions: NonNullable<StepView['rows']> }) {
   return (
     <ol className="step-actions">
@@ -35,7 +35,7 @@ function Actions({ actions }: { actions: NonNullable<StepView['rows']> }) {
   );
 }
 
-/** Its table of values comes first: a long command would push what it acts on out of sight. */
+/** Shows the table of values first, because a long command would push it out of view. */
 function OneCommand({ step: { commands, rows = [] }, ...named }: { step: StepView; label?: string }) {
   const columns = Object.keys(rows[0]?.values ?? {});
   return (

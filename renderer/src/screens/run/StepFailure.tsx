@@ -1,4 +1,4 @@
-/** A failed step: the verdict as a sentence, what held and what did not, and what it may come from. */
+/** Shows a failed step: the error summary, the assertion results and the possible causes. */
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { Prose } from '../../components/Prose.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
@@ -36,7 +36,7 @@ function SuspectRow({ suspect, rank }: { suspect: RankedSuspect; rank: number })
   );
 }
 
-/** What to do about a program that is not here, best first. */
+/** Lists the ways to deal with a missing program, best first. */
 function MissingPrograms({ step }: { step: StepView }) {
   const { missing, other_way } = step;
   return (
@@ -132,11 +132,11 @@ interface StepFallbackProps {
   target: StepView;
 }
 
-/** The runbook's own way out of a failed step. It is not on Enter, since a run never goes back. */
+/** Offers the runbook's fallback for a failed step. It is not bound to Enter, because a run cannot go back. */
 function StepFallback({ run, view, step, target }: StepFallbackProps) {
   const label = FALLBACK.take(target.number);
   const take = (): unknown => run.send({ do: 'goto', step: step.id, to: target.id, reason: FALLBACK.reason });
-  // A person may still be typing into the program at the moment when it fails.
+  // Disable the shortcut for interactive commands, because the user may still be typing when the command fails.
   const hasKey = step.tty !== true;
   useShortcuts([hasKey && { key: 'f', label, run: take }]);
   return (
@@ -153,7 +153,7 @@ function StepFallback({ run, view, step, target }: StepFallbackProps) {
   );
 }
 
-/** What the program itself said about its failure; null where it ended well and only what must hold does not. */
+/** Returns the command's own error output, or null if the command succeeded and only an assertion failed. */
 function programErrorText({
   said,
   exit_codes,
@@ -165,7 +165,10 @@ function programErrorText({
 
 export type RankedSuspect = StepView['suspects'][number] & { gone: boolean };
 
-/** Most evidence for it first; what is ruled out, or only spoken against, last. The runbook's order decides between equals. */
+/**
+ * Sorts causes by supporting evidence. Those that are ruled out or only contradicted come last. Ties keep the runbook's
+ * order.
+ */
 export function sortSuspects(suspects: StepView['suspects']): RankedSuspect[] {
   const count = (suspect: StepView['suspects'][number], stance: 'for' | 'against' | 'ruled-out'): number =>
     suspect.evidence.filter((item) => item.stance === stance).length;

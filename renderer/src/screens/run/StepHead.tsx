@@ -3,7 +3,7 @@ import type { StepView } from '../../../../electron/contract/run.ts';
 import { Glyph } from '../../components/Glyph.tsx';
 import { stepStatusLabel } from '../../components/texts.ts';
 
-/** The step that is looked at: its state, number and title, and a line about it. */
+/** The header of the selected step, with its status, number, title and a detail line. */
 export function StepHead({ step, detail, children }: { step: StepView; detail: string; children?: ReactNode }) {
   const state = stepStatusLabel(step);
   return (

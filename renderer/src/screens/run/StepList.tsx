@@ -11,7 +11,7 @@ import { type PhaseRow, phaseRows, stepSeconds, formatStepTime } from './step-li
 import { STEP_LIST } from './texts.ts';
 import { waitingLabel } from './waiting-label.ts';
 
-/** Under the current step: its time against the budget, or what it waits for. */
+/** Shows the current step's elapsed time against its planned time, or what the step is waiting for. */
 function Under({ step }: { step: StepView }) {
   const now = useNow();
   const spent = stepSeconds(step, now);
@@ -31,7 +31,7 @@ function Under({ step }: { step: StepView }) {
   return waits === null ? null : <span className="under">{waits}</span>;
 }
 
-/** In these states the time of a step says less than what became of it. */
+/** For these states, the list shows the status instead of the duration. */
 const SAID_IN_WORDS: readonly StepView['state'][] = [
   'failed',
   'skipped',

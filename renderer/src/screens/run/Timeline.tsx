@@ -1,4 +1,4 @@
-/** Where the run stands in time. Labels are HTML, so that they keep their size at any width. */
+/** The run timeline. Labels are HTML so that they do not scale with the width. */
 import { type CSSProperties, useLayoutEffect, useRef, useState } from 'react';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import { Glyph } from '../../components/Glyph.tsx';
@@ -21,7 +21,9 @@ function spot(at: number, width?: number): CSSProperties & Record<'--s' | '--d' 
   return { '--s': String(at), '--d': String(width ?? 0), '--span': '1' };
 }
 
-/** In pixels of the drawings, whose letters are 16 to the rem: a larger window has larger letters, which take more room. */
+/**
+ * Returns the width normalised to 16 px per rem, because labels take more space when the font scales with the window.
+ */
 function useWidth(): [React.RefObject<HTMLDivElement | null>, number] {
   const place = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(1000);

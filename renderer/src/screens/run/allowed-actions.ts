@@ -1,4 +1,7 @@
-/** What a person may do with a step just now, beside its one primary action: what the engine would take, no more. Pure. */
+/**
+ * Determines which secondary actions are available for a step. This must not allow anything that the engine would
+ * reject.
+ */
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { canBeDoneByHand } from '../../../../electron/contract/run/by-hand.ts';
 import { isDeferredStepDue } from './waiting-label.ts';
@@ -36,13 +39,13 @@ export function allowedActions(step: Judged): AllowedActions {
   const waits = step.state === 'waiting' && step.waiting_for !== 'third-party';
   const last = isDeferredStepDue(step);
   const byHand = canBeDoneByHand(step.kind);
-  // A command may as well be run elsewhere, by somebody who can.
+  // A command that has not started can also be run manually on another host.
   const waitsToRun =
     waits && (step.waiting_for === 'start' || (step.kind === 'run' && step.waiting_for !== 'approval'));
   return {
-    // What became of an unknown step is asked in a dialog of its own, which looks for what still runs first.
+    // An unknown outcome is resolved in a separate dialog, which first checks for surviving processes.
     byHand: byHand && (failed || last || waitsToRun),
-    // An approval is given, refused or put off; nobody passes it by.
+    // An approval can be granted, rejected or deferred, but never skipped.
     skip: step.kind !== 'approve' && (failed || waits),
     override: byHand && (failed || last),
     defer: (needsDecision || waits) && !last,

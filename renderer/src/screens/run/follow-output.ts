@@ -1,11 +1,11 @@
 /**
- * Follows the output of one attempt of a step: the stored tail, then what comes, each byte once. Nothing that the engine has
- * may stay unseen, in whatever order answers and events come, and when an answer does not come at all.
+ * Streams the output of one step attempt: the stored tail first, then live output, without duplicates. No output may be
+ * missed, even if responses and events arrive out of order or a response is lost.
  */
 import type { EngineClient } from '../../engine-client.ts';
 import { CONTENT } from '../../components/texts.ts';
 
-/** Joins the stored part of an output with what comes live: each byte once, in order, and a line where some were left out. */
+/** Merges stored and live output in order and without duplicates, and inserts a notice wherever bytes were omitted. */
 export class OutputJoiner {
   readonly #write: (bytes: Uint8Array) => void;
   readonly #early: { offset: number; bytes: Uint8Array }[] = [];
@@ -15,19 +15,19 @@ export class OutputJoiner {
     this.#write = write;
   }
 
-  /** How far it has come; null before it has begun. */
+  /** Offset of the next expected byte, or null before `begin` is called. */
   get next(): number | null {
     return this.#next;
   }
 
-  /** The stored part; what came live meanwhile follows it. */
+  /** Writes the stored output, then any live chunks that were buffered in the meantime. */
   begin(offset: number, stored: Uint8Array): void {
     this.#next = offset;
     this.#put(offset, stored);
     for (const piece of this.#early.splice(0)) this.#put(piece.offset, piece.bytes);
   }
 
-  /** A live piece; `offset` is that of its first byte in the whole output. */
+  /** Adds a live chunk. `offset` is the position of its first byte in the full output. */
   live(offset: number, bytes: Uint8Array): void {
     if (this.#next === null) this.#early.push({ offset, bytes });
     else this.#put(offset, bytes);
@@ -43,13 +43,13 @@ export class OutputJoiner {
   }
 }
 
-/** How much of what a step has already said is shown at first; the rest is in the full output. */
+/** Amount of existing output to show initially. The rest is available in the full output dialog. */
 const TAIL_BYTES = 256 * 1024;
 
 export interface FollowedOutput {
-  /** Calls back with what is there and then with what comes, in order. @returns what ends it */
+  /** Calls `write` with the existing output and then with new output, in order. Returns an unsubscribe function. */
   follow(write: (bytes: Uint8Array) => void): () => void;
-  /** What a view says of the stored output, whichever way it came: an event, an answer, a page that was drawn late. */
+  /** Reports the stored output size from a run view, whether it came from an event, a response or a late render. */
   know(size: number): void;
 }
 
@@ -80,7 +80,7 @@ class Follower {
   readonly #stops: (() => void)[];
   #ended = false;
   #reading = false;
-  /** Of the stored output, as far as it is known. */
+  /** Last known size of the stored output, in bytes. */
   #whole = 0;
 
   constructor(client: EngineClient, run: string, step: string, write: (bytes: Uint8Array) => void) {
@@ -95,7 +95,7 @@ class Follower {
         if (event.event === 'run.changed' && event.run === run)
           this.know(event.view.steps.find(({ id }) => id === step)?.output?.size ?? 0);
       }),
-      client.onChange(() => this.#read()), // an engine that is back answers again
+      client.onChange(() => this.#read()), // Retry when the engine reconnects.
     ];
     this.#read();
   }
@@ -115,12 +115,12 @@ class Follower {
     this.#read();
   }
 
-  /** Whether there is, or may be, something that neither an answer nor an event has brought. */
+  /** True if there may be output that has not been received in a response or an event. */
   get #lacks(): boolean {
     return this.#joiner.next === null || this.#joiner.next < this.#whole;
   }
 
-  /** One answer at a time. Without one nothing is given up: the next event, view or connection asks again. */
+  /** Keeps one request in flight at a time. A failed read is retried on the next event, view or reconnect. */
   #read(): void {
     if (this.#ended || this.#reading || !this.#lacks || this.#client.state !== 'connected') return;
     this.#reading = true;
@@ -144,6 +144,6 @@ class Follower {
     const { offset, bytes } = await this.#client.call('run.output', { ...this.#of, offset: from, length: TAIL_BYTES });
     if (this.#joiner.next === null) this.#joiner.begin(offset, bytes);
     else if (bytes.length > 0) this.#joiner.live(offset, bytes);
-    else this.#whole = Math.min(this.#whole, this.#joiner.next); // it has no more than that
+    else this.#whole = Math.min(this.#whole, this.#joiner.next); // The engine has no more output.
   }
 }

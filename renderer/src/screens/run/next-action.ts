@@ -1,22 +1,22 @@
-/** What is next due from a person: the one primary action of the run screen. Pure. */
+/** Pure functions that determine the primary action of the run screen. */
 import type { RunCommand, RunView, StepView } from '../../../../electron/contract/run.ts';
 import { isFinalRunStatus } from '../../../../electron/contract/run/final-status.ts';
 import { cannotBeUndone, linesOfRun, type RunLine } from '../../../../electron/contract/run/lines.ts';
 import { NEXT_ACTION } from './texts.ts';
 import { isDeferredStepDue } from './waiting-label.ts';
 
-/** What a press does: a command at once, a dialog that asks more, or a move to another place. */
+/** The effect of the primary button: it sends a command, opens a dialog or navigates. */
 export type NextAction =
   | { kind: 'command'; id: string; label: string; command: RunCommand }
   | { kind: 'dialog'; id: string; label: string; dialog: 'approve' | 'outcome' }
   | { kind: 'resume'; id: string; label: string }
-  | { kind: 'answer'; id: string; label: string } // the form in the step is sent
+  | { kind: 'answer'; id: string; label: string } // Submits the step's form.
   | { kind: 'look'; id: string; label: string; step: string }
   | { kind: 'report' | 'again'; id: string; label: string }
   | { kind: 'close'; id: string; label: string; outage: string }
   | { kind: 'none'; why: string };
 
-/** A new id whenever a press would mean something else, so that a held Enter stops there. */
+/** Returns an ID that changes whenever the action's meaning changes, so that a held Enter key cannot trigger it. */
 function identity(step: StepView): string {
   const key = step.asks?.kind === 'host-key' ? [step.asks.fingerprint] : [];
   return [step.id, step.state, step.waiting_for ?? '', ...key, step.attempts, step.approvals.length].join(' ');
@@ -28,11 +28,11 @@ export function nextAction(view: RunView, step: StepView | null): NextAction {
   if (view.state === 'interrupted') return resumeAction(view);
   const action = step === null ? null : (stepAction(view, step) ?? actionOnOtherStep(view, step));
   if (action !== null && action.kind !== 'none') return action;
-  if (view.resumable === true) return resumeAction(view); // no step asks for anybody, and nothing happens by itself
+  if (view.resumable === true) return resumeAction(view); // No step needs input, and the run is not advancing.
   return action ?? { kind: 'none', why: NEXT_ACTION.aboutToEnd };
 }
 
-/** While its outage is open, a live run leads on to closing that, or to another attempt. */
+/** While the incident is open, a finished live run offers to close the incident or to start another attempt. */
 function actionAtEnd({ id, mode, state, incident, closing }: RunView): NextAction {
   if (mode !== 'live' || incident === undefined || closing !== undefined)
     return { kind: 'report', id: `report ${id}`, label: NEXT_ACTION.openReport };
@@ -41,19 +41,25 @@ function actionAtEnd({ id, mode, state, incident, closing }: RunView): NextActio
     : { kind: 'close', id: `close ${id}`, label: NEXT_ACTION.closeOutage, outage: incident.id };
 }
 
-/** Of a live run it is asked who operates it; any other goes on at once. */
+/** Resuming a live run prompts for the operator. Other runs resume immediately. */
 function resumeAction({ id, mode }: RunView): NextAction {
   return { kind: 'resume', id: `resume ${id}`, label: NEXT_ACTION.resume(mode === 'live') };
 }
 
-/** The line that Enter starts at this step. What cannot be undone is started as a step, with its command in sight. */
+/**
+ * Returns the stage that Enter starts at this step. An irreversible step is started on its own, with its command
+ * visible.
+ */
 export function lineStartedBy(view: RunView, step: StepView): RunLine | undefined {
   if (step.waiting_for !== 'start' || step.starts_line !== true || (cannotBeUndone(step) && !step.simulated))
     return undefined;
   return linesOfRun(view, 0).find(({ steps }) => steps.includes(step));
 }
 
-/** These are asked beside the list. Without lines, an approval has a dialog, and every command waits for Enter anyway. */
+/**
+ * Returns the confirmation to show inline, if any. In step mode, approvals use a dialog and every command already waits
+ * for Enter.
+ */
 export function gateInPlace({ pace }: RunView, step: StepView): 'approval' | 'no-return' | 'destructive' | null {
   if (step.waiting_for === 'point-of-no-return') return 'no-return';
   if (step.simulated) return null;
@@ -125,7 +131,7 @@ function failureAction(view: RunView, step: StepView, id: string): NextAction {
   return { kind: 'command', id, label: NEXT_ACTION.tryAgain, command: { do: 'retry', step: step.id } };
 }
 
-/** While this step needs nobody, what needs somebody elsewhere. */
+/** Returns an action for another step that needs input when the selected step does not. */
 function actionOnOtherStep(view: RunView, step: StepView): NextAction {
   const due = view.steps.find(
     (other) => other.id !== step.id && other.waiting_for !== null && other.waiting_for !== 'third-party',

@@ -1,9 +1,12 @@
-/** The clocks over a run, ticking between the engine's views. Pure. */
+/** Computes the run's clock values between engine updates. */
 import type { RunView, TimelineSpan } from '../../../../electron/contract/run.ts';
 import { parseMillis } from '../../wording.ts';
 
 export interface RunClocks {
-  /** From the outage (or the first thing that happened) to now, to the restored service, or to the end. Null before anything. */
+  /**
+   * Seconds from the incident start (or the first event) until service recovery, the end of the run, or now. Null
+   * before the first event.
+   */
   elapsed_s: number | null;
   since: number | null;
   left_s: number | null;
@@ -22,7 +25,7 @@ const CLOCK: Readonly<Record<TimelineSpan['what'], 'tool_s' | 'human_s' | 'block
   blocked: 'blocked_s',
 };
 
-/** @param received when the view came, on the same clock as `now`, in milliseconds */
+/** @param received When the view was received, in milliseconds on the same clock as `now`. */
 export function runClocks(view: RunView, received: number, now: number): RunClocks {
   const since = parseMillis(view.outage_at) ?? parseMillis(view.declared_at) ?? firstMoment(view.spans);
   const ended = parseMillis(view.restored_at) ?? parseMillis(view.finished_at);
@@ -33,7 +36,7 @@ export function runClocks(view: RunView, received: number, now: number): RunCloc
   const open = new Set(view.spans.filter((span) => span.to === null).map((span) => CLOCK[span.what]));
   const clock = (name: 'tool_s' | 'human_s' | 'blocked_s'): number => view.clocks[name] + (open.has(name) ? passed : 0);
   return {
-    elapsed_s: view.rto.achieved_s === null ? elapsed : Math.round(view.rto.achieved_s), // as in the report
+    elapsed_s: view.rto.achieved_s === null ? elapsed : Math.round(view.rto.achieved_s), // Rounded to match the report.
     since,
     left_s: target === null || elapsed === null ? null : target - elapsed,
     until: target === null || since === null ? null : since + target * 1000,

@@ -1,10 +1,12 @@
-/** The form in the current step and the primary action below it: the form says what is missing, the action sends it. */
+/**
+ * Connects the current step's form to the primary button. The form reports missing input, and the button submits it.
+ */
 import { createContext, useContext, useEffect, useEffectEvent, useMemo, useRef, useState } from 'react';
 
 export interface StepForm {
-  /** In place of the action's own label, once the choice is known: "Decide: restore to the VM". */
+  /** Overrides the button label once an option is selected, for example "Decide: restore to the VM". */
   label: string | null;
-  /** What is still missing; null when it can be sent. */
+  /** Validation message, or null if the form can be submitted. */
   missing: string | null;
   submit(): void;
 }
@@ -33,7 +35,7 @@ export function useStepFormSlot(): StepFormSlot {
   );
 }
 
-/** Puts a form's answer under the primary action while the form is on screen. */
+/** Binds a form to the primary button while the form is mounted. */
 export function useStepForm(label: string | null, missing: string | null, submit: () => void): void {
   const slot = useContext(StepFormContext);
   const offer = slot?.offer;

@@ -1,4 +1,4 @@
-/** The list at the left: phases with their steps; finished phases fold to one line. Pure. */
+/** Groups steps by stage for the step list. Finished stages collapse to one row. */
 import { formatDuration } from '../../../../electron/contract/wording.ts';
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { formatStepClock } from '../../wording.ts';
@@ -9,7 +9,7 @@ export interface PhaseRow {
   id: string;
   title: string;
   steps: StepView[];
-  /** All its steps are over, nobody looks at one, and none was overridden: one line will do. */
+  /** True if all steps have finished, none is selected and none was overridden. */
   folded: boolean;
   done: number;
   seconds: number;
@@ -48,14 +48,14 @@ function row(id: string, title: string, steps: StepView[], selected: string | nu
   };
 }
 
-/** At the right of a step: the time it took, before that its budget. */
+/** Returns a step's actual duration, or its planned duration if it has not finished. */
 export function formatStepTime(step: StepView): string {
   if (step.finished_at === null || step.started_at === null)
     return step.budget_s === null ? '' : formatDuration(step.budget_s);
   return formatStepClock((Date.parse(step.finished_at) - Date.parse(step.started_at)) / 1000);
 }
 
-/** Seconds since a step began, up to its end or now. */
+/** Returns a step's elapsed seconds, or null if it has not started. */
 export function stepSeconds(step: Pick<StepView, 'started_at' | 'finished_at'>, now: number): number | null {
   if (step.started_at === null) return null;
   const end = step.finished_at === null ? now : Date.parse(step.finished_at);

@@ -1,4 +1,4 @@
-/** The texts of the Run screen. What a waiting step says is in `waiting-label.ts`. */
+/** UI strings for the run screen. The labels of waiting steps are in `waiting-label.ts`. */
 import type { ReactNode } from 'react';
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { capitalize, formatDuration, formatUtcTime, pluralize } from '../../../../electron/contract/wording.ts';
@@ -7,7 +7,6 @@ import { rich } from '../../rich.ts';
 import { formatHourMinute, formatMinutes, formatStepClock } from '../../wording.ts';
 import { isDeferredStepDue, waitingLabel } from './waiting-label.ts';
 
-/** The screen and the bar at its top. */
 export const RUN = {
   title: 'Run',
   loading: 'Loading the run.',
@@ -18,7 +17,6 @@ export const RUN = {
   home: 'Systems',
 };
 
-/** The clocks. */
 export const CLOCKS = {
   recoveredIn: (target: number | null) =>
     target === null ? 'Recovery time' : `Recovery time (target ${formatDuration(target)})`,
@@ -60,7 +58,6 @@ export const CLOCKS = {
   thirdParty: 'third party',
 };
 
-/** The list of steps. */
 export const STEP_LIST = {
   ofBudget: (budget: string) => ` of ${budget}`,
   failed: (attempts: number, spent: number | null, budget: string) =>
@@ -72,7 +69,6 @@ export const STEP_LIST = {
   furtherSteps: 'Further steps',
 };
 
-/** The current step. */
 export const STEP = {
   budget: (budget: string) => `planned ${budget}`,
   ofBudget: (budget: string) => `of ${budget}`,
@@ -105,21 +101,20 @@ export function stateLine(step: StepView): string {
   return parts.join(' · ');
 }
 
-/** A reason alone does not say for what. */
+/** Prefixes a reason with the action that it was given for. */
 export function reasonLine(step: StepView, reason: string): string {
   if (step.state === 'deferred' || isDeferredStepDue(step)) return `Left for later: ${reason}`;
   if (step.state === 'overridden') return `Overridden: ${reason}`;
   return step.state === 'skipped' ? `Skipped: ${reason}` : reason;
 }
 
-/** A step that runs for each row of a table. */
+/** Steps that run once per table row. */
 export const ROWS = {
   place: (title: string) => `On ${title}`,
   eachRow: 'Status (the command runs once for each row)',
   state: (isDone: boolean) => (isDone ? 'done' : 'not finished'),
 };
 
-/** What the program prints. */
 export const OUTPUT = {
   title: (running: boolean) => (running ? 'Running' : 'Output'),
   titleWithSize: (size: string) => `Output, ${size}`,
@@ -133,7 +128,7 @@ export const OUTPUT = {
   label: (number: number) => `Output of step ${number}`,
 };
 
-/** What must be true after the step. */
+/** The assertion table of a step. */
 export const EXPECTATIONS = {
   state: 'State',
   doneWhen: 'Done when',
@@ -147,7 +142,6 @@ export const EXPECTATIONS = {
   notMeasured: (isPending: boolean) => (isPending ? 'after the step' : 'not measured'),
 };
 
-/** A step that failed. */
 export const FAILURE = {
   symptom: 'symptom',
   whatToDo: 'What to do',
@@ -171,7 +165,7 @@ export const FAILURE = {
   aboutStep: 'What this step does',
 };
 
-/** Where the runbook says to continue after a failure. */
+/** The runbook's fallback step after a failure. */
 export const FALLBACK = {
   title: (step: string) => `The runbook has a fallback: “${step}”`,
   take: (number: number) => `Use the fallback, step ${number}`,
@@ -181,7 +175,6 @@ export const FALLBACK = {
 
 export const STANCE = { for: 'points to it', against: 'speaks against it', 'ruled-out': 'ruled out' } as const;
 
-/** Services that the recovery left running. */
 export const LEFT_RUNNING = {
   title: (count: number) =>
     count === 1
@@ -194,7 +187,7 @@ export const LEFT_RUNNING = {
   stopCommand: (step: string) => `Stops the service of step ${step}`,
 };
 
-/** The main button, or why there is none. */
+/** Labels of the primary button, and the messages shown when there is no action. */
 export const NEXT_ACTION = {
   openReport: 'Open the report',
   closeOutage: 'Close the outage…',
@@ -225,7 +218,7 @@ export const NEXT_ACTION = {
   idle: 'You have nothing to do now.',
 };
 
-/** The other buttons under the step. */
+/** Secondary step actions. */
 export const ACTIONS = {
   note: 'Note…',
   attach: 'Attach…',
@@ -251,7 +244,7 @@ export const ACTIONS = {
   waitingForEngine: 'Waiting for Blackstart.',
 };
 
-/** The same actions in the list of shortcuts. */
+/** Labels of the same actions in the shortcut list. */
 export const SHORTCUTS = {
   recordDebrief: 'Record the debrief',
   writeNote: 'Write a note',
@@ -261,7 +254,6 @@ export const SHORTCUTS = {
   tryAgain: 'Try again',
 };
 
-/** The panel at the side. */
 export const SIDE_PANEL = {
   warnings: 'Warnings',
   ifStepFails: (number: number) => `Possible causes if step ${number} fails`,
@@ -293,7 +285,6 @@ export const TIME_SPENT = {
   about: 'Counted from the start of the run. Parallel steps can overlap.',
 };
 
-/** The timeline. */
 export const TIMELINE = {
   main: 'Main',
   lines: 'Stages',
@@ -323,7 +314,7 @@ export const KIND_WORD: Readonly<Record<TimelineBarKind, string>> = {
   plan: 'forecast',
 };
 
-/** The picture in words, for the screen reader. */
+/** Returns a text description of the timeline for screen readers. */
 export function describeTimeline(view: RunView, now: number): string {
   const done = view.steps.filter((step) => step.state === 'succeeded').length;
   const forecast =
@@ -345,7 +336,9 @@ function word(count: number): string {
   return NUMBERS[count] ?? String(count);
 }
 
-/** `verdict`: what does not hold, or why it ended. `how`: how the program ended and how many assertions held. */
+/**
+ * `verdict` describes the failed assertion or why the step ended. `how` gives the exit code and the assertion counts.
+ */
 export function describeStepResult(
   step: Pick<StepView, 'kind' | 'assertions' | 'exit_codes' | 'reason' | 'attempts' | 'missing'>,
 ): {

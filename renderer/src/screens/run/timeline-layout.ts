@@ -1,4 +1,4 @@
-/** Where everything on the timeline lies. Pure; positions are shares of the width, 0 to 1. */
+/** Computes the timeline layout. Positions are fractions of the width, from 0 to 1. */
 import { scaleUtc } from 'd3-scale';
 import type { RunView, TimelineSpan, StepView } from '../../../../electron/contract/run.ts';
 import { linesOfRun } from '../../../../electron/contract/run/lines.ts';
@@ -42,14 +42,14 @@ const KIND: Readonly<Record<TimelineSpan['what'], TimelineBarKind>> = {
   approval: 'waiting',
   halted: 'failed',
 };
-/** So long before a message is due it needs a person. */
+/** A notification is highlighted this long before it is due. */
 const SOON_MS = 5 * 60_000;
 const CHAR_PX = 6.6;
-/** No wider window than this many times the known stretch, so that the first minutes are not a sliver. */
+/** Minimum time span of the timeline while the run is active. */
 const LEAST_MS = 10 * 60_000;
-/** An ended run fills the width. */
+/** Minimum time span for a finished run. It is short so that the run fills the width. */
 const ENDED_LEAST_MS = 5_000;
-/** Ticks closer than this need their seconds. */
+/** Ticks that are closer together than this are labelled with seconds. */
 const MINUTE_MS = 60_000;
 
 interface Frame {
@@ -90,7 +90,7 @@ export function layoutTimeline(view: RunView, now: number, widthPx: number): Tim
   };
 }
 
-/** A target far behind the end of a short run would press all that happened into a sliver. */
+/** Hides an RTO deadline that is far beyond the end of a short run, because it would compress the timeline. */
 function worthShowing(view: RunView, from: number, target: number | null): number | null {
   const ended = parseMillis(view.finished_at);
   return ended !== null && target !== null && target - from > 3 * (ended - from) ? null : target;
@@ -102,7 +102,7 @@ function start(view: RunView, now: number): number {
     parseMillis(view.declared_at),
     ...view.spans.map((span) => Date.parse(span.from)),
   ].filter((at) => at !== null);
-  return Math.min(now, ...known); // a clock may have been set back
+  return Math.min(now, ...known); // The system clock may have been set back.
 }
 
 export function recoveryDeadline(view: Pick<RunView, 'outage_at' | 'rto'>): number | null {
@@ -110,7 +110,7 @@ export function recoveryDeadline(view: Pick<RunView, 'outage_at' | 'rto'>): numb
   return outage === null || view.rto.target_s === null ? null : outage + view.rto.target_s * 1000;
 }
 
-/** A row a lane; what runs further beside shares the last row. */
+/** Each lane gets one row. Additional parallel lanes share the last row. */
 const MOST_LANES = 4;
 
 function lanesOf(view: RunView, now: number, frame: Frame): TimelineLayout['lanes'] {
@@ -131,7 +131,10 @@ function lanesOf(view: RunView, now: number, frame: Frame): TimelineLayout['lane
   return lanes;
 }
 
-/** One row: the time that was spent, under the number of its line, and one bar for the rest of each line. */
+/**
+ * Builds the single lane for stage mode: elapsed time labelled by stage number, plus one bar for the rest of each
+ * stage.
+ */
 function laneOfLines(view: RunView, now: number, frame: Frame): TimelineLayout['lanes'][number] {
   const bars = linesOfRun(view, now).flatMap((line) => {
     const ids = new Set(line.steps.map(({ id }) => id));
@@ -246,7 +249,10 @@ function marksOf(view: RunView, now: number, target: number | null, frame: Frame
   return marks;
 }
 
-/** Labels never overlap: the first come first; a later one moves to a side, or leaves only its line. */
+/**
+ * Prevents overlapping labels. Earlier marks take priority; a later label shifts sideways or is hidden, leaving only
+ * its line.
+ */
 function arrange(marks: readonly TimelineMark[], widthPx: number): TimelineMark[] {
   const taken: [number, number][] = [];
   return marks.map((mark) => {

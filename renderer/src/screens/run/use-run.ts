@@ -1,4 +1,4 @@
-/** One run as the screen sees it: the newest view, commands to it, and the output of its steps. */
+/** Hooks for a single run: its latest view, its commands and its step output. */
 import { useEffect, useMemo, useState } from 'react';
 import type { ErrorEnvelope } from '../../../../electron/contract/errors.ts';
 import type { RunCommand, RunView, StepView } from '../../../../electron/contract/run.ts';
@@ -7,13 +7,19 @@ import type { OutputSource } from '../../components/TerminalOutput.tsx';
 import { useAction, useEngine, useEngineEvents, useQuery } from '../../engine-context.ts';
 import { followOutput } from './follow-output.ts';
 
-/** Keystrokes for a tool on a terminal: in order, none lost, one call on its way at a time; what is typed meanwhile goes with the next. */
+/**
+ * Queues keystrokes for a PTY so that they arrive in order and none are lost. One request is in flight at a time, and
+ * further input is batched into the next.
+ */
 export class Keystrokes {
   readonly #send: (text: string) => Promise<boolean>;
   #waiting = '';
   #busy = false;
 
-  /** @param send answers whether the engine took the text; what waits behind a refusal is dropped, since the tool is gone */
+  /**
+   * @param send Resolves to true if the engine accepted the text. Otherwise the process has exited, and queued input is
+   * dropped.
+   */
   constructor(send: (text: string) => Promise<boolean>) {
     this.#send = send;
   }
@@ -36,23 +42,23 @@ export class Keystrokes {
 
 export interface RunSession {
   view: RunView | null;
-  /** When the view came, in milliseconds since 1970. */
+  /** When the view was received, in epoch milliseconds. */
   received: number;
   error: ErrorEnvelope | null;
   busy: boolean;
   clear(): void;
-  /** Answers whether the engine took it; a refusal is in `error`. A run that nobody works on is resumed first. */
+  /** Resolves to true if the engine accepted the command; otherwise sets `error`. An inactive run is resumed first. */
   send(command: RunCommand): Promise<boolean>;
-  /** Answers whether the run goes on now. */
+  /** Resolves to true if the run was resumed. */
   resume(): Promise<boolean>;
-  /** Asks which text of an edited runbook counts from here on. */
+  /** Prompts the user to select the version of an edited runbook. */
   chooseText(): void;
-  /** Set while a person has to say how the run is resumed; takes the answer: whether it was. */
+  /** Set while the resume dialog is pending. Call it with whether the run was resumed. */
   onResumed: ((resumed: boolean) => void) | null;
   show(view: RunView): void;
 }
 
-/** A door for keystrokes of its own: a command under way must not swallow what a hand types meanwhile. */
+/** Sends keystrokes separately from run commands, so that a pending command cannot cause input to be dropped. */
 export function useKeystrokes(run: string, step: string): (text: string) => void {
   const { client } = useEngine();
   return useMemo(() => {
@@ -66,7 +72,7 @@ export function useKeystrokes(run: string, step: string): (text: string) => void
   }, [client, run, step]);
 }
 
-/** Whether a person has to say something before the run goes on: of a live one who operates it, and which text of an edited runbook counts. */
+/** Returns true if resuming needs input: the operator of a live run, or the version of an edited runbook. */
 function asksToResume({ resumable, mode, edited }: RunView): boolean {
   return resumable === true && (mode === 'live' || edited !== undefined);
 }
@@ -81,7 +87,7 @@ export function useRun(run: string): RunSession {
   const asked = useQuery('run.view', { run });
   const [newest, setNewest] = useState<Received | null>(null);
   const [seen, setSeen] = useState<RunView | null>(null);
-  // A view that was asked for must not replace a newer one that came as an event meanwhile.
+  // A query result must not overwrite a newer view that arrived as an event in the meantime.
   const take = (view: RunView): void =>
     setNewest((old) => (old !== null && old.view.seq > view.seq ? old : { view, at: Date.now() }));
   if (asked.result !== null && asked.result !== seen) {
@@ -94,7 +100,8 @@ export function useRun(run: string): RunSession {
   const call = async (wanted: RunCommand): Promise<void> =>
     take(await client.call('run.command', { run, command: wanted }));
   const command = useAction(call);
-  // A facilitator scores faster than the engine answers, and a score that comes twice does no harm.
+  // Scores bypass the busy check, because a facilitator can score faster than the engine responds and scoring is
+  // idempotent.
   const sendNow = (wanted: RunCommand): Promise<boolean> =>
     command.busy && wanted.do === 'exercise' && ['score', 'rate'].includes(wanted.act.act)
       ? call(wanted).then(
@@ -136,7 +143,6 @@ export function useRun(run: string): RunSession {
   };
 }
 
-/** What a dialog about one step is given. */
 export interface StepDialogProps {
   run: RunSession;
   view: RunView;
@@ -144,7 +150,7 @@ export interface StepDialogProps {
   onClose(): void;
 }
 
-/** What a dialog sends to the run; once the engine took it, the rest is called. */
+/** Returns a `Submission` that sends a run command and calls the `taken` callbacks if the engine accepts it. */
 export function submission(run: RunSession, command: RunCommand, ...taken: readonly (() => void)[]): Submission {
   return {
     busy: run.busy,
@@ -155,10 +161,13 @@ export function submission(run: RunSession, command: RunCommand, ...taken: reado
   };
 }
 
-/** The output of one attempt of a step. @param size of the stored output, as the view says it */
+/**
+ * Returns the output stream of one step attempt.
+ * @param size Size of the stored output according to the run view.
+ */
 export function useOutput(run: string, step: string, attempt: number, size: number): OutputSource {
   const { client } = useEngine();
-  // Another attempt is another output, though nothing here names it.
+  // Each attempt has its own output, so `attempt` must be a dependency even though `followOutput` does not use it.
   const source = useMemo(() => ({ ...followOutput(client, run, step), attempt }), [client, run, step, attempt]);
   useEffect(() => {
     source.know(size);

@@ -2,12 +2,12 @@ import type { StepView } from '../../../../electron/contract/run.ts';
 import { missingApprovals } from '../../../../electron/contract/run/approvals.ts';
 import { pluralize } from '../../../../electron/contract/wording.ts';
 
-/** Deferred before, and asked for once more at the end of the run: it has not failed. */
+/** Returns true for a deferred step that is due again at the end of the run. Such a step has not failed. */
 export function isDeferredStepDue(step: Pick<StepView, 'state' | 'waiting_for'>): boolean {
   return step.state === 'waiting' && step.waiting_for === 'answer';
 }
 
-/** What a step waits for, in words; null when it waits for nobody. */
+/** Describes what a step is waiting for, or returns null if it is not waiting. */
 export function waitingLabel(
   step: Pick<StepView, 'state' | 'simulated' | 'waiting_for' | 'approvals' | 'approvals_needed'>,
 ): string | null {

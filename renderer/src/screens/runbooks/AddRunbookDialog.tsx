@@ -1,4 +1,7 @@
-/** Adds or updates a file or folder: what the linter says, what comes with it, copy or link, and the signature. */
+/**
+ * Adds or updates a runbook file or folder. It shows lint results and included files, and offers copying or linking,
+ * and signing.
+ */
 import { useState } from 'react';
 import type { AddPlan } from '../../../../electron/contract/added-runbooks.ts';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
@@ -80,7 +83,7 @@ function AddDialog({ path, onClose }: { path: string; onClose(): void }) {
   const plan = look.error === null ? look.result : null;
   const [by, setBy] = useYourName();
   const [chosen, setChosen] = useState<string | null>(null);
-  // The person's word is for the text that they saw: a change takes the tick away.
+  // Trust applies to the digest that the user reviewed, so any change clears the checkbox.
   const [trusted, setTrusted] = useState<string | null>(null);
   const digest = plan?.digest ?? '';
   const sign = trusted === digest;

@@ -1,4 +1,4 @@
-/** The files and folders that people added, each to update or remove. */
+/** Lists the files and folders that the user added, with update and remove actions. */
 import { useState } from 'react';
 import type { AddedRunbooks } from '../../../../electron/contract/added-runbooks.ts';
 import { Button } from '../../components/Buttons.tsx';

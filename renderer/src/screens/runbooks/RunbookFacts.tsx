@@ -24,7 +24,10 @@ function Targets({ targets }: { targets: MethodResult<'runbook.get'>['runbook'][
   );
 }
 
-/** Every number here is somebody else's until the site sets its own, so the other bands stand beside it. */
+/**
+ * Lists the alternative recovery tiers, because the runbook's RTO and RPO are only defaults until the site sets its
+ * own.
+ */
 function Classes({ targets }: { targets: MethodResult<'runbook.get'>['runbook']['front']['targets'] }) {
   return (targets?.classes ?? []).map((row) => (
     <Fragment key={row.id}>
@@ -37,7 +40,7 @@ function Classes({ targets }: { targets: MethodResult<'runbook.get'>['runbook'][
   ));
 }
 
-/** What is asked at the start, with what stands there until somebody says otherwise. */
+/** Lists the runbook's parameters and their defaults. */
 function Values({ read }: { read: MethodResult<'runbook.get'> }) {
   const rows = shownParams(read.runbook, read.called);
   return (
@@ -56,7 +59,7 @@ function Values({ read }: { read: MethodResult<'runbook.get'> }) {
   );
 }
 
-/** What is known to be missing, what a drill throws in, and what the runbook was written from. */
+/** Lists the runbook's known issues, exercise injects and source documents. */
 function Background({ runbook }: { runbook: MethodResult<'runbook.get'>['runbook'] }) {
   const { source } = runbook.front;
   return (

@@ -1,4 +1,4 @@
-/** A runbook to read: its steps in order, what it needs, what the linter says. */
+/** Shows a runbook's steps, prerequisites and lint results. */
 import type { ScreenProps } from '../../app/route.ts';
 import { Printer } from 'lucide-react';
 import { Fragment, useState, type ReactNode } from 'react';

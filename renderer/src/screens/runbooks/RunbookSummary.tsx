@@ -1,4 +1,4 @@
-/** Half a page for somebody who reads no more before they start: when to use it, what you need, the lines, who approves. */
+/** A half-page summary to read before starting: when to use the runbook, its prerequisites, stages and approvers. */
 import type { Runbook } from '../../../../electron/contract/runbook.ts';
 import { formatDuration } from '../../../../electron/contract/wording.ts';
 import { Pairs, SideSection } from '../../components/SideSection.tsx';

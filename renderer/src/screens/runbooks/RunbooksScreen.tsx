@@ -1,4 +1,4 @@
-/** All runbooks that this laptop carries, broken ones with their reason. */
+/** Lists all runbooks on this laptop. Invalid ones are shown with their error. */
 import { useState } from 'react';
 import type { AddedRunbooks } from '../../../../electron/contract/added-runbooks.ts';
 import type { OpenFileRequest } from '../../../../electron/contract/bridge.ts';
@@ -25,7 +25,7 @@ interface Signing {
   onSign(from: string): void;
 }
 
-/** Nobody has to sign an example, so that is no warning. */
+/** Built-in examples do not need a signature, so no warning is shown for them. */
 function Signature({ row: { signature, example } }: { row: RunbookRow }) {
   if (example === true && signature.state === 'unsigned')
     return <span className="t3">{RUNBOOKS.cameWithBlackstart}</span>;
@@ -110,7 +110,7 @@ export function RunbooksScreen({ route }: ScreenProps<'runbooks'>) {
   useReloadOnNews(own);
   useReloadOnReturn(list);
   useReloadOnReturn(own);
-  // Several dropped files are added one after the other.
+  // Multiple dropped files are added one at a time.
   const [[adding, ...waiting], setAdding] = useState(route.add ?? []);
   useDroppedFiles(true, setAdding);
   const choose = useAction(async (request: OpenFileRequest) => {

@@ -1,4 +1,4 @@
-/** One step as it is read, on screen and on paper. */
+/** Renders one runbook step for screen and print. */
 import { Pairs } from '../../components/SideSection.tsx';
 import type { Probe } from '../../../../electron/contract/check.ts';
 import { describeAssertion } from '../../../../electron/contract/describe-assertion.ts';
@@ -38,7 +38,7 @@ function inlineCheck(probe: Probe): string {
   return probe.kind === 'known-answer' ? STEP.opens(probe.secret) : probe.kind;
 }
 
-/** What the step asks, beyond a program. */
+/** Describes the task of a step that does not run a command. */
 function taskOf(block: Block, runbook: Runbook): string | null {
   switch (block.kind) {
     case 'manual':
@@ -105,7 +105,7 @@ function rowsOf(step: Step, runbook: Runbook): [string, string][] {
   );
 }
 
-/** The alternative while something that the step needs is down. */
+/** Describes the step's fallback for when a dependency is down. */
 function alternateOf({ alternate }: Block, runbook: Runbook): string | null {
   if (alternate === undefined) return null;
   return `${alternate.when_dead.join(', ')}: ${describeFallback(alternate, (wanted) => runbook.steps.find(({ id }) => id === wanted)?.title)}`;

@@ -1,4 +1,7 @@
-/** The facts of the half page with which a runbook begins. What a called runbook needs or does counts for the step that calls it. */
+/**
+ * Computes the summary at the top of a runbook. The requirements and effects of a called runbook are attributed to the
+ * calling step.
+ */
 import { linesOfRunbook } from '../../../../electron/contract/run/lines.ts';
 import type { Runbook, Step } from '../../../../electron/contract/runbook.ts';
 import type { StepBlock } from '../../../../electron/contract/step.ts';
@@ -9,17 +12,17 @@ const distinct = <T>(items: readonly T[]): T[] => [...new Set(items)];
 
 const approvalOf = (block: StepBlock) => (block.kind === 'approve' ? block : block.approve);
 
-/** Those of a live run. */
+/** Returns the blocks that a step executes in a live run, including those of called runbooks. */
 function blocksBehind({ block }: Step, called: readonly Runbook[]): StepBlock[] {
   if ((block.modes?.live ?? (block.teardown === true ? 'skip' : 'run')) !== 'run') return [];
   const inner = called.find(({ front }) => block.kind === 'call' && front.id === block.runbook);
-  const rest = called.filter((one) => one !== inner); // ends a circle of calls
+  const rest = called.filter((one) => one !== inner); // Prevents infinite recursion on cyclic calls.
   return [block, ...(inner?.steps.flatMap((step) => blocksBehind(step, rest)) ?? [])];
 }
 
 export function summariseRunbook(runbook: Runbook, called: readonly Runbook[]) {
   const numberOf = (step: Step): number => runbook.steps.indexOf(step) + 1;
-  /** With the phase's messages, so that no number seems to be skipped. */
+  /** The range includes the stage's notification steps, so that the numbering has no gaps. */
   const rangeOf = (id: string): string => {
     const numbers = runbook.steps.filter(({ phase }) => phase === id).map(numberOf);
     return distinct([Math.min(...numbers), Math.max(...numbers)]).join('–');

@@ -1,4 +1,4 @@
-/** The texts of the Runbooks screen, and of a runbook as it is read on screen and on paper. */
+/** UI strings for the Runbooks screen and for the on-screen and printed runbook. */
 import type { AddedRunbooks } from '../../../../electron/contract/added-runbooks.ts';
 import type { KitChanges } from '../../../../electron/contract/kit.ts';
 import { durationSeconds } from '../../../../electron/contract/scalars.ts';
@@ -7,7 +7,6 @@ import { formatBytes, formatDuration, pluralize } from '../../../../electron/con
 
 export const durationText = (written: string): string => formatDuration(durationSeconds(written));
 
-/** All runbooks. */
 export const RUNBOOKS = {
   draft: 'Draft',
   title: 'Runbooks',
@@ -32,7 +31,6 @@ export const RUNBOOKS = {
   chooseFolder: { title: 'Choose a folder of runbooks', kinds: [], folder: true },
 };
 
-/** The files and folders that were added. */
 export const ADDED = {
   title: 'Files and folders that you added',
   columns: ['Added by you', 'How', 'Signature', { hidden: 'Actions' }],
@@ -44,7 +42,6 @@ export const ADDED = {
   named: (action: string, name: string) => `${action.replace('…', '')} ${name}`,
 };
 
-/** Add a runbook. */
 export const ADD = {
   words: {
     add: { title: 'Add a runbook', signed: 'Add and sign', unsigned: 'Add without signing' },
@@ -78,7 +75,6 @@ export const ADD = {
   needTrust: 'Tick the box to sign.',
 };
 
-/** Remove what was added. */
 export const REMOVE = {
   title: (name: string) => `Remove ${name}`,
   consequence: ({ linked, runbooks }: AddedRunbooks) =>
@@ -98,7 +94,6 @@ export const LINTER = {
   close: 'Close',
 };
 
-/** One runbook. */
 export const RUNBOOK = {
   draft: 'Draft. You can rehearse it now. Add targets and people, then remove “draft: true”.',
   title: 'Runbook',
@@ -113,7 +108,7 @@ export const RUNBOOK = {
   budget: (written: string) => `planned time ${durationText(written)}`,
 };
 
-/** The half page with which a runbook begins. */
+/** The summary at the top of a runbook. */
 export const SUMMARY = {
   title: 'In short',
   when: 'When to use it',
@@ -142,7 +137,7 @@ export function approvalText({ quorum, by, not_self }: Approval): string {
   return `${quorum === 1 ? by.join(' or ') : `${quorum} of ${by.join(', ')}`}${not_self ? ', not the operator' : ''}`;
 }
 
-/** The facts beside a runbook. */
+/** The details panel next to a runbook. */
 export const FACTS = {
   about: 'About this runbook',
   targets: 'Targets',
@@ -171,7 +166,6 @@ export const FACTS = {
   sources: 'Written from',
 };
 
-/** One step. */
 export const STEP = {
   noReturn: 'This step cannot be undone.',
   forEach: (rows: number) =>

@@ -1,7 +1,7 @@
 import { useEffect } from 'react';
 import type { Query } from '../../engine-context.ts';
 
-/** Asks again when the person comes back from their editor. */
+/** Refetches when the window regains focus, for example after the user edits the file in another editor. */
 export function useReloadOnReturn({ reload }: Pick<Query<unknown>, 'reload'>): void {
   useEffect(() => {
     window.addEventListener('focus', reload);

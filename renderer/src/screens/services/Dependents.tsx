@@ -2,7 +2,7 @@ import type { Dependent } from '../../../../electron/contract/outage.ts';
 import { StatusIcon } from '../../components/StatusLabels.tsx';
 import { DEPENDENT_KINDS, HAS_ALTERNATIVE, NO_ALTERNATIVE, ONLY_WARNING, SERVICES } from './texts.ts';
 
-/** What needs a service that is down: red without an alternative, amber with one. */
+/** Lists the dependents of a service that is down: red if they have no fallback, amber if they do. */
 export function Dependents({ dependents }: { dependents: readonly Dependent[] }) {
   return (
     <ul className="dependents">

@@ -1,4 +1,4 @@
-/** Which services are down, and which steps and checks of every runbook need them. */
+/** Shows which services are down, and the steps and checks of each runbook that depend on them. */
 import { NameField } from '../../components/NameField.tsx';
 import { Table } from '../../components/Table.tsx';
 import { FORM } from '../../components/texts.ts';

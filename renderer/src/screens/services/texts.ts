@@ -1,8 +1,7 @@
-/** The texts of the screen of the services that are down. */
+/** UI strings for the service status screen. */
 import type { OutageView, ServiceDependency } from '../../../../electron/contract/outage.ts';
 import { pluralize } from '../../../../electron/contract/wording.ts';
 
-/** The head of the screen. */
 export const OUTAGE = {
   introduction:
     'Blackstart does not test these services. Mark those that are down. Steps and checks that need them then show their alternative.',
@@ -15,7 +14,6 @@ export const OUTAGE = {
   nothingHasChanged: 'Nothing has changed.',
 };
 
-/** The services, and what needs each. */
 export const SERVICES = {
   alternative: (otherwise: string) => `Instead: ${otherwise}`,
   dependencies: 'Dependencies',
@@ -52,7 +50,6 @@ export function dependentsText({ runbooks }: ServiceDependency): string {
   return `${pluralize(runbooks.length, 'runbook', 'runbooks')}, in ${pluralize(all.length, 'place', 'places')}${stuck === 0 ? '' : `, ${stuck} without an alternative`}`;
 }
 
-/** Save the status. */
 export const SAVE_STATUS = {
   title: (count: number, services: string) => (count === 0 ? 'Mark every service as up' : `Down: ${services}`),
   consequence:

@@ -1,4 +1,4 @@
-/** The copies of one backup: when each was made, what it would lose, and whether it is proven. */
+/** Lists a backup's restore points with their creation time, expected data loss and verification status. */
 import { type ReactNode, useId, useState } from 'react';
 import { type CopySlot, isLateCopy, type OfferedCopy, recommendCopy } from '../../../../electron/contract/copies.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
@@ -14,10 +14,10 @@ const TONES = { proven: 'green', outdated: 'amber', none: 'amber', failed: 'red'
 interface CopyChoiceProps {
   slot: CopySlot;
   value: string;
-  /** When the outage began. */
+  /** Incident start in epoch milliseconds, or null if it is not set. */
   since: number | null;
   onChoose(value: string): void;
-  /** At the end of a copy's line. */
+  /** Renders an action at the end of a restore point's row. */
   action?(copy: OfferedCopy): ReactNode;
 }
 

@@ -1,4 +1,4 @@
-/** The open incident that a run would be a part of, and what speaks against beginning it now. */
+/** Fields for adding a run to an open incident, including warnings about dependencies that have not recovered. */
 import type { MethodParams } from '../../../../electron/contract/methods.ts';
 import { CheckField, TextField } from '../../components/Fields.tsx';
 import { Notice } from '../../components/StatusLabels.tsx';
@@ -13,10 +13,10 @@ export interface IncidentMembership {
   member: IncidentMember;
 }
 
-/** A system that was back and is down again has a new outage. */
+/** If a recovered system goes down again, that is a new incident. */
 const isOver = ({ mode }: IncidentView, { state }: IncidentMember): boolean => mode === 'live' && state === 'recovered';
 
-/** Null when no open incident of that mode has the runbook. */
+/** Returns null if no open incident in this mode includes the runbook. */
 export function findIncidentMembership(
   incidents: readonly IncidentView[],
   runbook: string | null,
@@ -34,7 +34,9 @@ export function missingSystemNames({ incident: { members }, member: { lacking } 
   return lacking.map((id) => systemName(members.find(({ runbook }) => runbook === id)?.system ?? id)).join(' and ');
 }
 
-/** What has to be said before it begins without what it depends on; null when nothing has. */
+/**
+ * Returns the validation message for starting before the dependencies have recovered, or null if no input is missing.
+ */
 export function missingToJoin(
   part: IncidentMembership | null,
   { despite, by }: StartDraft,
@@ -45,7 +47,7 @@ export function missingToJoin(
   return !hasOperator && by.trim() === '' ? JOIN.needName : null;
 }
 
-/** What was filled in, as the engine takes it: only what was said. */
+/** Converts the form to `run.start` parameters, omitting empty fields. */
 export function toStartParams(
   { outage, what, despite, by, unsigned, notReady }: StartDraft,
   part: IncidentMembership | null,

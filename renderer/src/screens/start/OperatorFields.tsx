@@ -15,7 +15,9 @@ export interface OperatorChoice {
   setPresent(present: boolean): void;
 }
 
-/** Who operates, and the field that holds the passphrase until it is sent. The one who did so before, or the only candidate, is chosen by itself. */
+/**
+ * Holds the selected operator and the passphrase field. The previous operator, or the only candidate, is preselected.
+ */
 export function useOperatorChoice(people: readonly Person[], before: string | null = null): OperatorChoice {
   const [chosen, choose] = useState<string | null>(null);
   const [present, setPresent] = useState(false);

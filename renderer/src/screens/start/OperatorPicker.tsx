@@ -1,4 +1,4 @@
-/** "Who are you?" A newcomer enrols here, without losing what was answered. */
+/** Selects the operator. A new user can enroll here without losing the form's state. */
 import { useState } from 'react';
 import type { Person } from '../../../../electron/contract/record.ts';
 import { Button } from '../../components/Buttons.tsx';

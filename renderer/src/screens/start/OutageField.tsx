@@ -7,25 +7,28 @@ import { OUTAGE } from './texts.ts';
 import './start.css';
 import { parseTypedTime } from '../../../../electron/contract/typed-time.ts';
 
-/** A time, '' when none was given, null when what was given is no time of the past. */
+/** A timestamp, '' if the field is empty, or null if the input is invalid or in the future. */
 export type OutageInput = string | null;
 
-/** Nobody looks at a clock when a system goes down. "Now" is not offered: it makes every recovery look faster than it was. */
+/**
+ * Quick picks, because the exact start time is rarely known. "Now" is not offered, as it would understate the recovery
+ * time.
+ */
 const ESTIMATES_S = [600, 1800, 3600];
 const CLOCKS = { local: { parse: parseLocalTime, format: toLocalText }, utc: { parse: parseUtc, format: toUtcText } };
 type ClockName = keyof typeof CLOCKS;
 
 interface OutageFieldProps {
-  /** A drill may count from its start. */
+  /** An exercise can measure from the start of the run instead. */
   optional?: boolean;
   autoFocus?: boolean;
   value: OutageInput;
   onChange(value: OutageInput): void;
-  /** After one of the quick choices. */
+  /** Called after a quick pick is selected. */
   onEstimate?(): void;
 }
 
-/** When the outage began, by this laptop's clock or in UTC: each field follows the other. */
+/** Inputs for the incident start in local time and UTC. The two fields are kept in sync. */
 export function OutageField({ optional = false, autoFocus = false, value, onChange, onEstimate }: OutageFieldProps) {
   const now = useNow();
   const zone = timeZoneName(now);
@@ -73,7 +76,10 @@ export function OutageField({ optional = false, autoFocus = false, value, onChan
   );
 }
 
-/** `03:12`, its latest occurrence, or `2026-09-15 03:12`; null for anything else, and for a time that the clock skipped. */
+/**
+ * Parses `03:12` (its most recent occurrence) or `2026-09-15 03:12`. Returns null for other input and for times in a
+ * DST gap.
+ */
 export function parseLocalTime(text: string, now: number): number | null {
   const [, day, hour, minute = ''] = /^(?:(\d{4}-\d\d-\d\d)\s+)?(\d\d?):(\d\d)$/u.exec(text.trim()) ?? [];
   if (hour === undefined) return null;
@@ -85,7 +91,7 @@ export function parseLocalTime(text: string, now: number): number | null {
   return Number.isNaN(at) || toLocalText(at) !== `${date} ${time}` ? null : at;
 }
 
-/** `2026-09-15 01:12`. */
+/** Formats a time as `2026-09-15 01:12`. */
 function toUtcText(at: number): string {
   return new Date(at).toISOString().slice(0, 16).replace('T', ' ');
 }
@@ -94,7 +100,7 @@ function toLocalText(at: number): string {
   return toUtcText(at - new Date(at).getTimezoneOffset() * 60_000);
 }
 
-/** The moment of a time that a person wrote, in milliseconds since 1970; null when it is no time, or could be two. */
+/** Parses a user-entered time to epoch milliseconds. Returns null if it is invalid or ambiguous. */
 export function parseUtc(text: string, now: number): number | null {
   const read = parseTypedTime(text, now);
   return 'at' in read ? read.at : null;

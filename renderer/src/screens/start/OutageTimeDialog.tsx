@@ -1,4 +1,4 @@
-/** Corrects when the outage of a run began, while it is open or after its end. */
+/** Corrects the incident start of an active or finished run. */
 import { useState } from 'react';
 import type { RunSummary } from '../../../../electron/contract/run/summary.ts';
 import { Button } from '../../components/Buttons.tsx';

@@ -8,33 +8,34 @@ import { VALUES } from './texts.ts';
 
 export interface ParamFieldsProps {
   legend?: string;
-  /** Side by side, without hints and legend. */
+  /** Lays out the fields side by side, without hints or a legend. */
   isCompact?: boolean;
   questions: readonly ParamQuestion[];
-  /** What the person has set; the engine's own values stand until then. */
+  /** Values set by the user. Other parameters use the engine's defaults. */
   values: ParamValues;
-  /** When a field is left, or a value is chosen. */
+  /** Called on blur, or when a value is selected. */
   onChange(values: ParamValues): void;
-  /** At every letter, and before `onChange`. */
+  /** Called on every keystroke, and before `onChange`. */
   onType?(values: ParamValues): void;
 }
 
 interface QuestionProps {
   question: ParamQuestion;
   set: string | undefined;
-  /** Undefined: the runbook's own value stands. */
+  /** Undefined resets the parameter to the runbook's default. */
   onType(value: string | undefined): void;
   onSet(value: string | undefined): void;
 }
 
 function Question({ question, set, onType, onSet }: QuestionProps) {
   const { dialogs } = useEngine();
-  // Null where a person has replaced it before. A template is the engine's to fill: typed back, it would stay as it is.
+  // Templates are hidden because only the engine expands them; sent back as input, they would be taken literally. `own`
+  // is null if the user has already overridden the default.
   const proposed = isFilledAtStart(question) ? '' : (question.value ?? '');
   const [own, setOwn] = useState(set !== undefined ? null : proposed);
   const [label] = useState(VALUES.label(question));
   const [typed, setText] = useState(set);
-  // An untouched field follows the engine, as the address of the health check does when the host changes.
+  // An untouched field tracks the engine's default. For example, the health check URL follows the host.
   if (typed === undefined && set === undefined && own !== proposed) setOwn(proposed);
   const text = typed ?? own ?? '';
   const [isEdited, setEdited] = useState(false);
@@ -98,7 +99,7 @@ function Question({ question, set, onType, onSet }: QuestionProps) {
   );
 }
 
-/** What needs an answer comes first; the order stays while it is being answered. */
+/** Sorts parameters that need input first. The order is fixed on mount so that fields do not move during editing. */
 function useAnswerOrder(questions: readonly ParamQuestion[]): ParamQuestion[] {
   const [open] = useState(
     () => new Set(questions.filter((question) => question.problem !== null).map((question) => question.name)),
@@ -106,7 +107,7 @@ function useAnswerOrder(questions: readonly ParamQuestion[]): ParamQuestion[] {
   return [...questions].sort((a, b) => Number(open.has(b.name)) - Number(open.has(a.name)));
 }
 
-/** To be keyed by runbook and mode: another question list is another form. */
+/** Key this component by runbook and mode, so that its state resets for a different parameter list. */
 export function ParamFields({
   legend = VALUES.all,
   isCompact = false,

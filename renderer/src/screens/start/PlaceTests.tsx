@@ -1,4 +1,4 @@
-/** What the tests of the places have found. */
+/** Shows the results of the pre-flight checks on the targets. */
 import type { CopySlot } from '../../../../electron/contract/copies.ts';
 import { listFindings } from '../../../../electron/contract/place-tests.ts';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
@@ -14,7 +14,7 @@ const TONES = { pass: 'green', warn: 'amber', fail: 'red', unknown: 'grey' } as 
 
 interface PlaceTestsProps {
   query: Query<MethodResult<'run.test-places'>>;
-  /** Their chosen copies say how much room is needed. */
+  /** The selected restore points determine the required disk space. */
   slots?: readonly CopySlot[];
 }
 

@@ -1,4 +1,4 @@
-/** "What is down?": type to narrow the list, arrows to move, Enter to choose. */
+/** A searchable runbook list. Typing filters it, the arrow keys move the highlight and Enter selects. */
 import { ChevronDown, ChevronRight } from 'lucide-react';
 import { Fragment, type KeyboardEvent, useEffect, useId, useRef, useState } from 'react';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
@@ -18,7 +18,7 @@ export function RunbookPicker({ rows, onChoose }: { rows: readonly RunbookRow[];
   const [place, setPlace] = useState(0);
   const isSearching = search.trim() !== '';
   const matches = findRunbooks(rows, search);
-  // Words that no runbook has never empty the list.
+  // If the search has no matches, show the full list instead of an empty one.
   const found =
     isSearching && matches.length > 0
       ? matches
@@ -112,7 +112,10 @@ export function RunbookPicker({ rows, onChoose }: { rows: readonly RunbookRow[];
   );
 }
 
-/** Those that can be run and hold every word: one's own first, a system's together, and a hit in the name before one in the scenario. */
+/**
+ * Returns the runnable runbooks that match every search term. The user's own come first, grouped by system, and name
+ * matches rank above scenario matches.
+ */
 function findRunbooks(rows: readonly RunbookRow[], search: string): RunbookRow[] {
   const words = search.toLowerCase().split(/\s+/u);
   const holdsAll = (...texts: string[]): boolean => words.every((word) => texts.join(' ').toLowerCase().includes(word));

@@ -1,4 +1,4 @@
-/** "From which copy?" One that nobody has proven can be proven here. */
+/** Selects the restore point. An unverified one can be tested from here. */
 import { useState } from 'react';
 import type { CopySlot, OfferedCopy } from '../../../../electron/contract/copies.ts';
 import type { ParamQuestion } from '../../../../electron/contract/run-methods.ts';

@@ -1,4 +1,4 @@
-/** The start on one screen: what, since when, from which copy, to where, and who. */
+/** The start form: runbook, incident start, restore point, target and operator. */
 import type { ReactNode } from 'react';
 import type { CopySlot } from '../../../../electron/contract/copies.ts';
 import { findFailure } from '../../../../electron/contract/place-tests.ts';
@@ -31,13 +31,13 @@ interface StartFormProps {
   head(title: string): ReactNode;
   onChange(part: Partial<StartDraft>): void;
   onOtherRunbook(): void;
-  /** Beside the button that starts. */
+  /** Content shown next to the start button. */
   children: ReactNode;
 }
 
 type PreparedProps = StartFormProps & { values: StartValuesState; prepared: MethodResult<'run.prepare'> };
 
-/** To be keyed by runbook and mode. */
+/** Key this component by runbook and mode. */
 export function StartForm(props: StartFormProps) {
   const { row, mode, head } = props;
   const values = useStartValues(row.id, mode);
@@ -171,7 +171,8 @@ function useBegin(
   const { params } = values;
   return useAction(async () => {
     const { needs, copies } = await client.call('run.prepare', { id, mode, params });
-    // A value that was just typed may have changed the copies that can be taken. The person sees them first.
+    // A parameter that was just typed may have changed the available restore points. Show them to the user before
+    // starting.
     const areOthers = describeSlots(copies) !== describeSlots(prepared.copies);
     if (areOthers || needs.includes('params') || (needs.includes('not-ready') && draft.notReady === '')) {
       values.setJudged(values.typed);
@@ -179,7 +180,7 @@ function useBegin(
     }
     const passphrase = takeText(operator.passphrase);
     operator.setPresent(false);
-    operator.passphrase.current?.focus(); // a refused one is typed again
+    operator.passphrase.current?.focus(); // Ready for retyping if the passphrase is rejected.
     const { run } = await client.call('run.start', {
       id,
       mode,

@@ -1,4 +1,4 @@
-/** One question of the start, with its answer beside it. */
+/** One row of the start form, with a label and its inputs. */
 import { type ReactNode, useEffect, useRef } from 'react';
 
 export function StartQuestion({ title, children }: { title: string; children: ReactNode }) {
@@ -10,7 +10,7 @@ export function StartQuestion({ title, children }: { title: string; children: Re
   );
 }
 
-/** The first field that waits for something gets the keyboard, else the primary button. */
+/** Focuses the first empty required field, or else the primary button. */
 export function focusNextAnswer(place: HTMLElement | null): void {
   const needed = place?.querySelectorAll<HTMLInputElement>('[aria-required=true], [role=combobox]') ?? [];
   const empty = [...needed].find((field) => field.value === '' && field.closest('details') === null);
@@ -19,7 +19,7 @@ export function focusNextAnswer(place: HTMLElement | null): void {
 
 export function useAnswerFocus() {
   const place = useRef<HTMLDivElement>(null);
-  // After the page, which takes the focus when it arrives.
+  // Defer to a microtask, because the page takes the focus when it mounts.
   useEffect(() => queueMicrotask(() => focusNextAnswer(place.current)), []);
   return place;
 }

@@ -1,4 +1,4 @@
-/** Start a run: first which one, then all that it needs on one screen. */
+/** The start screen. The user selects a runbook and then fills in a single form. */
 import { useEffect, useEffectEvent, useRef, useState } from 'react';
 import { FIRST_DRILL_ID, FIRST_DRILL_MISTAKE } from '../../../../electron/contract/drill.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
@@ -18,7 +18,7 @@ import { MODES, START, FIRST_DRILL } from './texts.ts';
 import './start.css';
 import { Notice } from '../../components/StatusLabels.tsx';
 
-/** A tabletop is reached from Exercises. */
+/** Tabletop exercises are started from the Exercises screen, so they are not offered here. */
 const OTHER_MODE = { live: 'rehearsal', rehearsal: 'live' } as const;
 
 export function StartScreen({ route }: ScreenProps<'start'>) {
@@ -40,7 +40,7 @@ function Questions({ route }: Pick<ScreenProps<'start'>, 'route'>) {
   useShortcuts([{ key: 'Escape', label: START.cancel, run: () => go(route.from) }]);
 
   const listed = books.result?.runbooks.find(({ id, error }) => id === runbook && error === null);
-  // An incident can name a part of a runbook, which lists do not show.
+  // An incident can reference a runbook part, which `runbook.list` omits.
   const unlisted = useQuery(
     'runbook.get',
     runbook !== null && books.result !== null && listed === undefined ? { id: runbook } : null,
@@ -101,7 +101,10 @@ function WhichRunbook({ mode, ...picker }: { mode: Mode } & Parameters<typeof Ru
   );
 }
 
-/** The First drill asks nothing. Making its invented service takes a few seconds, and the page says so. */
+/**
+ * Starts the demo without prompts. It shows a progress message, because creating the sample service takes a few
+ * seconds.
+ */
 function FirstDrillStart() {
   const { go } = useNavigation();
   const [run, setRun] = useState<string | null>(null);
@@ -116,7 +119,7 @@ function FirstDrillStart() {
     wasAsked.current = true;
   });
   useEffect(() => startOnce(), []);
-  // Through state, so that somebody who has left this page meanwhile is not pulled back.
+  // Navigate from an effect, so that a user who has already left this page is not redirected.
   useEffect(() => {
     if (run !== null) go({ screen: 'run', run });
   }, [go, run]);

@@ -1,4 +1,4 @@
-/** "To where?", tested, and the runbook's other values. */
+/** The target section of the start form, with pre-flight results and the runbook's other parameters. */
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
 import { CheckField } from '../../components/Fields.tsx';

@@ -1,4 +1,4 @@
-/** The values of a run: those that need a person stand open, the rest is folded. */
+/** Shows the run's parameters. Those that need input are expanded, and the rest are collapsed. */
 import { type ReactNode, useState } from 'react';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
@@ -9,14 +9,15 @@ import { VALUES } from './texts.ts';
 interface StartValuesProps extends Omit<ParamFieldsProps, 'questions' | 'legend'> {
   prepared: MethodResult<'run.prepare'>;
   mode: Mode;
-  /** Below the open values. */
+  /** Content shown below the expanded parameters. */
   children: ReactNode;
 }
 
 export function StartValues({ prepared, mode, children, ...fields }: StartValuesProps) {
   const { questions, confirm = [], fixed = [] } = prepared;
   const free = questions.filter(({ name }) => !fixed.includes(name));
-  // Decided once: a field must not fold away while it is answered. What was typed earlier is not "already set".
+  // Computed once so that a field does not collapse while it is being edited. Values typed earlier do not count as
+  // "already set".
   const [asked] = useState(
     () =>
       new Set([

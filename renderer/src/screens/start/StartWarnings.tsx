@@ -8,14 +8,14 @@ import { FAILED_BACKUP_LABEL, READINESS_LABELS, SIGNATURE_LABELS } from '../../c
 import type { StartDraft } from './start-draft.ts';
 import { WARNINGS } from './texts.ts';
 
-/** What speaks against starting, each with a reason of the person's own, for the record. */
+/** Shows pre-start warnings. Overriding one requires a reason, which is recorded in the audit log. */
 export function StartWarnings({
   failure,
   prepared,
   draft,
   onChange,
 }: {
-  /** What a place has failed in its test. */
+  /** The pre-flight check that a target failed, or null if none failed. */
   failure: PlaceFinding['about'] | null;
   prepared: MethodResult<'run.prepare'>;
   draft: StartDraft;
@@ -54,7 +54,7 @@ export function StartWarnings({
           />
         </>
       )}
-      {/* The browser leaves a field that is half behind the buttons where it is. */}
+      {/* The browser does not scroll a focused field into view if the buttons only partly cover it. */}
       <div className="pair2" onFocus={({ target }) => target.scrollIntoView({ block: 'nearest' })}>
         {needs.includes('not-ready') && (
           <TextField

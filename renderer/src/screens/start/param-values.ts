@@ -1,6 +1,6 @@
 /**
- * The values that a person has typed, kept while the window is open: what readiness was checked with need not be typed again
- * to start. Each runbook and mode has its own, so that a rehearsal never inherits what was meant for the real targets.
+ * Caches parameter values while the window is open, so that values entered for readiness checks are reused on start.
+ * The cache is keyed by runbook and mode, so a rehearsal never inherits production targets.
  */
 import { useReducer } from 'react';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
@@ -9,10 +9,10 @@ export type ParamValues = Readonly<Record<string, string>>;
 
 const NONE: ParamValues = {};
 const typed = new Map<string, ParamValues>();
-/** Those of the last start. */
+/** Parameter values of the last started run. */
 const started = new Map<string, ParamValues>();
 
-/** @returns the values, what replaces them, and what forgets them */
+/** Returns the values, a setter and a function that clears them. */
 export function useParamValues(
   runbook: string | null,
   mode: Mode,
@@ -33,7 +33,7 @@ export function useParamValues(
   ];
 }
 
-/** For another attempt: the values of the last start, and what was changed since. */
+/** Prefills a new attempt with the values of the last start, plus any changes made since. */
 export function recallValues(runbook: string, mode: Mode, changed: ParamValues): void {
   const key = `${mode} ${runbook}`;
   typed.set(key, { ...started.get(key), ...changed });
@@ -44,7 +44,7 @@ export function withValue(values: ParamValues, name: string, value: string | und
   return value === undefined ? others : { ...others, [name]: value };
 }
 
-/** Whether the value names something that only the run makes, such as its folder. */
+/** Returns true if the value contains a template that is resolved when the run starts, such as the run's folder. */
 export function isFilledAtStart({ value }: { value: string | null }): boolean {
   return value?.includes('{{') === true;
 }

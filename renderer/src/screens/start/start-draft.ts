@@ -1,4 +1,4 @@
-/** What has been filled in before a start, apart from the runbook's own values. */
+/** State of the start form, excluding the runbook's parameters. */
 import type { OutageInput } from './OutageField.tsx';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
@@ -6,19 +6,19 @@ import { MISSING } from './texts.ts';
 
 export interface StartDraft {
   outage: OutageInput;
-  /** What happened, in the operator's words. */
+  /** The operator's summary of the incident. */
   what: string;
-  /** Why an unsigned runbook will do; empty while nobody has said. */
+  /** Reason for running an unsigned runbook, or empty if none was given. */
   unsigned: string;
-  /** Why it begins although it is not ready. */
+  /** Reason for starting a runbook that is not ready. */
   notReady: string;
-  /** Whether the values were confirmed as they stand. */
+  /** Whether the user has confirmed the current parameter values. */
   confirmed: boolean;
-  /** Whether the person agreed to a rehearsal without isolation. */
+  /** Whether the user agreed to rehearse without isolation. */
   withoutIsolation?: boolean;
-  /** Whether it is a part of the open incident that has its runbook. */
+  /** Whether the run joins the open incident that includes its runbook. */
   joins: boolean;
-  /** Why it begins before what it depends on there is back, and who says so. */
+  /** Reason for starting before the dependencies have recovered. `by` is who made that decision. */
   despite: string;
   by: string;
 }
@@ -34,7 +34,7 @@ export const EMPTY_START_DRAFT: StartDraft = {
   by: '',
 };
 
-/** The runbook asks for a look at some values; a tabletop uses none of them. */
+/** Returns true if the runbook requires its parameters to be confirmed. Tabletop exercises do not use them. */
 export function needsConfirmation({ confirm = [] }: MethodResult<'run.prepare'>, mode: Mode): boolean {
   return confirm.length > 0 && mode !== 'tabletop';
 }

@@ -1,4 +1,4 @@
-/** The texts of the screen that starts a run. */
+/** UI strings for the start screen. */
 import type { ReactNode } from 'react';
 import {
   type CopySlot,
@@ -47,15 +47,15 @@ export const MODES = {
   },
 };
 
-/** Where no proof has read the newest row, only the time of the copy is known. */
+/** If no restore test has read the latest row, only the backup time is known, so the data loss is a lower bound. */
 const atLeast = (copies: readonly (OfferedCopy | null)[]): string =>
   copies.some((copy) => copy?.newest_at == null) ? 'at least ' : '';
 
-/** The frame around the questions. */
+/** Headings and labels of the start form. */
 export const START = {
   starting: 'Starting',
   title: (mode: Mode, row: NamedRunbook) => `${MODES[mode].verb} ${systemName(row.system)}`,
-  /** A time is promised only for a recovery that is ready. */
+  /** An estimate is shown only if the runbook is ready. */
   outlook: (
     mode: Mode,
     row: NamedRunbook,
@@ -107,7 +107,7 @@ export const PLACES = {
   outcomes: { pass: 'Good:', warn: 'Note:', fail: 'Failed:', unknown: 'Unknown:' },
 };
 
-/** What is down? */
+/** The runbook picker. */
 export const PICKER = {
   search: 'Search the runbooks',
   placeholder: 'Type the name of the system, or what happened',
@@ -131,7 +131,7 @@ function onBothClocks(at: number, now: number): string {
   return `${formatDayTime(at, now)} UTC${zone === null ? '' : ` · ${formatLocalTime(at, zone)}`}`;
 }
 
-/** Since when? */
+/** The incident start field. */
 export const OUTAGE = {
   label: (zone: string | null) => `Outage began, ${zone?.split('/').at(-1)?.replaceAll('_', ' ') ?? 'UTC'}`,
   placeholder: 'hh:mm',
@@ -155,7 +155,6 @@ export const CORRECT_OUTAGE = {
   needReason: 'Enter how you know.',
 };
 
-/** Who are you? */
 export const OPERATOR = {
   label: 'Operator',
   choose: 'Choose',
@@ -179,7 +178,7 @@ const VALUE_KINDS: Readonly<Record<string, string>> = {
 };
 const values = (count: number): string => pluralize(count, 'value', 'values');
 
-/** The parameters of the runbook. */
+/** The runbook's parameters. */
 export const VALUES = {
   all: 'Values',
   open: (empty: number, filled: number) =>
@@ -210,7 +209,7 @@ export const FIRST_DRILL = {
   again: 'Try again',
 };
 
-/** A run that belongs to an open incident. */
+/** Adding a run to an open incident. */
 export const JOIN = {
   label: (incident: ReactNode, outage: string) =>
     rich`Add this run to the incident ${incident}. Recovery time counts from the outage at ${outage} UTC.`,
@@ -222,7 +221,7 @@ export const JOIN = {
   needName: 'Enter who decided this.',
 };
 
-/** Reasons not to start. */
+/** Pre-start warnings. */
 export const WARNINGS = {
   withoutIsolation: 'Rehearse without isolation',
   runbook: 'This recovery:',
@@ -237,7 +236,7 @@ export const WARNINGS = {
     `The runbook needs ${pluralize(wanted, 'person', 'people')} with the role ${role}. Enrolled on this laptop: ${enrolled}.`,
 };
 
-/** What to fill in next. */
+/** Validation messages of the start form. */
 export const MISSING = {
   outage: 'Enter when the outage began.',
   value: (prompt: string) => `Fill in: ${prompt}`,

@@ -1,4 +1,7 @@
-/** What a start would need, asked again at every change; the former answer stays on screen, so that the form keeps its place and focus. */
+/**
+ * Refetches `run.prepare` on every change. The previous result stays visible so that the form keeps its position and
+ * focus.
+ */
 import { useState } from 'react';
 import type { ErrorEnvelope } from '../../../../electron/contract/errors.ts';
 import type { MethodResult } from '../../../../electron/contract/methods.ts';
@@ -7,9 +10,9 @@ import { useQuery } from '../../engine-context.ts';
 import type { ParamValues } from './param-values.ts';
 
 export interface PreparedStart {
-  /** Of the runbook and mode, perhaps with values of a moment ago: to draw the form. */
+  /** The latest result for this runbook and mode, possibly for outdated parameters. Use it to render the form. */
   shown: MethodResult<'run.prepare'> | null;
-  /** With exactly these values; null while the engine judges them. */
+  /** The result for exactly these parameters, or null while the engine validates them. */
   current: MethodResult<'run.prepare'> | null;
   error: ErrorEnvelope | null;
   reload(): void;

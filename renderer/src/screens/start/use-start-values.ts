@@ -1,4 +1,4 @@
-/** The values of a start: what was typed, the copies that were chosen, and what the engine says to both. */
+/** Holds the entered parameters and the selected restore points, with the engine's validation of both. */
 import { useState } from 'react';
 import { type HeldCopies, holdCopies } from '../../../../electron/contract/copies.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';
@@ -8,12 +8,12 @@ import { usePreparedStart } from './use-prepared-start.ts';
 
 export function useStartValues(runbook: string, mode: Mode) {
   const [typed, setTyped, forget] = useParamValues(runbook, mode);
-  // The engine judges a value when its field is left or Enter is pressed, not at every letter.
+  // Values are validated on blur or Enter, not on every keystroke.
   const [judged, setJudged] = useState(typed);
   const [held, setHeld] = useState<HeldCopies>({});
   const copies: ParamValues = Object.fromEntries(Object.entries(held).map(([name, { value }]) => [name, value]));
   const { shown, current, error, reload } = usePreparedStart(runbook, mode, { ...copies, ...judged });
-  // A copy that is shown as chosen is named to the engine, so that one which arrives meanwhile is not taken.
+  // Pin the restore point that is shown as selected, so that a backup arriving in the meantime does not replace it.
   const untyped = current?.copies.filter(({ name }) => !(name in judged));
   const toHold = untyped === undefined ? held : holdCopies(held, untyped);
   if (JSON.stringify(toHold) !== JSON.stringify(held)) setHeld(toHold);

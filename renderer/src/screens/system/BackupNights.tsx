@@ -1,4 +1,7 @@
-/** The backups of a system, each with its last 30 nights, and the rows and the size of the largest on the same axis. */
+/**
+ * Shows the last 30 days of test results for each backup of a system, and charts the largest backup's rows and size on
+ * the same axis.
+ */
 import { NightState, type BackupHistory } from '../../../../electron/contract/system-view.ts';
 import { formatBytes } from '../../../../electron/contract/wording.ts';
 import { useNavigation } from '../../app/navigation.ts';
@@ -9,7 +12,7 @@ import { formatShortDay } from '../../wording.ts';
 import { NightsCurve } from './NightsCurve.tsx';
 import { NIGHTS, provenCopyLabel } from './texts.ts';
 
-/** The proof of a backup whose last test failed. */
+/** Returns the restore test ID for a backup whose latest test failed, or null if there is none. */
 export function lastFailedProof(backups: readonly BackupHistory[]): string | null {
   const lastTests = backups.map(({ nights }) => nights.findLast(({ state }) => state !== 'untried'));
   return lastTests.find((night) => night?.state === 'failed' && night.proof !== null)?.proof ?? null;
@@ -61,7 +64,7 @@ function Rows({ backups }: { backups: readonly BackupHistory[] }) {
   return <NightsCurve title={NIGHTS.rows(item)} backup={backup} amountOf={rowsOf} format={format} />;
 }
 
-/** @param allowed_s how much may be lost */
+/** @param allowed_s The RPO in seconds. */
 export function BackupNights({ backups, allowed_s }: { backups: readonly BackupHistory[]; allowed_s: number | null }) {
   const now = useNow();
   const largest = findLargest(backups, sizeOf);

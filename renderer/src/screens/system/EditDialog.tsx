@@ -1,4 +1,4 @@
-/** The forms for the usual edits of a system. Each is a list of text fields and the name of who changes them. */
+/** Forms for common system edits. Each has a list of text fields and records who made the change. */
 import { useState } from 'react';
 import type { ContactCard } from '../../../../electron/contract/comms.ts';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
@@ -22,7 +22,7 @@ type Values = Record<string, string>;
 interface Form {
   title: string;
   fields: { name: string; label: string; value: string; hint?: string }[];
-  /** @param changed only the fields that differ from what they held */
+  /** @param changed Only the fields that were modified. */
   toEdit(all: Values, changed: Values): SystemEdit;
   missing?(all: Values): string | undefined;
 }

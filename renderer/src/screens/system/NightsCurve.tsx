@@ -1,4 +1,4 @@
-/** One amount of a backup over its nights, and its last change. It needs two nights that have the amount. */
+/** Charts one backup metric over time and shows its latest change. It needs at least two data points. */
 import type { BackupHistory } from '../../../../electron/contract/system-view.ts';
 import { useNow } from '../../use-now.ts';
 import { formatShortDay } from '../../wording.ts';

@@ -1,4 +1,7 @@
-/** Whether the keys of this system can be had with this laptop and the paper alone. It asks where a secret is kept. */
+/**
+ * Shows whether a system's keys can be recovered with only this laptop and the printed shares, and asks where each
+ * secret is stored.
+ */
 import { useState } from 'react';
 import { describeKeepers, Keeper, type SecretWhereabouts } from '../../../../electron/contract/paper-alone.ts';
 import { Button } from '../../components/Buttons.tsx';

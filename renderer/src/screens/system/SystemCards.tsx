@@ -1,4 +1,4 @@
-/** Under the backups: targets and contacts, places, keys and runbooks. The usual edits open as forms. */
+/** Cards for a system's objectives, contacts, targets, keys and runbooks, with forms for common edits. */
 import { useState, type ReactNode } from 'react';
 import type { ContactCard } from '../../../../electron/contract/comms.ts';
 import type { SystemView } from '../../../../electron/contract/system-view.ts';
@@ -14,7 +14,7 @@ import { CARDS, EDIT, testedLabel } from './texts.ts';
 
 interface CardProps {
   view: SystemView;
-  /** Null where its files cannot be changed from here. */
+  /** Null if the system's files cannot be edited from the app. */
   edit: ((editing: Editing) => void) | null;
 }
 

@@ -1,4 +1,4 @@
-/** One system: its backups night by night, its targets, places, keys, contacts and runbooks, and its checks. */
+/** The system screen: backup history, objectives, targets, keys, contacts, runbooks and checks. */
 import { useState } from 'react';
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import type { RunbookRow } from '../../../../electron/contract/methods.ts';
@@ -25,7 +25,7 @@ import { AcceptChanges } from '../prove/AcceptChanges.tsx';
 export function SystemScreen({ route: { runbook }, home }: ScreenProps<'system'>) {
   const books = useQuery('runbook.list', {});
   useReloadOnNews(books);
-  // The route can name a part of a runbook, which lists do not show.
+  // The route can reference a runbook part, which `runbook.list` does not return as a row.
   const all = (books.result?.runbooks ?? [])
     .flatMap((row) => [
       row,
@@ -54,10 +54,10 @@ export function SystemScreen({ route: { runbook }, home }: ScreenProps<'system'>
 
 interface SystemProps {
   system: string;
-  /** The runbook whose checks are shown at first. */
+  /** The runbook whose checks are shown initially. */
   first: string;
   runbooks: readonly RunbookRow[];
-  /** An example that is hidden has none. Its page has only the checks. */
+  /** Undefined for a hidden example, whose page shows only the checks. */
   row: SystemRow | undefined;
 }
 

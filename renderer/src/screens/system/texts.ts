@@ -1,4 +1,4 @@
-/** The texts of a system's page. */
+/** UI strings for the system screen. */
 import type { SystemRow } from '../../../../electron/contract/home.ts';
 import { NightState, type BackupHistory, type SystemPlace } from '../../../../electron/contract/system-view.ts';
 import { PAPER_ALONE, PAPER_ANSWERS, type PaperAnswer } from '../../../../electron/contract/paper-alone.ts';
@@ -57,7 +57,7 @@ const STATES: Readonly<Record<NightState, string>> = {
   untried: 'not tried',
 };
 
-/** The backups and their nights. */
+/** The backup history. */
 export const NIGHTS = {
   label: 'Backups',
   backup: 'Backup',
@@ -104,7 +104,6 @@ export function testedLabel(tested: SystemPlace['tested'], now: number): StatusL
     : { word: `Its test did not pass ${when}`, shape: 'unknown', tone: 'amber' };
 }
 
-/** The four cards. */
 export const CARDS = {
   targets: 'Targets',
   target: (seconds: number | null) => (seconds === null ? 'not set' : formatDuration(seconds)),
@@ -138,7 +137,6 @@ export const CARDS = {
   sign: 'Sign…',
 };
 
-/** The forms. */
 export const EDIT = {
   targets: 'Change the targets',
   rto: { label: 'Back within', hint: 'How long the system may be down, such as 90 min or 4 h.' },

@@ -1,4 +1,4 @@
-/** The last minutes: rate each objective, and write down what went well and what must change. The report is made of these. */
+/** The debrief panel, where the facilitator rates each objective and records strengths and lessons for the report. */
 import { useState } from 'react';
 import {
   type FacilitatorAction,
@@ -23,7 +23,7 @@ interface ObjectiveProps {
   isOpen: boolean;
 }
 
-/** A reason is recorded with the rating, and again when the field is left after a change. */
+/** The reason is saved with the rating, and again on blur if it has changed. */
 function ObjectiveRating({ table, objective: { id, text, rating, reason }, isOpen }: ObjectiveProps) {
   const [typed, setTyped] = useState(reason ?? '');
   const { client } = useEngine();
@@ -33,7 +33,7 @@ function ObjectiveRating({ table, objective: { id, text, rating, reason }, isOpe
     rating: chosen,
     ...(typed.trim() !== '' && { reason: typed.trim() }),
   });
-  // A call of its own: the click that leaves the field must not find the screen busy.
+  // Use a separate call, so that the session is not busy when the click that caused the blur is handled.
   const saveReason = useAction(async (chosen: Rating) => {
     await client.call('run.command', { run: table.view.id, command: { do: 'exercise', act: rated(chosen) } });
   });

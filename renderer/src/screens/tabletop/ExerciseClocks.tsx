@@ -1,4 +1,4 @@
-/** The exercise clock first, and apart from the real one: what comes next, how long the table takes, what it was worth. */
+/** The tabletop clocks: exercise time (separate from real time), the next inject, the response time and the score. */
 import { formatExerciseTime } from '../../../../electron/contract/tabletop/plan.ts';
 import type { ExerciseView } from '../../../../electron/contract/tabletop/view.ts';
 import { formatClock } from '../../../../electron/contract/wording.ts';
@@ -22,7 +22,7 @@ function NextInject({ table, now }: { table: TabletopSession; now: number }) {
   return <Clock className="next-up grow" label={CLOCKS.nextInject} value={value} note={next.title} />;
 }
 
-/** From here on the time left is amber: the debrief needs about this long. */
+/** The remaining time turns amber below this threshold, which is roughly the length of a debrief. */
 const DEBRIEF_S = 10 * 60;
 
 function TimeLeft({ table: { exercise }, now }: { table: TabletopSession; now: number }) {
@@ -53,7 +53,7 @@ function ThisAnswer({ table, now }: { table: TabletopSession; now: number }) {
   return <Clock alert={late && 'amber'} label={CLOCKS.answerTime} value={formatStepClock(spent)} note={note} />;
 }
 
-/** Points alone pass nothing: the report gives the result, with the ratings of the objectives. */
+/** Points alone do not decide the result. The report combines them with the objective ratings. */
 function Score({ score: { points, come, open } }: Pick<ExerciseView, 'score'>) {
   if (come === 0) return null;
   return <Clock label={CLOCKS.score} value={points} unit={CLOCKS.ofPoints(come)} note={CLOCKS.unscored(open)} />;

@@ -1,4 +1,4 @@
-/** The exercise on its own clock: injects, steps, now, the target. */
+/** A timeline in exercise time, with injects, steps, the current time and the RTO. */
 import type { CSSProperties } from 'react';
 import { formatExerciseTime } from '../../../../electron/contract/tabletop/plan.ts';
 import { Glyph } from '../../components/Glyph.tsx';
@@ -13,7 +13,7 @@ function at(start: number, length = 0, span = 0): Placed {
   return { '--s': start / MINUTE, '--d': length / MINUTE, '--span': span / MINUTE };
 }
 
-/** Whole parts of an hour, so that no more than eight stand on the axis; labels that would touch a mark are left out. */
+/** Returns at most eight axis ticks at round intervals, omitting any that would overlap a marker. */
 function ticks(span: number, marks: readonly number[]): number[] {
   const step = [5, 10, 15, 30, 60, 120, 240, 480].find((minutes) => span / (minutes * MINUTE) <= 9) ?? 960;
   const all = Array.from({ length: Math.floor(span / (step * MINUTE)) }, (_, index) => (index + 1) * step * MINUTE);

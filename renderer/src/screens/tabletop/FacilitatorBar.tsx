@@ -1,4 +1,4 @@
-/** What a facilitator does next: the few things that fit what is shown, and the rest in a menu. */
+/** The facilitator's action bar. It shows the actions relevant to the selection, and puts the rest in a menu. */
 import type { ReactNode } from 'react';
 import { Button, PrimaryButton } from '../../components/Buttons.tsx';
 import { type MoreItem, MoreMenu } from '../../components/MoreMenu.tsx';
@@ -7,12 +7,15 @@ import { ACTIONS } from './texts.ts';
 
 export interface FacilitatorBarProps extends FacilitatorContext {
   onReport(): void;
-  /** Of a step: its primary action, and what else can be done with it. */
+  /** The primary and secondary actions of the selected step. */
   children?: ReactNode;
   stepItems?: readonly MoreItem[];
 }
 
-/** The ids of the actions that get a button, if they apply. The first one is the primary action, unless a step has that. */
+/**
+ * Returns the IDs of the actions to show as buttons when available. The first is primary, unless a step provides the
+ * primary action.
+ */
 function buttonsOf(props: FacilitatorBarProps, has: (id: string) => boolean): string[] {
   const { table, selected } = props;
   const onward = has('next') ? 'next' : 'debrief';

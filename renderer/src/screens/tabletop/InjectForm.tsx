@@ -1,4 +1,7 @@
-/** Everything that an inject can have, as fields. Give it a new `key` for another inject; `missingInInject` says what is wrong. */
+/**
+ * The form for all fields of an inject. Change its `key` to edit a different inject, and validate with
+ * `missingInInject`.
+ */
 import { useState } from 'react';
 import type { ExerciseInject } from '../../../../electron/contract/tabletop/plan.ts';
 import { SelectField, TextArea, TextField } from '../../components/Fields.tsx';
@@ -15,13 +18,13 @@ import './inject-form.css';
 interface InjectFormProps {
   inject: ExerciseInject;
   onChange(inject: ExerciseInject): void;
-  /** The steps to which the inject can be tied; a scenario has none. */
+  /** Steps that the inject can be attached to. Omitted for a scenario, which has no steps. */
   steps?: readonly { value: string; label: string }[];
 }
 
 const MOST_EXPECTATIONS = 10;
 
-/** There is always one empty row to type the next action into. */
+/** Always shows one empty row for the next expected action. */
 function ExpectationRows({
   rows,
   onChange,

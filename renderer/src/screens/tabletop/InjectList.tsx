@@ -1,4 +1,4 @@
-/** The story, the stages with their steps, the injects and the debrief: what was, what is, what is to come. */
+/** The facilitator's outline of the exercise: the story, stages and steps, injects and the debrief. */
 import { BookOpen, ClipboardCheck } from 'lucide-react';
 import { useEffect, useRef, type ReactNode } from 'react';
 import { formatExerciseTime } from '../../../../electron/contract/tabletop/plan.ts';
@@ -76,7 +76,7 @@ function StepRow({ step, current, ...list }: Selecting & { step: StepView; curre
   );
 }
 
-/** One line, unless the table or the facilitator is at one of its steps. */
+/** Collapses a stage to one row, unless it contains the current or selected step. */
 function StageRows({ stage, current, ...list }: Selecting & { stage: Stage; current: string | null }) {
   const { number, title, taken, notTaken } = stage;
   const all = [...taken, ...notTaken];

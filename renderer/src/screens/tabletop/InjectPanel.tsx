@@ -1,4 +1,4 @@
-/** The inject that the table is at: what is read aloud, what a good answer holds, what was said and done. */
+/** Shows an inject: the text to read aloud, the expected actions, and the recorded answers and notes. */
 import { formatExerciseTime, type ExpectationVerdict } from '../../../../electron/contract/tabletop/plan.ts';
 import type { ExpectationView, InjectView } from '../../../../electron/contract/tabletop/view.ts';
 import { Glyph } from '../../components/Glyph.tsx';

@@ -1,4 +1,4 @@
-/** The step that the table is at: its prose, what would run, and the way on. */
+/** Shows a step in a tabletop exercise: its description, the command that would run, and its actions. */
 import { PrimaryAction } from '../run/ActionBar.tsx';
 import { StepHead } from '../run/StepHead.tsx';
 import { useStepActions } from '../run/StepActions.tsx';
@@ -22,7 +22,7 @@ interface StepPanelProps {
   covered: boolean;
 }
 
-/** While a step asks one of these, its form says what it is about. */
+/** Prompts whose form already describes the step, so that no extra sentence is needed. */
 const ASKED_IN_FORM = new Set<StepView['waiting_for']>([
   'decision',
   'confirmation',

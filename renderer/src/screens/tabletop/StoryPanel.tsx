@@ -1,4 +1,4 @@
-/** What the facilitator reads aloud at the start, and what they should know. */
+/** Shows the opening story to read aloud, and the facilitator's notes. */
 import { maskContacts } from '../../../../electron/contract/tabletop/mask-contacts.ts';
 import type { ExerciseView } from '../../../../electron/contract/tabletop/view.ts';
 import { FacilitatorNote, Sentences } from './InjectPanel.tsx';

@@ -1,4 +1,4 @@
-/** The facilitator's screen: the story, the inject, the step or the debrief that the table is at, what comes next, what it was worth. */
+/** The facilitator's screen. It shows the current story, inject, step or debrief, what comes next, and the score. */
 import { House, Monitor, Presentation } from 'lucide-react';
 import { useState } from 'react';
 import type { RunView } from '../../../../electron/contract/run.ts';
@@ -57,7 +57,7 @@ function ExerciseBar({ table, wall }: { table: TabletopSession; wall: string | n
   );
 }
 
-/** What is shown stays until something new has come or the table has moved on. */
+/** Keeps the selection until a new inject fires or the exercise advances. */
 function useSelection(view: RunView, exercise: ExerciseView): [ListSelection, (at: ListSelection) => void] {
   const position = tablePosition(view, exercise);
   const [looked, setLooked] = useState({ at: selectionAt(position, null), position });
@@ -124,7 +124,7 @@ export function TabletopScreen({ run, view, exercise }: { run: RunSession; view:
   );
 }
 
-/** The exercise was stopped by something real: the screen says so, and the real recovery is one press away. */
+/** Shown when a real emergency stopped the exercise. It offers to start a live recovery. */
 function RealEmergencyNotice({
   table,
   ended,

@@ -1,4 +1,4 @@
-/** At the table: who is there, what the exercise is for, what is to be learnt. */
+/** The tabletop side panel, with participants, objectives and lessons. */
 import { SideList } from '../../components/SideSection.tsx';
 import { RATING_WORDS, formatExerciseTime } from '../../../../electron/contract/tabletop/plan.ts';
 import type { ExerciseView } from '../../../../electron/contract/tabletop/view.ts';

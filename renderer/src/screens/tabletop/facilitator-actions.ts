@@ -1,4 +1,7 @@
-/** All that a facilitator can do just now, each with its key: buttons, menu and shortcuts are made of this one list. */
+/**
+ * Lists the actions currently available to the facilitator, with their keys. Buttons, menu items and shortcuts are all
+ * derived from this list.
+ */
 import type { FacilitatorAction, NoteKind } from '../../../../electron/contract/tabletop/plan.ts';
 import type { InjectView } from '../../../../electron/contract/tabletop/view.ts';
 import type { MoreItem } from '../../components/MoreMenu.tsx';
@@ -44,7 +47,10 @@ function courseActions({ table, selected, onSelect }: FacilitatorContext): Offer
   ];
 }
 
-/** A note belongs to what is shown. While the facilitator looks ahead at an inject, the table still talks of the newest. */
+/**
+ * A note is attached to the selected item. If that is an upcoming inject, the note goes to the latest one, which is
+ * still under discussion.
+ */
 function noteActions(context: FacilitatorContext): Offered {
   const { table, selected, onDialog } = context;
   const shown = selectedInject(context);
@@ -56,7 +62,7 @@ function noteActions(context: FacilitatorContext): Offered {
     { ...note('answer', 'N'), ...(selected.kind === 'step' && { label: ACTIONS.shortAnswer }) },
     note('decision', 'D'),
     note('observation', 'O'),
-    note('strength', selected.kind === 'step' ? null : 'S'), // S skips a step
+    note('strength', selected.kind === 'step' ? null : 'S'), // On a step, S is bound to Skip.
     note('lesson', 'L'),
   ];
 }
@@ -78,7 +84,7 @@ function injectActions(context: FacilitatorContext): Offered {
   ];
 }
 
-/** Ending has no key of its own; the stop in a real emergency has one, since it must be quick. */
+/** Ending the exercise has no shortcut. The emergency stop has one because it must be fast. */
 export function facilitatorActions(context: FacilitatorContext): MoreItem[] {
   const { table, onDialog, onWall } = context;
   const open = (dialog: TabletopDialog) => () => onDialog(dialog);

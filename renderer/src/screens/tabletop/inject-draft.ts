@@ -1,4 +1,4 @@
-/** An inject as it is typed into its form, and the inject that this makes. Pure. */
+/** Converts between an inject and its form state. */
 import { expectationsOf, InjectBlock, type InjectExpectation } from '../../../../electron/contract/runbook.ts';
 import { durationSeconds } from '../../../../electron/contract/scalars.ts';
 import {
@@ -39,7 +39,7 @@ export function toInjectDraft(inject: ExerciseInject): InjectDraft {
   };
 }
 
-/** What is typed wrong stays as it is typed, so that `missingInInject` finds it. */
+/** Invalid input is passed through unchanged so that `missingInInject` can report it. */
 export function applyInjectDraft(inject: ExerciseInject, draft: InjectDraft): ExerciseInject {
   const {
     for: _for,
@@ -78,7 +78,7 @@ function toExpectation({ action, within, points }: ExpectationDraft): InjectExpe
   };
 }
 
-/** What must be corrected before the inject can be saved. */
+/** Returns the first validation message, or undefined if the inject can be saved. */
 export function missingInInject(inject: ExerciseInject): string | undefined {
   const { at, expect } = InjectBlock.shape;
   const rows = expectationsOf(inject);

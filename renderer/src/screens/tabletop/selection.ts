@@ -1,4 +1,4 @@
-/** What the middle of the facilitator's screen shows. Pure. */
+/** Pure functions that determine what the main panel of the facilitator's screen shows. */
 import type { RunView } from '../../../../electron/contract/run.ts';
 import type { ExerciseView } from '../../../../electron/contract/tabletop/view.ts';
 import { stagesOf } from './stages.ts';
@@ -9,7 +9,7 @@ export type ListSelection = { kind: 'story' | 'inject' | 'step' | 'debrief'; id:
 export const STORY_ROW: ListSelection = { kind: 'story', id: '' };
 export const DEBRIEF_ROW: ListSelection = { kind: 'debrief', id: '' };
 
-/** Everything that can be selected, from top to bottom. */
+/** Returns all selectable rows in display order. */
 export function selectableRows(view: RunView, exercise: ExerciseView): ListSelection[] {
   return [
     STORY_ROW,
@@ -19,7 +19,7 @@ export function selectableRows(view: RunView, exercise: ExerciseView): ListSelec
   ];
 }
 
-/** Where the table is. What is shown stays until one of these changes. */
+/** The current position in the exercise. The selection is kept until one of these fields changes. */
 export interface TablePosition {
   part: 'planned' | 'playing' | 'debrief';
   inject: string | null;
@@ -35,7 +35,10 @@ export function tablePosition({ current }: Pick<RunView, 'current'>, exercise: E
   };
 }
 
-/** An inject that has just come takes the screen over; else the current step has it, or the newest inject, or the story. */
+/**
+ * Selects a newly fired inject if there is one. Otherwise selects the current step, the latest inject or the story, in
+ * that order.
+ */
 export function selectionAt({ part, inject, step }: TablePosition, before: TablePosition | null): ListSelection {
   if (part !== 'playing') return part === 'debrief' ? DEBRIEF_ROW : STORY_ROW;
   const isNew = before !== null && before.inject !== inject;

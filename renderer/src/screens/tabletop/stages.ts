@@ -1,11 +1,11 @@
-/** The stages of the runbook as a tabletop lists them. Pure. */
+/** Groups the runbook's steps into stages for the tabletop outline. */
 import type { RunView, StepView } from '../../../../electron/contract/run.ts';
 import { isFinalStepStatus } from '../../../../electron/contract/run/final-status.ts';
 import { linesOfRun } from '../../../../electron/contract/run/lines.ts';
 
 export interface Stage {
   id: string;
-  /** As on the runbook's page; null for a phase that has only notifications or cleanup. */
+  /** Stage number as on the runbook screen, or null if the stage has only notifications or cleanup steps. */
   number: number | null;
   title: string;
   target_s: number | null;

@@ -1,4 +1,4 @@
-/** The texts of the facilitator’s screen. */
+/** UI strings for the facilitator's screen. */
 import type { StepView } from '../../../../electron/contract/run.ts';
 import { formatExerciseTime, type Presence } from '../../../../electron/contract/tabletop/plan.ts';
 import type { ExpectationView, InjectView, ExerciseView } from '../../../../electron/contract/tabletop/view.ts';
@@ -9,7 +9,6 @@ import { waitingLabel } from '../run/waiting-label.ts';
 import type { Stage } from './stages.ts';
 import type { TabletopSession } from './use-exercise.ts';
 
-/** The bar at the top. */
 export const EXERCISE_BAR = {
   theEnd: 'that it is over',
   shown: (isDebrief: boolean, inject: number | undefined) =>
@@ -21,7 +20,6 @@ export const EXERCISE_BAR = {
   home: 'Systems',
 };
 
-/** The clocks and the score. */
 export const CLOCKS = {
   over: { label: 'Status', value: 'The exercise is over' },
   nextInject: 'Next inject',
@@ -64,7 +62,6 @@ export function speedWords({ exercise: { clock, ended } }: TabletopSession): str
   }
 }
 
-/** The list of injects and steps. */
 export const INJECT_LIST = {
   withdrawn: { word: 'Withdrawn', shape: 'out', tone: 'grey' },
   scored: { word: 'Scored', shape: 'confirmed', tone: 'grey' },
@@ -85,7 +82,7 @@ export const INJECT_LIST = {
   notTaken: (count: number) => `${pluralize(count, 'step', 'steps')} of ways not taken`,
 } as const;
 
-/** Whom an inject asks and what it did or would do, in one line; empty if there is nothing to say. */
+/** Returns a one-line summary of an inject's audience and effects, or an empty string if it has neither. */
 export function describeInjectEffect({
   state,
   for: asked,
@@ -122,7 +119,7 @@ export function describeInjectEffect({
   );
 }
 
-/** The middle of the screen. */
+/** The main panel. */
 export const PANEL = {
   region: (kind: string) => (kind === 'inject' ? 'Inject' : kind === 'debrief' ? 'Debrief' : 'Story'),
   story: 'The story',
@@ -213,7 +210,7 @@ export function dueWords({ score, due_ms, within_s, verdict, seen_ms, late, poin
   return parts.filter((part) => part !== false).join(', ');
 }
 
-/** What a step would do in a recovery. Null when its form says so. */
+/** Describes what a step would do in a real recovery. Returns null if the step's form already does. */
 export function describeSimulatedStep({
   kind,
   asks,
@@ -250,7 +247,6 @@ export function stateLine(step: StepView): string {
     .join(' · ');
 }
 
-/** The buttons of the facilitator. */
 export const ACTIONS = {
   plan: 'Plan…',
   people: 'Attendance…',
@@ -282,7 +278,6 @@ export const ACTIONS = {
   endExercise: 'End exercise…',
 };
 
-/** The panel at the side. */
 export const SIDE_PANEL = {
   atTable: 'At the table',
   nobody: (isOver: boolean) => (isOver ? 'Nobody was added.' : 'Nobody yet. Press R to add people.'),
@@ -300,7 +295,6 @@ export const SIDE_PANEL = {
   planHasNone: 'The plan has no objectives.',
 };
 
-/** The timeline. */
 export const TIMELINE = {
   timeline: 'Timeline',
   exerciseTime: 'Exercise time',
@@ -315,7 +309,6 @@ export const TIMELINE = {
   target: (time: string) => `Target ${time}`,
 };
 
-/** The list of shortcuts. */
 export const SHORTCUTS = {
   fire: (title: string) => `Announce “${title}”`,
   markMet: 'Mark the next expected action as met',
@@ -323,7 +316,7 @@ export const SHORTCUTS = {
   markMissed: 'Mark it as missed',
 };
 
-/** A real emergency stopped the exercise. */
+/** Shown when a real emergency stops the exercise. */
 export const EMERGENCY = {
   title: 'Real emergency. This is not an exercise.',
   stopped: ({ h_ms, at, by, reason }: NonNullable<ExerciseView['ended']>) =>
@@ -332,7 +325,6 @@ export const EMERGENCY = {
   openReport: 'Open the report',
 };
 
-/** The form of an inject. */
 export const INJECT_FORM = {
   title: 'Title',
   time: { label: 'Time', hint: 'Since the start, such as 20 min. Leave it empty to announce the inject by hand.' },

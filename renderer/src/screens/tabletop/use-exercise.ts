@@ -1,4 +1,6 @@
-/** An exercise as its facilitator's screen sees it: the view, the clock between views, and acts. */
+/**
+ * Hooks and selectors for the facilitator's screen: the exercise view, the interpolated clock and facilitator actions.
+ */
 import { useEffect, useState } from 'react';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import type { FacilitatorAction } from '../../../../electron/contract/tabletop/plan.ts';
@@ -12,7 +14,7 @@ export interface TabletopSession {
   run: RunSession;
   view: RunView;
   exercise: ExerciseView;
-  /** Answers whether the engine took it. */
+  /** Resolves to true if the engine accepted the action. */
   act(act: FacilitatorAction): Promise<boolean>;
 }
 
@@ -25,7 +27,7 @@ export interface TabletopDialogProps {
   onClose(): void;
 }
 
-/** What a dialog does at the table, one after the other; it closes when the engine took them all. */
+/** Returns a `Submission` that sends the actions in order and closes the dialog if the engine accepts all of them. */
 export function submission(
   { run, act }: TabletopSession,
   onClose: () => void,
@@ -41,13 +43,13 @@ export function submission(
   };
 }
 
-/** What the exercise clock shows now, in milliseconds. */
+/** Returns the current exercise time in milliseconds. */
 export function useExerciseClock({ exercise, run }: TabletopSession): number {
   const now = useNow();
   return exerciseNow(exercise.clock, run.received, now);
 }
 
-/** The run on the participants' window, or null. */
+/** Returns the ID of the run shown in the participants' window, or null if there is none. */
 export function useParticipantsRun(): string | null {
   const { dialogs } = useEngine();
   const [run, setRun] = useState<string | null>(null);
@@ -57,7 +59,7 @@ export function useParticipantsRun(): string | null {
   return run;
 }
 
-/** Those that come by themselves, in order of time; then those by hand. Fired ones stay where they were planned. */
+/** Returns the scheduled injects in time order. Injects that have already fired stay in the list. */
 export function timedInjects({ injects }: ExerciseView): InjectView[] {
   return injects
     .filter(({ due_ms, fired }) => due_ms !== null || fired?.timed === true)
@@ -68,13 +70,13 @@ export function manualInjects({ injects }: ExerciseView): InjectView[] {
   return injects.filter(({ due_ms, fired }) => due_ms === null && fired?.timed !== true);
 }
 
-/** The next that would come by the clock; after those, the first of the others. */
+/** Returns the next scheduled inject, or else the first pending manual one. */
 export function nextInject(exercise: ExerciseView): InjectView | undefined {
   if (exercise.ended !== null || exercise.in_debrief) return undefined;
   return [...timedInjects(exercise), ...manualInjects(exercise)].find(({ state }) => state === 'to-come');
 }
 
-/** The number keys that announce an inject now. An inject keeps its number, so a key that is pressed twice announces only one. */
+/** Maps number keys to manual injects. The numbering is stable, so pressing a key twice announces only one inject. */
 export function injectsByNumberKey(exercise: ExerciseView): { key: string; inject: InjectView }[] {
   return exercise.injects
     .filter(({ planned_ms }) => planned_ms === null)
@@ -83,7 +85,7 @@ export function injectsByNumberKey(exercise: ExerciseView): { key: string; injec
     .filter(({ inject }) => inject.state === 'to-come' && inject.due_ms === null && exercise.ended === null);
 }
 
-/** The newest that came and was not withdrawn. */
+/** Returns the most recently fired inject that has not been withdrawn. */
 export function newestInject({ injects }: ExerciseView): InjectView | undefined {
   return injects
     .filter(({ state }) => state === 'fired')

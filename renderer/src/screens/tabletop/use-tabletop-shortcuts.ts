@@ -1,4 +1,4 @@
-/** The keys of the facilitator's screen. */
+/** Keyboard shortcuts for the facilitator's screen. */
 import { useEffect } from 'react';
 import type { ExpectationVerdict } from '../../../../electron/contract/tabletop/plan.ts';
 import type { Shortcut } from '../../shortcuts/shortcut-manager.ts';
@@ -14,7 +14,7 @@ function move({ table, selected, onSelect }: FacilitatorContext, by: 1 | -1): vo
   if (next !== undefined) onSelect(next);
 }
 
-/** The first expectation of the selected inject that nobody has judged. */
+/** Scores the first unscored expected action of the selected inject. */
 function judge(context: FacilitatorContext, verdict: ExpectationVerdict): void {
   const inject = selectedInject(context);
   const expectation = inject?.expectations.findIndex((row) => row.verdict === null) ?? -1;
@@ -42,7 +42,10 @@ function actionShortcuts(context: FacilitatorContext): Shortcut[] {
   );
 }
 
-/** A clicked button would keep the focus, and the next Enter would take back a score or bring another inject. */
+/**
+ * Blurs a clicked button. Otherwise it would keep the focus, and the next Enter would undo a score or fire another
+ * inject.
+ */
 function releaseClickedButton({ detail }: MouseEvent): void {
   const focused = document.activeElement;
   if (detail > 0 && focused instanceof HTMLButtonElement && focused.matches('.inj *, .now-step *')) focused.blur();

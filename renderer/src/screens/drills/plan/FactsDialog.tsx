@@ -1,4 +1,4 @@
-/** Asks for what this laptop does not know, and shows what it does. */
+/** Prompts for missing scenario variables and shows those derived from the audit log. */
 import { Fragment, useState } from 'react';
 import { AskedFact } from '../../../../../electron/contract/scenario/facts.ts';
 import { listUsedFacts } from '../../../../../electron/contract/scenario/fill-scenario.ts';
@@ -17,7 +17,7 @@ interface FactsDialogProps {
 export function FactsDialog({ scenario, company: { facts, systems, people, preparation }, onClose }: FactsDialogProps) {
   const [given, setGiven] = useState(preparation.given);
   const used = listUsedFacts(scenario);
-  // The report names the organisation, and the system decides whose measurements are used.
+  // Always ask for the organisation, which the report names, and the system, whose measurements are used.
   const asked = AskedFact.options.filter((name) => ['organisation', 'system', ...used].includes(name));
   const recorded = used.filter((name) => !AskedFact.safeParse(name).success);
   const suggestions: Partial<Record<AskedFact, string[]>> = {

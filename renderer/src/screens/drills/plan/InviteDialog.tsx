@@ -1,4 +1,4 @@
-/** The last step before the clock runs: who takes part, and the papers for the room. */
+/** The last step before a tabletop exercise starts: enter the participants and print the handouts. */
 import { Plus, Printer } from 'lucide-react';
 import { useState } from 'react';
 import { fillScenario } from '../../../../../electron/contract/scenario/fill-scenario.ts';
@@ -26,7 +26,7 @@ interface InviteDialogProps {
   onClose(): void;
 }
 
-/** The button of an invited person stays, so that the others do not move and the focus is not lost. */
+/** A button stays after its person is invited, so that the layout does not shift and focus is not lost. */
 function KnownPeople({
   people,
   text,

@@ -1,7 +1,7 @@
 import type { Facts } from '../../../../../electron/contract/scenario/facts.ts';
 import { fillPieces } from '../../../../../electron/contract/scenario/fill-text.ts';
 
-/** A text of a scenario with its facts in it, each of them marked. */
+/** Renders scenario text with its variables substituted and highlighted. */
 export function MarkedText({ text, facts }: { text: string; facts: Facts }) {
   return fillPieces(text, facts).map((piece, index) =>
     piece.isFact ? (

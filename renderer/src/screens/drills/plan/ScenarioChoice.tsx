@@ -1,4 +1,4 @@
-/** The scenarios of this laptop, of which one is chosen. */
+/** The scenario picker. */
 import type { Facts } from '../../../../../electron/contract/scenario/facts.ts';
 import { fillText } from '../../../../../electron/contract/scenario/fill-text.ts';
 import type { ScenarioEntry } from '../../../../../electron/contract/scenario/scenario.ts';

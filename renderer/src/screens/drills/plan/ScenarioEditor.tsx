@@ -1,4 +1,4 @@
-/** Edits a scenario: its story, and each of its injects. */
+/** Editor for a scenario's story and injects. */
 import { Fragment, useState } from 'react';
 import { FACT_LABELS, FactName } from '../../../../../electron/contract/scenario/facts.ts';
 import type { Scenario } from '../../../../../electron/contract/scenario/scenario.ts';
@@ -16,14 +16,14 @@ interface FormProps {
 }
 
 interface ScenarioEditorProps extends FormProps {
-  /** Null for a new one. */
+  /** Scenario ID, or null for a new scenario. */
   id: string | null;
   onSaved(id: string): void;
   onDiscard(): void;
   onClose(): void;
 }
 
-/** No inject has this id. */
+/** Sentinel for the story tab. It is not a valid inject ID. */
 const STORY = '-';
 
 function StoryForm({ scenario, onChange }: FormProps) {
@@ -93,7 +93,7 @@ export function ScenarioEditor({ id, scenario, onChange, onSaved, onDiscard, onC
   const inject = injects.find((one) => one.id === shown);
   const save = useCall('scenario.save', { id, scenario }, (saved) => onSaved(saved.id));
   const add = (): void => {
-    // Only until it is saved: the file makes the id from the title.
+    // This ID is temporary. On save, the ID is derived from the title.
     const added = { id: `new-${crypto.randomUUID()}`, at: 'manual', title: '' };
     onChange({ ...scenario, injects: [...injects, added] });
     setShown(added.id);

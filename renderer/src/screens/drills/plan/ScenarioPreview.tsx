@@ -1,4 +1,4 @@
-/** The chosen scenario as the room will hear it, and what this laptop could not fill in. */
+/** Previews the selected scenario as participants will hear it, and lists the variables that have no value. */
 import { ChevronDown, Pencil } from 'lucide-react';
 import { useState } from 'react';
 import { AskedFact, type Facts } from '../../../../../electron/contract/scenario/facts.ts';
@@ -25,7 +25,7 @@ interface ScenarioPreviewProps {
   onRemove(): void;
 }
 
-/** An inject that has a fact in it is shown open. */
+/** Injects that contain a variable are expanded by default. */
 function Hour({ scenario, facts }: { scenario: Scenario; facts: Facts }) {
   const injects = listComingInjects(scenario, facts);
   if (injects.length === 0) return null;
@@ -85,7 +85,7 @@ function Story({ scenario, facts, onFacts }: { scenario: Scenario; facts: Facts;
   );
 }
 
-/** To be keyed by the scenario. */
+/** Key this component by scenario ID. */
 export function ScenarioPreview({ entry, facts, onEdit, onFacts, onRemove }: ScenarioPreviewProps) {
   const { id, source, scenario } = entry;
   const { client, dialogs } = useEngine();

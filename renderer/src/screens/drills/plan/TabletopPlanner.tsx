@@ -1,4 +1,4 @@
-/** The top of Exercises: choose a scenario, see it with the facts of this laptop, and start it. */
+/** The top section of Exercises, where the user selects, previews and starts a tabletop scenario. */
 import { type ReactNode, useState } from 'react';
 import type { CompanyView, Scenario, ScenarioEntry } from '../../../../../electron/contract/scenario/scenario.ts';
 import { useNavigation } from '../../../app/navigation.ts';
@@ -20,11 +20,13 @@ interface TabletopPlannerProps {
   company: CompanyView;
   now: number;
   onChanged(): void;
-  /** Between the head and the scenarios. */
+  /** Content shown between the header and the scenario list. */
   children: ReactNode;
 }
 
-/** What was edited and not saved, by the id of its scenario. It outlasts the dialog and the screen. */
+/**
+ * Unsaved edits by scenario ID. Stored at module level so that they survive closing the dialog or leaving the screen.
+ */
 const unsaved = new Map<string | null, Scenario>();
 
 function Editing({ id, first, onDone }: { id: string | null; first: Scenario; onDone(saved: string | null): void }) {

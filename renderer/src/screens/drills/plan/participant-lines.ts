@@ -1,9 +1,9 @@
-/** The people of a tabletop as they are typed: one on each line, as `Kim Lee, legal`. Pure. */
+/** Parses and formats the participant list, which has one person per line, such as `Kim Lee, legal`. */
 import type { Participant } from '../../../../../electron/contract/tabletop/plan.ts';
 import { filledLines } from '../../../components/FormDialog.tsx';
 import { INVITE } from './texts.ts';
 
-/** A tab does the same as the comma, for rows that are pasted from a table. */
+/** A tab is also accepted as a separator, so that rows can be pasted from a spreadsheet. */
 export function readParticipantLines(text: string): Participant[] {
   return filledLines(text).map((line) => {
     const [, name = '', role = ''] = /^([^,\t]*)[,\t]?(.*)$/su.exec(line) ?? [];

@@ -1,4 +1,4 @@
-/** The texts of planning a tabletop. */
+/** UI strings for planning a tabletop exercise. */
 import { addPeriod } from '../../../../../electron/contract/scalars.ts';
 import { type AskedFact, FACT_LABELS, type FactName } from '../../../../../electron/contract/scenario/facts.ts';
 import { type Scenario, USUAL_MINUTES } from '../../../../../electron/contract/scenario/scenario.ts';

@@ -1,4 +1,7 @@
-/** Who must be notified: how often, when next, and when last. Lateness is said in words; nothing sounds and nothing moves. */
+/**
+ * Lists the audiences with their interval and their next and last notification. Overdue ones are shown as text, without
+ * sound or animation.
+ */
 import type { AudienceView, RunView } from '../../../../../electron/contract/run.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import type { StatusLabel } from '../../../components/texts.ts';

@@ -1,4 +1,4 @@
-/** One audience is notified: by its cadence, or because a step asks for it. */
+/** The dialog for notifying one audience, either on its schedule or because a step requires it. */
 import type { AudienceView, RunView } from '../../../../../electron/contract/run.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { FormDialog } from '../../../components/FormDialog.tsx';
@@ -11,7 +11,7 @@ import { NOTIFY, describeLastNotification, formatDueIn, formatDueTime } from './
 
 type NotifyDialogProps = Omit<StepDialogProps, 'step'> & { audience: AudienceView };
 
-/** A step that waits to notify the same people is done with it. */
+/** Returns the step that is waiting to notify this audience, if any. Sending the notification completes that step. */
 function askingStep(view: RunView, audience: string): string | null {
   return (
     view.steps.find(

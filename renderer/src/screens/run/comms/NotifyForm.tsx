@@ -1,4 +1,4 @@
-/** The message, the channels in their order, the people with their numbers, and the ways to copy or save the message. */
+/** The notification form: the message, the channels in priority order, contact details, and copy and save actions. */
 import { useEffect, useRef, useState } from 'react';
 import { type ContactCard, joinDraft, smsUri, telUri } from '../../../../../electron/contract/comms.ts';
 import { markOutgoingMessage } from '../../../../../electron/contract/tabletop/mask-contacts.ts';
@@ -63,7 +63,7 @@ function MessageFields({ notification, lead }: { notification: NotificationDraft
   );
 }
 
-/** Copying, or a file for a mail program or an editor. */
+/** Actions that copy the message, or save it as an email or text file. */
 function SaveMessage({ notification }: { notification: NotificationDraft }) {
   const { client, dialogs } = useEngine();
   const [done, setDone] = useState<string | null>(null);
@@ -99,7 +99,9 @@ function SaveMessage({ notification }: { notification: NotificationDraft }) {
   );
 }
 
-/** The page may not write to the clipboard by itself: the text is selected in a field of its own and copied as Ctrl C would. */
+/**
+ * The renderer has no clipboard permission, so this selects the text in a separate field and copies it as Ctrl C would.
+ */
 function CopyButton({ text, onCopied }: { text: string; onCopied(): void }) {
   const field = useRef<HTMLTextAreaElement>(null);
   const copy = (): void => {
@@ -151,7 +153,7 @@ function lastAttempt({ tried }: ChannelView): { detail?: string } {
   return last === undefined ? {} : { detail: CONTACT.noAnswer(formatHourMinute(last.at), tried.length) };
 }
 
-/** Where the words go: a number to dial or to scan, addresses, or the name of a place. */
+/** Shows the destination of the message: a phone number to dial or scan, email addresses, or a channel name. */
 function ContactDetails({ notification }: { notification: NotificationDraft }) {
   const { channels, contacts } = notification;
   const channel = notification.channel === null ? null : channelKindOf(channels, notification.channel);

@@ -1,11 +1,17 @@
-/** When whom is due to hear, between two views of a run; in a tabletop at the speed of its clock. Pure. */
+/**
+ * Computes notification deadlines between run updates. In a tabletop exercise, they follow the speed of the exercise
+ * clock.
+ */
 import type { AudienceView } from '../../../../../electron/contract/run.ts';
 import type { AudienceTimes, DueNotification } from './texts.ts';
 
-/** Below this many seconds somebody should begin to write. */
+/** A notification counts as due soon below this number of seconds. */
 export const DUE_SOON_S = 5 * 60;
 
-/** Seconds until an audience is due; null when nothing is due to it by itself. @param received when the view came, on the clock of `now` */
+/**
+ * Returns the seconds until an audience is due, or null if it has no scheduled notification.
+ * @param received When the view was received, on the same clock as `now`.
+ */
 export function secondsUntilDue(
   view: AudienceTimes,
   audience: AudienceView,
@@ -17,7 +23,7 @@ export function secondsUntilDue(
   return audience.due_in_s - (Math.max(0, now - received) / 1000) * speed;
 }
 
-/** Those that are due, the earliest first. */
+/** Returns the scheduled notifications, earliest first. */
 export function dueNotifications(view: AudienceTimes, received: number, now: number): DueNotification[] {
   return view.audiences
     .flatMap((audience) => {

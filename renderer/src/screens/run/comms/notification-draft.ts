@@ -1,4 +1,4 @@
-/** A message on its way: its words, the channel, and who was reached. */
+/** Form state for a notification: its text, its channel and the people who were reached. */
 import { useState } from 'react';
 import {
   type AudienceContacts,
@@ -19,33 +19,33 @@ export interface NotificationDraft extends NotificationTarget {
   setSubject(subject: string): void;
   text: string;
   setText(text: string): void;
-  /** The draft has changed with the run since it was taken. */
+  /** True if the run has changed since the draft was generated. */
   isOld: boolean;
   refresh(): void;
   channel: string | null;
   setChannel(channel: string): void;
-  /** Names that are ticked, and who else was reached. */
+  /** Names of the selected contacts. Anyone else who was reached is in `others`. */
   ticked: readonly string[];
   setTicked(names: string[]): void;
   others: string;
   setOthers(words: string): void;
   missing: string | undefined;
-  /** Writes down who was reached. Answers whether the engine took it. */
+  /** Records who was reached. Resolves to true if the engine accepted it. */
   confirmSent(): Promise<boolean>;
-  /** Nobody was: the next channel of the audience is due. */
+  /** Records a failed attempt, which makes the audience's next channel the default. */
   recordNotReached(): Promise<boolean>;
 }
 
 export interface NotificationTarget {
   audience: string;
-  /** The step that asks for it; null when the cadence does. */
+  /** ID of the step that requires the notification, or null for a scheduled one. */
   step: string | null;
   draft: string;
   unknown: readonly string[];
   channels: readonly ChannelView[];
 }
 
-/** A clock in the draft makes it another one each time: old is what says something else apart from its times. */
+/** Masks digits before drafts are compared, so that changing timestamps alone do not make a draft stale. */
 function timeless(draft: string): string {
   return draft.replace(/\d+/gu, '0');
 }
@@ -58,7 +58,7 @@ export function useNotificationDraft(run: RunSession, view: RunView, target: Not
   const [chosen, setChosen] = useState<string | null>(null);
   const [ticked, setTicked] = useState<readonly string[]>([]);
   const [others, setOthers] = useState('');
-  // Until a person chooses, it is the next channel that is up: one that was tried in vain gives way by itself.
+  // Default to the next available channel. After a failed attempt, the default advances automatically.
   const channel = chosen ?? channels.find(({ next }) => next)?.name ?? null;
   const reached = [...ticked, ...(others.trim() === '' ? [] : [others.trim()])].join(', ');
   const message = joinDraft(words.subject ?? '', words.text);
@@ -106,12 +106,15 @@ export function useNotificationDraft(run: RunSession, view: RunView, target: Not
   };
 }
 
-/** How a channel reaches people. */
+/** Returns the type of the named channel, or null if there is no such channel. */
 export function channelKindOf(channels: readonly ChannelView[], name: string): ChannelView['kind'] | null {
   return channels.find((one) => one.name === name)?.kind ?? null;
 }
 
-/** Who can be reached by a channel. A group that reads along (chat, status page) is everybody. */
+/**
+ * Returns the contacts who can be reached on a channel. A broadcast channel, such as chat or a status page, reaches
+ * everyone.
+ */
 export function reachableContacts(people: readonly ContactCard[], channel: ChannelView['kind'] | null): ContactCard[] {
   if (channel !== 'phone' && channel !== 'sms' && channel !== 'email') return [...people];
   return people.filter((card) => card[channel] !== null);

@@ -1,4 +1,4 @@
-/** The texts of notifications and handovers. */
+/** UI strings for notifications and handovers. */
 import type { AudienceView, RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { describeLateness } from '../../../../../electron/contract/run/audiences.ts';
 import { formatExerciseTime } from '../../../../../electron/contract/tabletop/plan.ts';
@@ -6,7 +6,7 @@ import type { ExerciseClockView } from '../../../../../electron/contract/tableto
 import { formatHourMinute, formatMinutes } from '../../../wording.ts';
 import { waitingLabel } from '../waiting-label.ts';
 
-/** Who must be notified, in the panel at the side. */
+/** The notifications section of the side panel. */
 export const AUDIENCES = {
   notRequired: { shape: 'skipped', tone: 'grey', word: 'not required' },
   nothingDue: 'nothing due',
@@ -18,13 +18,12 @@ export const AUDIENCES = {
   sent: (count: number) => `${count} sent`,
 } as const;
 
-/** `regulator duty is yes`, of `regulator_duty == "yes"`. */
+/** Formats a condition for display. For example, `regulator_duty == "yes"` becomes `regulator duty is yes`. */
 export function describeCondition(condition: string): string {
   const words = condition.replaceAll(/ ?== ?/gu, ' is ').replaceAll(/ ?!= ?/gu, ' is not ');
   return words.replaceAll(/["']/gu, '').replaceAll('_', ' ');
 }
 
-/** The message. */
 export const NOTIFY = {
   title: (title: string) => `Notify: ${title}`,
   noFixedTime: 'no fixed time',
@@ -52,7 +51,7 @@ export const NOTIFY = {
   submit: 'Mark as notified',
 };
 
-/** How to contact them. */
+/** Channels and contact details. */
 export const CONTACT = {
   channelDown: (name: string, isItself: boolean, service: string) =>
     `${name} is marked as down${isItself ? '' : ` (${service})`} and skipped`,
@@ -77,21 +76,21 @@ export const CONTACT = {
 
 export interface DueNotification {
   audience: AudienceView;
-  /** Seconds from now; negative when it is late. */
+  /** Seconds until the notification is due. Negative if it is overdue. */
   in_s: number;
 }
 
-/** Of a view, what the time to the next message hangs on. */
+/** The parts of a run view that are needed to compute notification deadlines. */
 export type AudienceTimes = Pick<RunView, 'audiences'> & {
   exercise?: { clock: Pick<ExerciseClockView, 'h_ms' | 'speed'> } | undefined;
 };
 
-/** `in 4 min`, `due now`, `overdue by 6 minutes`. */
+/** Formats a deadline, for example `in 4 min`, `due now` or `overdue by 6 minutes`. */
 export function formatDueIn(in_s: number): string {
   return describeLateness(in_s) ?? (in_s < 60 ? 'in under a minute' : `in ${formatMinutes(in_s)}`);
 }
 
-/** `14:30 UTC`, in a tabletop `H+0:30`. */
+/** Formats the due time as `14:30 UTC`, or as `H+0:30` in a tabletop exercise. */
 export function formatDueTime(
   view: AudienceTimes,
   { audience, in_s }: DueNotification,
@@ -103,7 +102,7 @@ export function formatDueTime(
   return formatExerciseTime(h_ms + (Math.max(0, now - received) * speed) / 1000 + in_s * 1000, 'never');
 }
 
-/** `notified 14:02 by phone`, `notified H+0:12 by phone`. */
+/** Returns text such as `notified 14:02 by phone` or `notified H+0:12 by phone`. */
 export function describeLastNotification({ told }: AudienceView): string {
   const last = told.at(-1);
   if (last === undefined) return 'not notified yet';

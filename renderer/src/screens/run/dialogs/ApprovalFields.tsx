@@ -1,4 +1,7 @@
-/** An approval at this laptop: what cannot be undone, the exact command, and one person's passphrase at a time. */
+/**
+ * The approval form. It shows the irreversible effects and the exact command, and takes one approver's passphrase at a
+ * time.
+ */
 import { type ReactNode, useState } from 'react';
 import { eligibleApprovers, missingApprovals } from '../../../../../electron/contract/run/approvals.ts';
 import { PassphraseField, SelectField, TextField, usePassphrase } from '../../../components/Fields.tsx';
@@ -64,7 +67,7 @@ export function useApproval({ run, view, step, onClose }: StepDialogProps) {
 
 interface ApprovalFieldsProps extends Pick<StepDialogProps, 'view' | 'step'> {
   approval: ReturnType<typeof useApproval>;
-  /** Beside the approver's name. */
+  /** Content shown next to the approver's name. */
   children?: ReactNode;
 }
 

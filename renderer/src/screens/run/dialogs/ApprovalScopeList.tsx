@@ -26,7 +26,10 @@ function NextStep({ step }: { step: StepView }) {
   );
 }
 
-/** What was chosen so far, what runs next, and what of it cannot be undone: an approver may see this run for the first time. */
+/**
+ * Shows earlier decisions, the upcoming steps and which of them are irreversible, because the approver may be new to
+ * the run.
+ */
 export function ApprovalScopeList({ view, step }: { view: RunView; step: StepView }) {
   const { chosen, next, more } = approvalScope(view, step);
   const final = next.filter(cannotBeUndone).map(({ number, title }) => APPROVAL.step(number, title));

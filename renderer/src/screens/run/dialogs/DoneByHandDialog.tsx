@@ -1,4 +1,4 @@
-/** A step that a person does instead of its program: what to run elsewhere, and a place for what it printed there. */
+/** The dialog for completing a step manually. It shows the command to run elsewhere and takes its pasted output. */
 import { useState } from 'react';
 import { MAX_PASTED_CHARACTERS } from '../../../../../electron/contract/run.ts';
 import { formatShellScript } from '../../../command-line.ts';
@@ -9,7 +9,7 @@ import { describeMissingPrograms } from '../texts.ts';
 import { submission, type StepDialogProps } from '../use-run.ts';
 import { BY_HAND } from './texts.ts';
 
-/** Null when the status is none that a program can end with. */
+/** Parses an exit code. Returns null unless it is an integer from 0 to 255. */
 function statusOf(text: string): number | null {
   const status = /^\d{1,3}$/u.test(text.trim()) ? Number(text.trim()) : Number.NaN;
   return status <= 255 ? status : null;
@@ -17,7 +17,7 @@ function statusOf(text: string): number | null {
 
 export function DoneByHandDialog({ run, step, onClose }: StepDialogProps) {
   const [reason, setReason, forgetReason] = useDraft(`done ${step.id}`);
-  const [output, setOutput] = useState(''); // a tool's output may hold anything, so it is no draft
+  const [output, setOutput] = useState(''); // Not kept as a draft, because output may contain secrets.
   const [status, setStatus] = useState('0');
   const exit_code = statusOf(status);
   const pasted = output === '' || exit_code === null ? {} : { pasted: { output, exit_code } };

@@ -1,4 +1,4 @@
-/** The run goes to another operator: what is done, what runs, what worries; both sign at this laptop. */
+/** Hands the run over to another operator with a status summary and concerns. Both operators sign on this laptop. */
 import { useState } from 'react';
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { Button } from '../../../components/Buttons.tsx';
@@ -20,7 +20,7 @@ export function HandoverDialog({ run, view, onClose }: { run: RunSession; view: 
   const [running, setRunning] = useState(() => describeRunningSteps(view));
   const [worries, setWorries, forget] = useDraft(`handover ${view.id}`);
   const [chosen, setTo] = useState<string | null>(null);
-  // Somebody who is enrolled from here is the one who takes over.
+  // A person who is enrolled from this dialog is preselected as the new operator.
   const [knownBefore, setKnownBefore] = useState<string[] | null>(null);
   const [isEnrolling, setEnrolling] = useState(false);
   const outgoing = usePassphrase();

@@ -4,7 +4,7 @@ import { Glyph } from '../../../components/Glyph.tsx';
 import { Prose } from '../../../components/Prose.tsx';
 import { NO_RETURN } from './texts.ts';
 
-/** What cannot be undone, in the runbook's own words; nothing where there is nothing to say. */
+/** Shows the runbook's description of an irreversible step. Renders nothing if there is no description or warning. */
 export function NoReturnWarning({ step }: { step: StepView }) {
   if (step.prose.trim() === '' && !cannotBeUndone(step) && !step.simulated) return null;
   return (

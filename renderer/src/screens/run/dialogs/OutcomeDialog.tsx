@@ -1,4 +1,4 @@
-/** After a crash nobody knows what a step has done. The person looks, and says; the console never repeats it by itself. */
+/** Asks the operator for the outcome of a step after a crash. The step is never retried automatically. */
 import { useEffect, useState } from 'react';
 import { Button } from '../../../components/Buttons.tsx';
 import { StepCommands } from '../StepCommands.tsx';
@@ -17,7 +17,7 @@ const LOOK_EVERY_MS = 2000;
 
 type Choice = (typeof OUTCOMES)[number]['value'];
 
-/** The answer that Blackstart's own look supports. It needs no reason. */
+/** Returns the outcome that the automatic checks support. This choice does not require a reason. */
 function choiceFound({ looked }: StepDialogProps['step']): Choice | '' {
   if (looked?.holds === true) return 'done';
   return looked?.is_safe_to_retry === true ? 'retry' : '';
@@ -39,7 +39,7 @@ export function OutcomeDialog({ run, view, step, onClose }: StepDialogProps) {
   );
   const send = async (): Promise<void> => {
     if (choice === '') return;
-    // Without a reason, the engine records what it saw.
+    // If no reason is given, the engine records the results of its checks.
     const command =
       isProven && choice === 'retry' ? { do: choice, step: step.id } : { do: choice, step: step.id, reason };
     if (!(await run.send(command))) return;
@@ -50,7 +50,8 @@ export function OutcomeDialog({ run, view, step, onClose }: StepDialogProps) {
   const watches = surviving.length > 0 && view.resumable !== true;
   useEffect(() => {
     if (!watches) return undefined;
-    // Not through the session: looking makes no button busy, and after a look that failed comes the next.
+    // Bypass the session so that polling does not mark the buttons as busy. Errors are ignored because the next poll
+    // retries.
     const look = (): void => {
       client
         .call('run.command', { run: view.id, command: { do: 'survivors', step: step.id, then: 'look' } })

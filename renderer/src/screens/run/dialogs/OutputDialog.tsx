@@ -1,4 +1,6 @@
-/** The whole output as text, page by page from its end: it can be searched, selected and read aloud. */
+/**
+ * Shows the full output as plain text, paged from the end, so that it works with search, selection and screen readers.
+ */
 import { useEffect, useMemo, useRef, useState } from 'react';
 import { messageOf } from '../../../../../electron/contract/errors.ts';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
@@ -34,7 +36,7 @@ function useSearch(run: string, step: string, words: string): { lines: string[];
 }
 
 export function OutputDialog({ view, step, onClose }: { view: RunView; step: StepView; onClose(): void }) {
-  // The page begins at an offset or ends at one; without either it ends with the output.
+  // A page is anchored at a start or end offset. With neither, the last page is shown.
   const [edge, setEdge] = useState<{ begins?: number; ends?: number }>({});
   const [words, setWords] = useState('');
   const found = useSearch(view.id, step.id, words);

@@ -10,7 +10,7 @@ import { RESUME, whatHappened, RUNBOOK_VERSIONS, stepName } from './texts.ts';
 import { Pairs } from '../../../components/SideSection.tsx';
 import { Notice } from '../../../components/StatusLabels.tsx';
 
-/** What a person says before a run goes on: who operates a live one that nobody works on, and which text of an edited runbook counts. */
+/** Prompts before a run resumes: for the operator of an inactive live run, and for the version of an edited runbook. */
 export function ResumeDialog({
   run,
   view,
@@ -65,7 +65,7 @@ export function ResumeDialog({
 
 export type RunbookTextChoice = 'old' | 'new';
 
-/** Which steps differ, and which of the two texts the run follows from here on. */
+/** Lists the changed steps and lets the user pick the runbook version for the rest of the run. */
 function EditedRunbookChoice({
   view,
   edited,

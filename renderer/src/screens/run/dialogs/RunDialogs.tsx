@@ -1,4 +1,4 @@
-/** The dialogs of a run, by what they ask. */
+/** The dialogs that can be opened during a run. */
 import { useState } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { type RunSession, submission, type StepDialogProps } from '../use-run.ts';
@@ -29,14 +29,14 @@ export type RunDialog =
   | { kind: 'tell'; audience: string }
   | { kind: 'dead' | 'goto' | 'note' | 'abort' | 'approve' | 'outcome' | 'hand' | 'handover' };
 
-/** A dialog speaks of the step for which it was opened, wherever the run has gone since. */
+/** A dialog stays bound to the step that it was opened for, even if the run advances. */
 type OpenDialog = RunDialog & { step: string | null };
 
 function stepOf(view: RunView, dialog: OpenDialog): StepView | null {
   return view.steps.find(({ id }) => id === dialog.step) ?? null;
 }
 
-/** Whether what the dialog asks has been answered meanwhile, or its step waits for something else by now. */
+/** Returns true if the dialog's prompt has been answered elsewhere or its step is now waiting for something else. */
 function isDialogObsolete(dialog: OpenDialog, view: RunView): boolean {
   const waits = stepOf(view, dialog)?.waiting_for ?? null;
   switch (dialog.kind) {
@@ -101,11 +101,14 @@ function RunDialogs({ run, view, dialog, onClose }: RunDialogsProps) {
   }
 }
 
-/** The dialog over a run, if one is open. @param step the one that is looked at */
+/**
+ * Manages the dialog that is open over a run.
+ * @param step ID of the selected step.
+ */
 export function useRunDialog(run: RunSession, view: RunView, step: string | null) {
   const [open, setOpen] = useState<OpenDialog | null>(null);
   if (open !== null && isDialogObsolete(open, view)) setOpen(null);
-  // What the engine refused belongs to the dialog that asked, and is gone with it.
+  // An engine error belongs to the dialog that caused it, so clear it when the dialog changes.
   const show = (dialog: RunDialog | null): void => {
     run.clear();
     setOpen(dialog === null ? null : { ...dialog, step: dialog.kind === 'output' ? (dialog.of ?? step) : step });
@@ -150,7 +153,7 @@ function ReasonDialog({ run, step, verb, onClose }: StepDialogProps & { verb: Re
   );
 }
 
-/** Ends a run before its end. The word is typed, so that no single key does it. */
+/** Aborts a run. The user must type a confirmation word so that a single keystroke cannot trigger it. */
 function AbortDialog({ run, view, onClose }: { run: RunSession; view: RunView; onClose(): void }) {
   const [reason, setReason, forget] = useDraft(`abort ${view.id}`);
   const [typed, setTyped] = useState('');

@@ -1,4 +1,4 @@
-/** Which services are down in this run, and which steps need them. */
+/** Marks services as down for this run, and shows the steps that depend on them. */
 import { useState } from 'react';
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { CheckField, memberOf } from '../../../components/Fields.tsx';

@@ -1,14 +1,17 @@
-/** Stored output as text to read: pages of whole lines, its colours, and the lines that hold a word. */
+/** Helpers for paging, colouring and searching stored output. */
 import type { GlyphTone } from '../../../components/Glyph.tsx';
 import { toPlainLines } from '../../../plain-lines.ts';
 
 export const PAGE_BYTES = 128 * 1024;
 export const MOST_MATCHES = 1000;
 const LINE_FEED = 10;
-/** A longer line is cut where the page ends. */
+/** Lines longer than this are split at the page boundary. */
 const LINE_BYTES = 8 * 1024;
 
-/** Which bytes of a page are whole lines. The neighbouring page begins or ends there, so nothing is lost. */
+/**
+ * Returns the byte range of the complete lines in a page. Adjacent pages start or end at these offsets, so nothing is
+ * lost.
+ */
 export function wholeLines(bytes: Uint8Array, cut: { start: boolean; end: boolean }): [from: number, to: number] {
   const first = bytes.subarray(0, LINE_BYTES).indexOf(LINE_FEED) + 1;
   const last = bytes.lastIndexOf(LINE_FEED) + 1;
@@ -16,13 +19,13 @@ export function wholeLines(bytes: Uint8Array, cut: { start: boolean; end: boolea
 }
 
 const COLOUR_CHANGE = new RegExp(`${String.fromCharCode(27)}\\[([\\d;]*)m`, 'u');
-/** The theme's own colours, so that no program can print what cannot be read. */
+/** ANSI colours are mapped to theme colours so that output is always legible. */
 const TONES: readonly (GlyphTone | null)[] = [null, 'red', 'green', 'amber', 'blue', 'violet', 'blue'];
 
 function toneAfter(before: GlyphTone | null, codes: string): GlyphTone | null {
   let tone = before;
   for (const code of codes.split(';').map(Number)) {
-    if (code === 38 || code === 48) return null; // the numbers that follow are no codes
+    if (code === 38 || code === 48) return null; // The remaining numbers are colour arguments, not SGR codes.
     if (code === 0 || (code >= 30 && code <= 39) || (code >= 90 && code <= 97)) tone = TONES[code % 10] ?? null;
   }
   return tone;
@@ -37,7 +40,7 @@ export function colouredPieces(output: string): { text: string; tone: GlyphTone 
   });
 }
 
-/** Lines of the whole output that hold the words, in any case, each behind its number. */
+/** Searches the full output case-insensitively, and returns the matching lines with their line numbers. */
 export async function searchOutput(
   read: (offset: number) => Promise<{ bytes: Uint8Array; size: number }>,
   words: string,

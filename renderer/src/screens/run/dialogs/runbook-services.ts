@@ -2,14 +2,17 @@ import type { Runbook } from '../../../../../electron/contract/runbook.ts';
 
 export interface RunbookService {
   name: string;
-  /** Numbers of the steps that need it, and of those that have an alternative when it is down. */
+  /** Numbers of the steps that require the service. Steps that have a fallback are in `otherwise`. */
   needed: number[];
   otherwise: number[];
-  /** Titles of the audiences that are notified through it. */
+  /** Titles of the audiences that are notified through the service. */
   tells: string[];
 }
 
-/** Everything that the runbook, or this run, names as able to die: what the scenario lost comes first. */
+/**
+ * Returns all services that the runbook or run can mark as down, starting with those that the scenario assumes are
+ * lost.
+ */
 export function servicesOfRunbook(runbook: Runbook, down: readonly string[]): RunbookService[] {
   const steps = runbook.steps.map((step, index) => ({
     number: index + 1,

@@ -1,4 +1,4 @@
-/** The texts of the dialogs of the Run screen. */
+/** UI strings for the dialogs of the run screen. */
 import type { Person } from '../../../../../electron/contract/record.ts';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { formatBytes, pluralize } from '../../../../../electron/contract/wording.ts';
@@ -6,7 +6,6 @@ import { FORM } from '../../../components/texts.ts';
 import type { RunbookService } from './runbook-services.ts';
 import { firstOutageTime } from '../../../../../electron/contract/outage-correction.ts';
 
-/** Approve a step. */
 export const APPROVAL = {
   title: (number: number, title: string) => `Approve step ${number}: ${title}`,
   refuse: (name: string) => (name === '' ? 'Refuse' : `Refuse as ${name}`),
@@ -34,7 +33,7 @@ export const APPROVAL = {
   escape: 'decide later',
 };
 
-/** What an approval by somebody who was enrolled after the outage began is worth; null for everybody else. */
+/** Returns a warning if the approver was enrolled after the incident started, or null otherwise. */
 export function enrolledTooLate(
   person: Person,
   people: readonly Person[],
@@ -48,7 +47,7 @@ export function enrolledTooLate(
   return `${person.name} was enrolled after the outage began. Somebody who was enrolled earlier must confirm this person’s identity first, under This laptop, People.`;
 }
 
-/** A step that cannot be undone. */
+/** Confirmation of an irreversible step. */
 export const NO_RETURN = {
   whatRuns: (commands: number) => (commands === 0 ? 'No program runs. A person does it.' : 'This command will run'),
   confirm: (id: string) => `Type “${id}” to confirm`,
@@ -58,7 +57,7 @@ export const NO_RETURN = {
   needId: (id: string) => `Type “${id}”.`,
 };
 
-/** A step that was done by hand. */
+/** The dialog for completing a step manually. */
 export const BY_HAND = {
   title: (number: number) => `Done by hand: step ${number}`,
   consequence: (count: number, missing: string) =>
@@ -81,7 +80,7 @@ export const BY_HAND = {
   submit: (hasNoOutput: boolean) => (hasNoOutput ? 'Mark as done' : 'Check output and mark as done'),
 };
 
-/** A step with an unknown outcome. */
+/** The dialog for a step with an unknown outcome. */
 export const OUTCOME = {
   dialog: { escape: 'decide later', label: 'Save the outcome' },
   title: (number: number) => `What happened in step ${number}?`,
@@ -120,7 +119,7 @@ export const OUTCOMES = [
   },
 ] as const;
 
-/** Actions that need a reason. */
+/** Step actions that require a reason. */
 export const REASONS = {
   done: {
     title: (step: number) => `Done by hand: step ${step}`,
@@ -171,7 +170,6 @@ export const REASONS = {
 };
 export type ReasonedCommand = keyof typeof REASONS;
 
-/** Go to a later step. */
 export const GO_TO = {
   title: (number: number) => `Go from step ${number} to a later step`,
   step: 'Step',
@@ -182,7 +180,6 @@ export const GO_TO = {
   submitStep: (number: number) => `Go to step ${number}`,
 };
 
-/** The full output of a step. */
 export const FULL_OUTPUT = {
   title: (number: number, title: string) => `Output of step ${number}: ${title}`,
   search: 'Search the whole output',
@@ -197,7 +194,6 @@ export const FULL_OUTPUT = {
   output: 'Output',
 };
 
-/** Write a note. */
 export const NOTE = {
   dialog: { escape: 'keep the draft', label: 'Save note' },
   title: 'Note',
@@ -206,7 +202,6 @@ export const NOTE = {
   enterNote: 'Enter a note.',
 };
 
-/** Mark services as down. */
 export const SERVICES_DOWN = {
   dialog: { title: 'Which services are down?', label: 'Save status' },
   introduction:
@@ -227,7 +222,6 @@ export function describeService({ needed, otherwise, tells }: RunbookService): s
   return parts.length === 0 ? 'no step needs it' : parts.join('; ');
 }
 
-/** Hand the run over. */
 export const HANDOVER = {
   title: 'Hand over the run',
   introduction:
@@ -255,7 +249,7 @@ export const HANDOVER = {
   submitTo: (name: string) => `Hand over to ${name}`,
 };
 
-/** Resume a run, and choose the text of an edited runbook. */
+/** The dialog that resumes a run or selects the version of an edited runbook. */
 export const RESUME = {
   title: (isResumed: boolean) => (isResumed ? 'Resume the run' : 'The runbook was edited'),
   unusable: 'The runbook was edited, but the new text cannot be used.',
@@ -288,7 +282,6 @@ export function whatHappened({ state }: RunView): string {
     : 'This run was closed before its end, in another window or in a terminal. Nothing that was recorded is lost. The run continues where it stopped.';
 }
 
-/** Abort the run. */
 export const ABORT = {
   dialog: { title: 'Abort the run', escape: 'continue the run', label: 'Abort the run' },
   stops: (steps: readonly StepView[]) =>

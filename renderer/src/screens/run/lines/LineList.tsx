@@ -1,4 +1,4 @@
-/** The operator's list: every line with its state and time, and under one of them its steps. */
+/** Lists all stages with their status and time, and the steps of the expanded stage. */
 import { useEffect, useState, useRef } from 'react';
 import type { StepView } from '../../../../../electron/contract/run.ts';
 import { linesOfRun, type RunLine } from '../../../../../electron/contract/run/lines.ts';
@@ -35,7 +35,7 @@ function usePrintedProgress(run: string, { id, attempts, output }: StepView): Pr
   return progress;
 }
 
-/** Of one attempt of a running step. Where nobody knows how far it is, there is no bar. */
+/** Shows the progress of a running step's current attempt. No bar is shown if the progress is unknown. */
 function StepProgress({ run, step }: { run: string; step: StepView }) {
   const printed = usePrintedProgress(run, step);
   const progress = step.rows === undefined ? printed : countRows(step.rows);
@@ -48,7 +48,7 @@ function StepProgress({ run, step }: { run: string; step: StepView }) {
   );
 }
 
-/** Rows of steps that the smallest window has room for beside so many lines. */
+/** Returns how many step rows fit in the smallest window alongside the given number of stages. */
 function rowsBeside(lines: number): number {
   return Math.max(5, Math.floor(18 - lines * 1.5));
 }

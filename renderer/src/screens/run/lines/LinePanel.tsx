@@ -1,4 +1,4 @@
-/** At the right of the lines, around the step itself: what a line will do, what was found, and when a person is needed next. */
+/** The panel around the current step: the stage preview, passed checks and the next step that needs input. */
 import type { ReactNode } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import {
@@ -55,7 +55,7 @@ function Head({ title, detail }: { title: string; detail: string }) {
   );
 }
 
-/** The newest things that programs have proven. */
+/** Lists the most recent passed checks. */
 function Found({ lines }: { lines: readonly RunLine[] }) {
   const facts = lines.flatMap(({ number, steps }) =>
     steps
@@ -97,7 +97,7 @@ function ComingStops({ lines, now }: { lines: readonly RunLine[]; now: number })
   );
 }
 
-/** A question keeps its place, so what has become more urgent is said above it. */
+/** A prompt stays selected until it is answered, so a more urgent step is announced above it. */
 function Elsewhere({ step, onSelect }: { step: StepView; onSelect(id: string): void }) {
   const hasFailed = step.state === 'failed';
   useShortcuts([{ key: 'g', label: LINE_PANEL.goThere, run: () => onSelect(step.id) }]);
@@ -116,7 +116,7 @@ function Elsewhere({ step, onSelect }: { step: StepView; onSelect(id: string): v
 interface LinePanelProps {
   view: RunView;
   step: StepView | null;
-  /** The step, as every run shows it. */
+  /** The regular step view. */
   children: ReactNode;
   onSelect(id: string): void;
 }
@@ -154,7 +154,7 @@ export function LinePanel({ view, step, children, onSelect }: LinePanelProps) {
   const urgent = view.steps.find(
     ({ id, waiting_for }) => id === view.current && id !== step.id && waiting_for !== null,
   );
-  // An approval lists what follows by itself; what follows a decision depends on it.
+  // An approval lists the following steps itself, and the steps after a decision depend on the answer.
   const listsRest = step.starts_line === true && step.waiting_for !== 'approval' && step.waiting_for !== 'decision';
   return (
     <>

@@ -1,4 +1,4 @@
-/** Under the list: what is in no line and must not be missed, and the keys. */
+/** The footer of the stage list, with important items that belong to no stage, and the key hints. */
 import { useState } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { Button } from '../../../components/Buttons.tsx';

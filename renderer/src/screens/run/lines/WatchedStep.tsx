@@ -5,7 +5,7 @@ import { LiveOutput } from '../LiveOutput.tsx';
 import { LINE_PANEL } from './texts.ts';
 import { currentCommands } from '../../../../../electron/contract/run/step-commands.ts';
 
-/** Beside another step: the program that runs, or ran last, and the end of what it printed. */
+/** Shows the running or most recent command and the tail of its output while another step is selected. */
 export function WatchedStep({
   view,
   step,

@@ -1,4 +1,4 @@
-/** Which steps a run with lines shows, and what it says of each in a few words. Pure. */
+/** Pure functions that select and summarise the steps shown in stage mode. */
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { cannotBeUndone, needsPerson, openSteps, type RunLine } from '../../../../../electron/contract/run/lines.ts';
 import { stepStatusLabel } from '../../../components/texts.ts';
@@ -13,7 +13,7 @@ export function isWorking({ state, kind }: StepView): boolean {
   return state === 'running' && kind !== 'call';
 }
 
-/** Where a line stands. */
+/** Returns the step that represents a stage's current position. */
 export function leadingStep({ steps }: RunLine): StepView | undefined {
   return (
     steps.find(({ waiting_for }) => waiting_for !== null) ??
@@ -23,7 +23,7 @@ export function leadingStep({ steps }: RunLine): StepView | undefined {
   );
 }
 
-/** The steps around one that fit into so many rows; what is left out before and after takes a row each. */
+/** Returns the range of steps around `at` that fits in `rows`. Hidden steps before and after it take one row each. */
 export function visibleRange(count: number, at: number, rows: number): [from: number, to: number] {
   if (count <= rows) return [0, count];
   const from = at - Math.floor((rows - 2) / 2);
@@ -31,7 +31,7 @@ export function visibleRange(count: number, at: number, rows: number): [from: nu
   return from + rows - 1 >= count ? [count - rows + 1, count] : [from, from + rows - 2];
 }
 
-/** Of a step that has not run. */
+/** Returns the label for a step that has not run yet. */
 export function outlookOf(step: StepView): string {
   if (step.not_needed === true) return LINES.leftOut;
   if (step.simulated) return LINES.simulated;
@@ -45,11 +45,13 @@ export function summariseStep(step: StepView): string {
   if (state === 'waiting') return waitingLabel(step) ?? '';
   if (state !== 'succeeded' || step.simulated || step.by_hand === true) return stepStatusLabel(step).word.toLowerCase();
   if (asks?.kind === 'decide') return asks.options.find(({ id }) => Object.values(captures).includes(id))?.label ?? '';
-  // A check says what it found in a sentence; of a command, the title of its assertion does.
+  // A check's result is a readable sentence. For a command, use the assertion's title instead.
   return (step.kind === 'check' ? undefined : assertions[0]?.title) ?? assertions[0]?.actual ?? '';
 }
 
-/** The step whose output stays in sight beside another: one that runs, else the last that printed something. */
+/**
+ * Returns the step whose output is shown next to the selected one: a running step, or else the last one with output.
+ */
 export function watchedStep({ steps, pace }: RunView, shown: StepView | null): StepView | null {
   if (pace === undefined || shown === null || isWorking(shown)) return null;
   const running = steps.find(isWorking);
@@ -60,7 +62,7 @@ export function watchedStep({ steps, pace }: RunView, shown: StepView | null): S
   return printed.sort((a, b) => Date.parse(b.finished_at ?? '') - Date.parse(a.finished_at ?? ''))[0] ?? null;
 }
 
-/** When a person will be needed, the earliest first. */
+/** Returns the upcoming steps that need operator input, earliest first. */
 export function comingStops(lines: readonly RunLine[]): { step: StepView; title: string; at: number }[] {
   return lines
     .flatMap((line) =>

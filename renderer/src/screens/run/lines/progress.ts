@@ -1,4 +1,4 @@
-/** How far a running step is, as far as that is counted or its program says so. Time that has passed is no progress. Pure. */
+/** Derives a running step's progress from row counts or command output. Elapsed time is never used as progress. */
 import type { StepView } from '../../../../../electron/contract/run.ts';
 import { PROGRESS } from './texts.ts';
 
@@ -8,7 +8,7 @@ export interface Progress {
   words: string;
 }
 
-/** A program that has printed this many other lines since has gone on to other work. */
+/** A progress line is stale once this many other lines have followed it. */
 const RECENT_LINES = 3;
 const UNITS = ['Bytes', 'KiB', 'MiB', 'GiB', 'TiB'];
 
@@ -20,7 +20,7 @@ function percent(done: string): Progress {
   return { done: Number(done), total: 100, words: PROGRESS.percent(Math.floor(Number(done))) };
 }
 
-/** Only forms that are known to mean the whole work: any other percentage may be of a disk, or of one file among many. */
+/** Match only formats known to report overall progress. Other percentages may refer to disk usage or a single file. */
 const FORMS: readonly [pattern: RegExp, read: (done: string, total: string) => Progress][] = [
   [/: (?:restore|backup) file .*B, (\d+(?:\.\d+)?)%\)/u, percent], // pgBackRest
   [/\d kB \((\d+)%\), \d+\/\d+ tablespace/u, percent], // pg_basebackup

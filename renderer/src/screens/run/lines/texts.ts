@@ -1,4 +1,6 @@
-/** The texts of a run with `pace: lines`. People read "stage": a line is also a line of a file or of an output. */
+/**
+ * UI strings for runs with `pace: lines`. The UI says "stage", because "line" could mean a line of a file or of output.
+ */
 import { LINE_STATUS_LABELS, type LineStatus } from '../../../../../electron/contract/run/lines.ts';
 import { formatRoughDuration, pluralize } from '../../../../../electron/contract/wording.ts';
 import type { StatusLabel } from '../../../components/texts.ts';
@@ -23,11 +25,11 @@ export function lineStatusLabel(status: LineStatus): StatusLabel {
   return { word: LINE_STATUS_LABELS[status], ...LOOKS[status] };
 }
 
-/** The list at the left. */
+/** The stage list. */
 export const LINES = {
   lines: 'Stages',
   from: (time: string) => `starts ~${time}`,
-  // Beside a target in hours, `0:04` reads as four minutes.
+  // Show short times in seconds, because `0:04` next to a target in hours looks like four minutes.
   elapsed: (seconds: number) => (seconds < 60 ? formatRoughDuration(seconds) : formatStepClock(seconds)),
   earlier: (count: number) => pluralize(count, 'earlier step', 'earlier steps'),
   later: (count: number) => pluralize(count, 'more step', 'more steps'),
@@ -53,7 +55,6 @@ export const LINES = {
   detailsTitle: 'Warnings, people, notes and values',
 };
 
-/** How far a running step is. */
 export const PROGRESS = {
   percent: (done: number) => `${done} %`,
   size: (done: string, total: string) => `${done} of ${total}`,
@@ -61,7 +62,7 @@ export const PROGRESS = {
   rows: (done: number, total: number) => `${done} of ${total} done`,
 };
 
-/** What stands at the right. */
+/** The panel next to the stage list. */
 export const LINE_PANEL = {
   title: (number: number, title: string) => `Stage ${number}: ${title}`,
   introduction: (stops: number) =>

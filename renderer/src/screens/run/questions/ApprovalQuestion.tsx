@@ -5,7 +5,7 @@ import { APPROVAL } from '../dialogs/texts.ts';
 import { useStepForm } from '../step-form.ts';
 import type { StepDialogProps } from '../use-run.ts';
 
-/** An approval in a line: asked in place, so that no key is needed to open it. */
+/** An inline approval form for stage mode, which saves opening a dialog. */
 export function ApprovalQuestion({ run, view, step }: Omit<StepDialogProps, 'onClose'>) {
   const approval = useApproval({ run, view, step, onClose: () => undefined });
   useStepForm(approval.label, approval.missing ?? null, () => {

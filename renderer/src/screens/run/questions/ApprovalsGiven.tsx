@@ -2,7 +2,7 @@ import type { StepView } from '../../../../../electron/contract/run.ts';
 import { Glyph } from '../../../components/Glyph.tsx';
 import { APPROVALS } from './texts.ts';
 
-/** Who has approved or refused so far, and who may. */
+/** Shows the approvals and rejections so far, and the roles that can approve. */
 export function ApprovalsGiven({ step }: { step: StepView }) {
   const needed = step.approvals_needed;
   if (needed === null && step.approvals.length === 0) return null;

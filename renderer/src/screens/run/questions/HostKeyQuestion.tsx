@@ -1,4 +1,4 @@
-/** A host shows a key that nobody has accepted. Enter alone does not accept it. */
+/** Prompts the user to accept an unknown SSH host key. Pressing Enter alone does not accept it. */
 import { useState } from 'react';
 import { hostKeyAdvice } from '../../../../../electron/contract/host-key.ts';
 import { CheckField } from '../../../components/Fields.tsx';

@@ -7,7 +7,7 @@ import { useStepForm } from '../step-form.ts';
 import type { QuestionProps } from './question-of.ts';
 import { QUESTION } from './texts.ts';
 
-/** Something done outside this laptop: a person says that it is done, point by point, with the evidence asked for. */
+/** The form for a manual step. The operator confirms each checklist item and provides the required evidence. */
 export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
   const { dialogs } = useEngine();
   const [ticked, setTicked] = useState<boolean[]>(() => asks.checklist.map(() => false));
@@ -46,7 +46,8 @@ export function ManualQuestion({ run, step, asks }: QuestionProps<'manual'>) {
   );
   const tick = (index: number, isOn: boolean): void => {
     setTicked((old) => old.map((value, at) => (at === index ? isOn : value)));
-    // With lines each tick is one key: the keyboard moves on to the next one, and then to a note that is required.
+    // In stage mode, move the focus to the next checkbox and then to a required note, so that each item takes one
+    // keystroke.
     const goesOn = hasLines && isOn && (index + 1 < ticked.length || asks.evidence === 'note');
     if (goesOn) place.current?.querySelectorAll('input')[index + 1]?.focus();
   };

@@ -8,7 +8,7 @@ import { useStepForm } from '../step-form.ts';
 import type { RunSession } from '../use-run.ts';
 import { actionsShown, programsShown } from '../../../../../electron/contract/run/step-commands.ts';
 
-/** A point of no return: what cannot be undone, what exactly runs, and the typed word. */
+/** Confirms a point of no return. It shows the warning and the exact command, and requires typing the step ID. */
 export function NoReturnQuestion({ run, step }: { run: RunSession; step: StepView }) {
   const [typed, setTyped] = useState('');
   const wanted = step.id.split('/').at(-1) ?? step.id;
@@ -20,7 +20,7 @@ export function NoReturnQuestion({ run, step }: { run: RunSession; step: StepVie
       <TextField label={NO_RETURN.confirm(wanted)} value={typed} onChange={setTyped} required mono />
     </div>
   );
-  // The many commands of a restore would push the warning out of sight.
+  // Put the field first if there are many commands, which would otherwise push the warning out of view.
   const isFieldFirst = actionsShown(step).length > 0;
   return (
     <section className="ask">

@@ -9,19 +9,22 @@ import { useStepForm } from '../step-form.ts';
 import type { QuestionProps } from './question-of.ts';
 import { SECRET } from './texts.ts';
 
-/** Id of the escrowed key that the runbook names as a source; null where it names none. */
+/** Returns the ID of the escrowed key that the runbook lists as a source, or null if there is none. */
 export function escrowKeyIdOf(sources: readonly string[]): string | null {
   return sources.flatMap((source) => /^escrow (?<key>\S+)$/u.exec(source)?.groups?.['key'] ?? [])[0] ?? null;
 }
 
-/** The secret goes from the field into one frame and is wiped on this side at once; a key in escrow comes by its custodians. */
+/**
+ * Prompts for a secret, sends it in a single frame and wipes the local copy. An escrowed key can be reconstructed by
+ * its custodians instead.
+ */
 export function SecretQuestion({ run, step, asks }: QuestionProps<'secret'>) {
   const field = useRef<HTMLTextAreaElement>(null);
   const [bytes, setBytes] = useState(0);
   const [meeting, setMeeting] = useState(false);
   const named = escrowKeyIdOf(asks.sources);
   const register = useQuery('escrow.view', named === null ? null : {});
-  // A key that the register of this laptop does not know cannot be rebuilt here; one that is held whole is handed over as it is.
+  // Only a split key in this laptop's register can be reconstructed here. A key that is not split is entered directly.
   const key =
     register.result?.keys.some(
       (known) =>

@@ -1,4 +1,4 @@
-/** What the step asks of a person, by what it waits for. */
+/** Renders the prompt that matches what the step is waiting for. */
 import { useState } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import type { RunSession } from '../use-run.ts';
@@ -69,7 +69,7 @@ function DecideQuestion({ run, step, asks }: QuestionProps<'decide'>) {
       if (chosen !== undefined) void run.send({ do: 'decide', step, option: chosen.id });
     },
   );
-  // In an exercise the digits announce injects.
+  // In a tabletop exercise, the number keys are reserved for injects.
   const Choice = run.view?.pace === undefined ? RadioField<string> : NumberedChoice;
   return (
     <section className="ask">
@@ -85,7 +85,10 @@ function DecideQuestion({ run, step, asks }: QuestionProps<'decide'>) {
   );
 }
 
-/** The draft is the runbook's, filled in; the person sends it by a channel that is up, and enters who was contacted. */
+/**
+ * Shows the runbook's message with its values filled in. The operator sends it on an available channel and records the
+ * recipients.
+ */
 function NotifyQuestion({ run, view, step, asks }: QuestionProps<'notify'> & { view: RunView }) {
   const channels = asks.of ?? [];
   const title = view.audiences.find(({ id }) => id === asks.audience)?.title ?? asks.audience;
@@ -115,7 +118,7 @@ interface NumberedChoiceProps {
   onChange(value: string): void;
 }
 
-/** One key chooses: the digit beside the option. */
+/** A radio group whose options can be selected with the number keys. */
 export function NumberedChoice({ options, ...field }: NumberedChoiceProps) {
   const numbered = options.map((option, index) => ({ ...option, letter: index < 9 ? String(index + 1) : undefined }));
   useShortcuts(

@@ -1,10 +1,9 @@
-/** The texts of the questions that steps ask. */
+/** UI strings for step prompts. */
 import type { ReactNode } from 'react';
 import type { StepView } from '../../../../../electron/contract/run.ts';
 import { formatUtcTime } from '../../../../../electron/contract/wording.ts';
 import { rich } from '../../../rich.ts';
 
-/** A step that needs approvals. */
 export const APPROVALS = {
   needed: (quorum: number, roles: string, notSelf: boolean) =>
     `Needs ${quorum === 1 ? 'one approval' : `${quorum} approvals by different people`}. Role: ${roles}.${notSelf ? ' The operator cannot approve it.' : ''}`,
@@ -12,7 +11,7 @@ export const APPROVALS = {
     `${role}, ${verdict} at ${formatUtcTime(at)} UTC${unattended ? ', unattended' : ''}${reason === undefined ? '' : `: ${reason}`}`,
 };
 
-/** Steps to sign off, decide, do by hand or notify. */
+/** Sign-off, decision, manual and notification steps. */
 export const QUESTION = {
   confirmThat: (statement: string) => `Confirm when true: ${statement}`,
   needReason: 'Enter how you know.',
@@ -30,7 +29,6 @@ export const QUESTION = {
   needEvidence: (evidence: string) => `Add a ${evidence}.`,
 };
 
-/** A step that needs a secret. */
 export const SECRET = {
   startCeremony: 'Start the ceremony…',
   inEscrow: (key: ReactNode) => rich`This key is in escrow as ${key}. Its custodians can rebuild it together.`,

@@ -1,4 +1,4 @@
-/** Changes a value of the run or takes another copy, with a reason. A step that has failed is tried again. */
+/** Changes a run parameter or the restore point, with a reason. A failed step is then retried. */
 import { useState } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { stepsDoneWith } from '../../../../../electron/contract/run/steps-done-with.ts';
@@ -34,7 +34,7 @@ export function ChangeDialog({ run, view, step, name, onClose }: ChangeDialogPro
   const now = (typed ?? value.value).trim();
   const failed = step?.state === 'failed' ? step : null;
   const done = stepsDoneWith(view, value);
-  // Another restore point has no effect until the restore is repeated.
+  // A different restore point has no effect until the restore is repeated.
   const repeat = ticked ?? (value.is_copy ? done.map(({ id }) => id) : []);
   const chooseOther = (other: string): void => {
     choose(other);
@@ -92,7 +92,7 @@ function NewValue({
   const isOwn = view.mode === 'live' && !value.name.includes('/');
   const offered = useQuery('run.copies', view.mode === 'live' && value.is_copy ? { run: view.id } : null).result
     ?.copies;
-  // When the field is left: half of a host's name is another host.
+  // Test only on blur, because a partly typed hostname could be a different host.
   const [tested, setTested] = useState<string | null>(null);
   const tests = useQuery(
     'run.test-places',

@@ -1,4 +1,4 @@
-/** Commands that the runbook does not have. The dialog stays open, with what each has printed. */
+/** Runs ad-hoc commands. The dialog stays open and shows the output of each command. */
 import { useEffect, useRef, useState } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { type CommandView, describeCommand } from '../../../../../electron/contract/run/unplanned.ts';
@@ -26,7 +26,7 @@ export function CommandDialog({
 }) {
   const { targets, commands } = view;
   const [target, setTarget] = useState(commands.at(-1)?.target.id ?? targets[0]?.id ?? '');
-  const [text, setText] = useState(''); // it may hold anything, so it is no draft
+  const [text, setText] = useState(''); // Not kept as a draft, because it may contain secrets.
   const password = usePassphrase();
   const needsPassword = text.includes('$PASSWORD');
   const isRunning = commands.some(({ state }) => state === 'running');

@@ -1,4 +1,4 @@
-/** The row of tools for what the runbook did not foresee. It is the same at every step. */
+/** The toolbar for ad-hoc actions. It is the same for every step. */
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { useShortcuts } from '../../../shortcuts/use-shortcuts.tsx';
@@ -18,7 +18,7 @@ export function RunTools({ view, onDialog }: { view: RunView; onDialog(dialog: R
   const tools = [
     isOn && view.values.length > 0 && tool('C', TOOLS.change, { kind: 'change' }),
     isOn && view.targets.length > 0 && tool('X', hasTerminal ? TOOLS.openTerminal : TOOLS.command, { kind: 'command' }),
-    // Where the runbook names people to notify, U opens the next of them.
+    // If the runbook defines audiences, U is bound to the next notification instead.
     isOn && tool(view.audiences.some(({ wanted }) => wanted !== false) ? null : 'U', TOOLS.status, { kind: 'status' }),
     tool('B', TOOLS.runbook, { kind: 'runbook' }),
     isOn && view.operator !== null && tool('W', TOOLS.handOver, { kind: 'handover' }),

@@ -1,4 +1,4 @@
-/** The whole runbook with the values of this run, opened at the step that is looked at. */
+/** Shows the full runbook with this run's parameters, scrolled to the selected step. */
 import { useEffect, useRef } from 'react';
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { DialogBox } from '../../../components/DialogBox.tsx';

@@ -1,4 +1,4 @@
-/** What to tell those who ask, with the operator's own estimate, and whom it was told. */
+/** Drafts a status update with the operator's own estimate, and records who received it. */
 import { useState } from 'react';
 import type { RunView } from '../../../../../electron/contract/run.ts';
 import { describeDueAudiences, draftStatus } from '../../../../../electron/contract/run/status-text.ts';

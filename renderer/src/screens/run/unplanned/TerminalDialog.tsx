@@ -1,4 +1,4 @@
-/** An unplanned terminal while it is open. It goes on when the dialog is closed. */
+/** Shows an ad-hoc terminal. The session keeps running when the dialog is closed. */
 import { type CommandView, terminalName } from '../../../../../electron/contract/run/unplanned.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { DialogBox } from '../../../components/DialogBox.tsx';
@@ -6,7 +6,7 @@ import { TerminalOutput } from '../../../components/TerminalOutput.tsx';
 import { type RunSession, useKeystrokes, useOutput } from '../use-run.ts';
 import { TERMINAL } from './texts.ts';
 
-/** Fits a wide dialog in the smallest window. */
+/** This size fits a wide dialog at the minimum window size. */
 export const TERMINAL_SIZE = { columns: 108, rows: 24 };
 
 export function TerminalDialog({

@@ -1,4 +1,4 @@
-/** The values that a failed step has used, each with the way to change it. */
+/** Lists the parameters that a failed step used, each with a button to change it. */
 import type { RunView, StepView } from '../../../../../electron/contract/run.ts';
 import { Button } from '../../../components/Buttons.tsx';
 import { takesNoCommands } from '../allowed-actions.ts';

@@ -1,4 +1,4 @@
-/** The texts of what an operator does beyond the runbook. */
+/** UI strings for ad-hoc actions. */
 import type { StepView } from '../../../../../electron/contract/run.ts';
 import {
   type CommandTarget,

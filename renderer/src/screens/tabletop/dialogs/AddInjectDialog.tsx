@@ -1,4 +1,4 @@
-/** Adds an inject, one's own or from the stock library, and edits one that has not come yet. */
+/** Dialogs for adding a custom or built-in inject, and for editing one that has not fired yet. */
 import { useState } from 'react';
 import type { ExerciseInject } from '../../../../../electron/contract/tabletop/plan.ts';
 import { toWrittenInject } from '../../../../../electron/contract/tabletop/written-inject.ts';
@@ -10,7 +10,7 @@ import { InjectForm } from '../InjectForm.tsx';
 import { submission, type TabletopDialogProps, type TabletopSession } from '../use-exercise.ts';
 import { ADD_INJECT, EDIT_INJECT } from './texts.ts';
 
-/** An inject names a step without the call that it belongs to, so the first of each name stands for all. */
+/** Injects reference steps by ID without the call prefix, so only the first step with each ID is listed. */
 function stepOptions({ view }: TabletopSession): { value: string; label: string }[] {
   return view.steps
     .map(({ id, number, title }) => ({

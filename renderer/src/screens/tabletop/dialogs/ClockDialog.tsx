@@ -7,7 +7,7 @@ import { CLOCK, PLACEHOLDERS } from './texts.ts';
 
 const SPEEDS = [500, 1000, 2000, 4000, 10_000, 60_000];
 
-/** Speed and jump: forward only, and every timed inject on the way comes at its time. */
+/** Changes the clock speed or jumps forward. Timed injects that are passed still fire at their scheduled time. */
 export function ClockDialog({ table, onClose }: TabletopDialogProps) {
   const now = useExerciseClock(table);
   const next = nextInject(table.exercise);

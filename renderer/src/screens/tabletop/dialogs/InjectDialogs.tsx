@@ -6,7 +6,7 @@ import { FORM } from '../../../components/texts.ts';
 import { submission, type TabletopDialogProps } from '../use-exercise.ts';
 import { MOVE_INJECT, WITHDRAW, PLACEHOLDERS } from './texts.ts';
 
-/** A new time, or by hand. */
+/** Reschedules an inject or makes it manual. */
 export function MoveInjectDialog({ table, inject: id, onClose }: TabletopDialogProps & { inject: string }) {
   const inject = table.exercise.injects.find((one) => one.id === id);
   const [way, setWay] = useState('at');

@@ -9,7 +9,7 @@ import { useDraft } from '../../../drafts.ts';
 import { submission, type TabletopDialogProps } from '../use-exercise.ts';
 import { NOTE, NOTE_TITLES, PLACEHOLDERS } from './texts.ts';
 
-/** One line, so that Enter writes it down while the table goes on talking. */
+/** Uses a single-line field so that Enter saves the note quickly during the discussion. */
 export function ExerciseNoteDialog({
   table,
   kind,

@@ -1,4 +1,4 @@
-/** Who sits at the table, in which role, who did not come, and who is simulated as not to be reached. */
+/** Edits the participants, their roles and their attendance, including simulated absences. */
 import { useState } from 'react';
 import { Presence } from '../../../../../electron/contract/tabletop/plan.ts';
 import { Button } from '../../../components/Buttons.tsx';

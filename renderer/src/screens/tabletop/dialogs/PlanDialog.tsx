@@ -1,4 +1,4 @@
-/** The plan of an exercise: what it is for, what it covers, its rules and its end; or that of an earlier one. */
+/** Edits the exercise plan (objectives, scope, rules and end condition), or copies it from a past exercise. */
 import { useState } from 'react';
 import {
   type ExercisePlan,
@@ -13,7 +13,7 @@ import { useQuery } from '../../../engine-context.ts';
 import { submission, type TabletopDialogProps } from '../use-exercise.ts';
 import { PLAN, PLACEHOLDERS } from './texts.ts';
 
-/** An objective keeps its id, and so its rating, only while it keeps its words. */
+/** An objective keeps its ID, and therefore its rating, only if its text is unchanged. */
 function toObjectives(typed: string, before: readonly Objective[]): Objective[] {
   let number = Math.max(0, ...before.map(({ id }) => Number(/^objective-(\d+)$/u.exec(id)?.[1] ?? 0)));
   return [...new Set(filledLines(typed))].map(

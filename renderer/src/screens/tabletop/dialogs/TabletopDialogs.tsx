@@ -1,4 +1,4 @@
-/** The dialogs of a facilitator, by what they ask. */
+/** The dialogs that a facilitator can open. */
 import { useState } from 'react';
 import { NotifyDialog } from '../../run/comms/NotifyDialog.tsx';
 import { AddInjectDialog, EditInjectDialog } from './AddInjectDialog.tsx';
@@ -58,7 +58,10 @@ export function TabletopDialogs({ table, dialog, onClose }: TabletopDialogProps 
   }
 }
 
-/** Who at the table approves. Nothing runs, so nobody types a passphrase; who is not to be reached cannot be chosen. */
+/**
+ * Selects the approving participant. No passphrase is needed because nothing is executed. Unavailable participants
+ * cannot be selected.
+ */
 function ApproveDialog({ table, step: id, onClose }: TabletopDialogProps & { step: string }) {
   const [person, setPerson] = useState('');
   const step = table.view.steps.find((one) => one.id === id);
@@ -95,7 +98,10 @@ function ApproveDialog({ table, step: id, onClose }: TabletopDialogProps & { ste
   );
 }
 
-/** The end of an exercise. The word is typed, so that no single key does it; afterwards nothing is judged any more. */
+/**
+ * Ends the exercise, after which scores are final. The user must type a confirmation word so that a single keystroke
+ * cannot trigger it.
+ */
 function EndDialog({ table, onClose }: TabletopDialogProps) {
   const [typed, setTyped] = useState('');
   const [reason, setReason] = useState('');

@@ -1,4 +1,4 @@
-/** The texts of the dialogs of a tabletop. */
+/** UI strings for the tabletop dialogs. */
 import { type NoteKind, formatExerciseTime } from '../../../../../electron/contract/tabletop/plan.ts';
 import { pluralize } from '../../../../../electron/contract/wording.ts';
 
@@ -6,7 +6,6 @@ export const PLACEHOLDERS = { time: 'e.g. 40 min', end: 'e.g. 60 min', date: 'YY
 
 const quoteAll = (texts: readonly string[]): string => texts.map((text) => `“${text}”`).join(', ');
 
-/** The plan. */
 export const PLAN = {
   title: 'Exercise plan',
   copyPlan: 'Copy the plan of an earlier exercise',
@@ -25,7 +24,6 @@ export const PLAN = {
   submit: (isOwn: boolean) => (isOwn ? 'Save the plan' : 'Use that plan'),
 };
 
-/** People at the table. */
 export const PEOPLE = {
   dialog: { title: 'Attendance', label: 'Save person' },
   name: 'Name',
@@ -48,7 +46,6 @@ export const PRESENCE = [
   { value: 'gone', label: 'has left' },
 ];
 
-/** Add an inject. */
 export const ADD_INJECT = {
   dialog: { title: 'Add an inject', label: 'Add inject' },
   startFrom: 'Start from',
@@ -59,7 +56,6 @@ export const EDIT_INJECT = { title: 'Edit the inject', label: 'Save inject' };
 
 export const PAPER_TITLES = { sheet: 'Facilitator’s sheet', handout: 'Handout' };
 
-/** Change the time of an inject. */
 export const MOVE_INJECT = {
   title: (title: string) => `Change the time of “${title}”`,
   fireIt: {
@@ -75,7 +71,6 @@ export const MOVE_INJECT = {
   submit: 'Save the time',
 };
 
-/** Withdraw an inject. */
 export const WITHDRAW = {
   title: (title: string) => `Withdraw “${title}”`,
   afterFiring: 'From now on it has no effect and gives no points. What it has already changed stays.',
@@ -84,7 +79,6 @@ export const WITHDRAW = {
   submit: 'Withdraw inject',
 };
 
-/** Set the clock. */
 export const CLOCK = {
   title: 'The exercise clock',
   timeFormat: 'Enter a time such as 40 min or H+1:10.',
@@ -99,7 +93,6 @@ export const CLOCK = {
   submit: (isSpeedOnly: boolean, time: string) => (isSpeedOnly ? 'Set the speed' : `Jump to ${time}`),
 };
 
-/** Notes of every kind. */
 export const NOTE = {
   dialog: { escape: 'keep the draft', label: 'Save note' },
   text: { label: 'Text', hint: 'The exercise time and the real time are added.' },
@@ -121,7 +114,6 @@ export const NOTE_TITLES: Readonly<Record<NoteKind, string>> = {
   strength: 'What went well',
 };
 
-/** Approve a step. */
 export const APPROVE = {
   dialog: { escape: 'decide later', label: 'Record the approval' },
   title: (number: number | string) => `Who approves step ${number}`,
@@ -134,7 +126,6 @@ export const APPROVE = {
   needApprover: (canChoose: boolean) => (canChoose ? 'Choose who approves.' : 'Add a person with this role first.'),
 };
 
-/** End the exercise. */
 export const END = {
   dialog: { title: 'End the exercise', escape: 'continue the exercise', label: 'End the exercise' },
   unscored: (count: number, injects: readonly string[]) =>
