@@ -1,4 +1,4 @@
-/** Host keys that checks have met, and whose exact fingerprint a person has named. */
+/** Accepts SSH host keys found by checks, if the user has supplied their exact fingerprints. */
 import { Fingerprint, HostKey } from '../contract/host-key.ts';
 import { EngineError } from '../contract/errors.ts';
 import type { CheckResult } from '../contract/readiness.ts';
@@ -7,14 +7,14 @@ import { acceptHostKey } from '../engine/record/journal/host-keys.ts';
 import type { Journal } from '../engine/record/journal/journal.ts';
 
 interface NamedKey {
-  /** Null for whichever host shows this fingerprint. */
+  /** Null matches any host that presents this fingerprint. */
   host: string | null;
   fingerprint: string;
   by: string;
   unattended: boolean;
 }
 
-/** @throws EngineError `usage` */
+/** @throws EngineError `usage` if a fingerprint is invalid or `by` is missing */
 export function readNamedKeys(fingerprints: readonly string[], by: string | undefined, answers: Answers): NamedKey[] {
   const wrong = fingerprints.find((one) => !Fingerprint.safeParse(one).success);
   if (wrong !== undefined)
@@ -31,7 +31,10 @@ export function readNamedKeys(fingerprints: readonly string[], by: string | unde
   ];
 }
 
-/** Behind a jump host, the key of the host shows only once the first is accepted. So the checks run again after each. */
+/**
+ * Reruns the checks after each accepted key, because a host behind a jump host only presents its key once the jump host
+ * is trusted.
+ */
 export async function acceptNamedKeys(
   journal: Journal,
   named: readonly NamedKey[],

@@ -1,9 +1,12 @@
-/** A question of a command that is not a run. */
+/** Prompts for commands that do not execute a run. */
 import { EngineError } from '../contract/errors.ts';
 import { QuestionCancelled, Questions } from './run-in-terminal/questions.ts';
 import type { Session } from './session.ts';
 
-/** @returns without blanks at its ends @throws EngineError `waiting` at Ctrl-C and Ctrl-D */
+/**
+ * Prompts for one line and returns it trimmed.
+ * @throws EngineError `waiting` on Ctrl-C or Ctrl-D
+ */
 export async function askLine({ io }: Pick<Session, 'io'>, question: string): Promise<string> {
   try {
     return (await new Questions(io).line(question)).trim();
@@ -15,7 +18,7 @@ export async function askLine({ io }: Pick<Session, 'io'>, question: string): Pr
   }
 }
 
-/** Says what was wrong with an answer, and asks again. */
+/** Repeats the prompt until the answer is valid, printing the error after each attempt. */
 export async function untilAccepted<T>({ terminal }: Session, ask: () => Promise<T>): Promise<T> {
   for (;;) {
     try {

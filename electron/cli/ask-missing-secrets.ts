@@ -1,4 +1,4 @@
-/** Secrets that checks could not get: a person at the terminal is asked for them, anybody else is told how to give them. */
+/** Prompts for secrets that checks could not obtain. Without a terminal, it only prints how to provide them. */
 import type { CheckResult } from '../contract/readiness.ts';
 import type { Runbook } from '../contract/runbook.ts';
 import { storeSecret } from '../engine/record/credentials/obtain-secret.ts';
@@ -7,7 +7,7 @@ import { askSecret } from './secret-input.ts';
 import type { Session } from './session.ts';
 import { factsOf } from '../contract/backup-facts.ts';
 
-/** @returns the ids of the checks that can run now */
+/** @returns the IDs of the checks that can now run */
 export async function askMissingSecrets(
   { io, terminal, command }: Session,
   { front }: Runbook,

@@ -1,12 +1,12 @@
-/** A command of ours: commander's, with an example in its help and an action that gets a session. */
+/** Extends commander's Command with help examples and with actions that receive a session. */
 import { Command, Option } from 'commander';
 import type { ExitStatus } from '../contract/exit-codes.ts';
 import type { Session } from './session.ts';
 
-/** An action that returns nothing has ended well. */
+/** An action that returns nothing exits with 0. */
 type Outcome = ExitStatus | void;
 
-/** Opens a session with the options that were given anywhere on the line, and runs the action in it. */
+/** Opens a session from the global and command options, and runs the action in it. */
 export type CommandRunner = (
   command: Command,
   action: (session: Session) => Outcome | Promise<Outcome>,
@@ -18,12 +18,12 @@ export class CliCommand extends Command {
 
   readonly notes: string[] = [];
 
-  /** @param action gets the session, then the arguments, then the options */
+  /** @param action called with the session, the positional arguments and the options, in that order */
   handle<Given extends unknown[]>(action: (session: Session, ...given: Given) => Outcome | Promise<Outcome>): this {
     return this.action((...given: Given) => this.runner(this, (session) => action(session, ...given)));
   }
 
-  /** A paragraph of the help, below the options. */
+  /** Adds a paragraph to the help, below the options. */
   note(text: string): this {
     this.notes.push(text);
     return this.addHelpText('after', `\n${text}`);
@@ -33,7 +33,7 @@ export class CliCommand extends Command {
     return this.note(`Example:\n  ${line}`);
   }
 
-  /** An option whose values are collected in a list. */
+  /** Adds an option that can be repeated. Its values are collected in an array. */
   repeatableOption(flags: string, description: string): this {
     return this.option(flags, `${description} (repeatable)`, (value, all: string[]) => [...all, value], []);
   }
@@ -47,7 +47,7 @@ export class CliCommand extends Command {
   }
 }
 
-/** The command itself, and all below it. */
+/** Returns the command and all its subcommands, recursively. */
 export function descendants(command: Command): Command[] {
   return [command, ...command.commands.flatMap(descendants)];
 }

@@ -1,8 +1,8 @@
-/** The commands and options that the help shows, as a flat list. */
+/** Flattens the commands and options that are visible in the help. */
 import { Help, type Command, type Option } from 'commander';
 
 export interface ListedCommand {
-  /** `blackstart kit sign` */
+  /** Full command path, such as `blackstart kit sign`. */
   path: string;
   command: Command;
   commands: Command[];
@@ -18,7 +18,7 @@ export function listCommands(command: Command, path = command.name()): ListedCom
   ];
 }
 
-/** An empty list is no default that a reader needs to know. */
+/** Hides "(default: [])", which is just noise for repeatable options. */
 export function optionDescription(option: Option): string {
   return new Help().optionDescription(option).replace(' (default: [])', '');
 }

@@ -1,10 +1,13 @@
-/** Completion scripts. Each finds the command that was typed so far, and offers its commands, its options, or files. */
+/**
+ * Shell completion scripts. Each determines the command typed so far and completes its subcommands, options or file
+ * names.
+ */
 import type { Command } from 'commander';
 import { listCommands, type ListedCommand } from './command-tree.ts';
 
 const flagsOf = ({ options }: Pick<Command, 'options'>): string[] => options.flatMap(({ long }) => long ?? []);
 
-/** Shell code for bash and zsh: from the words in `typed` it sets `commands` and `options`. */
+/** Returns bash and zsh code that sets `commands` and `options` based on the words in `typed`. */
 function findOffers(program: Command): string {
   const all = listCommands(program);
   const offers = ({ path, commands, options }: ListedCommand): string =>

@@ -1,4 +1,4 @@
-/** `runbook new --from EXAMPLE --as NAME` in the terminal. */
+/** Implements `runbook new --from EXAMPLE --as NAME`. */
 import { join } from 'node:path';
 import { EngineError } from '../contract/errors.ts';
 import { currentAuthor } from '../engine/console/tasks/runbooks.ts';
@@ -67,7 +67,7 @@ async function askValues({ io }: Session, copy: ExampleCopy): Promise<void> {
   );
   try {
     for (const { name } of open) {
-      // An earlier answer may have changed it.
+      // Look the parameter up again, because an earlier answer may have changed it.
       const value = listOpenValues(copy).find((one) => one.name === name);
       if (value !== undefined && !(await askValue(questions, copy, value))) return;
     }
@@ -79,7 +79,7 @@ async function askValues({ io }: Session, copy: ExampleCopy): Promise<void> {
   }
 }
 
-/** @returns whether to ask on */
+/** @returns false if the user accepted all remaining defaults */
 async function askValue(questions: Questions, copy: ExampleCopy, { name, param, note }: OpenValue): Promise<boolean> {
   const help = param.prompt ?? note;
   if (help !== null) questions.say(help);

@@ -8,8 +8,8 @@ import type { ParamQuestion } from '../contract/run-methods.ts';
 import { withOpenValues } from '../engine/runbooks/format/system/open-values.ts';
 
 /**
- * The values of `--param`, with paths made absolute. Only these start at the caller's folder: a default or a pattern starts at the
- * runbook's, as in the window.
+ * Returns the `--param` values with paths made absolute. Only these are resolved against the working directory.
+ * Defaults and patterns are resolved against the runbook's folder, as in the window.
  */
 export function readGivenParams(
   { writer, io }: Session,

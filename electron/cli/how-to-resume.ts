@@ -1,4 +1,4 @@
-/** How a run that was left goes on: what it needs, the answers file that gives it, and the command to type. */
+/** Prints how to resume a paused run: the input it needs, an answers file for that input, and the command to run. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
@@ -17,9 +17,9 @@ export interface GivenAnswers {
 
 export interface PausedRun {
   view: RunView;
-  /** The answers file of the command that ends; new lines belong into it. */
+  /** The answers file passed to the current command. New answers should be added to it. */
   given: GivenAnswers;
-  /** Why the run was left, where it is something else than what a step needs. */
+  /** Why the run stopped. Only printed if it differs from the input that a step needs. */
   why: string;
 }
 
@@ -60,12 +60,12 @@ export function printHowToResume(session: Session, folder: DataFolder, { view, g
   printCommand(session, needsDecision ? 'Then:' : 'To continue:', ['resume', view.id, '--answers', file.path]);
 }
 
-/** What failed while this command ran was told when it did. */
+/** A step that failed during this command has already been reported. */
 function isShownAbove({ finished_at }: StepView): boolean {
   return finished_at !== null && Date.parse(finished_at) >= performance.timeOrigin;
 }
 
-/** On a line of its own, so that it can be marked and pasted as a whole. */
+/** Prints the command on its own line, so it is easy to copy and paste. */
 export function printCommand({ terminal, command }: Session, words: string, args: readonly string[]): void {
   terminal.progress(words, `  ${command(args)}`);
 }

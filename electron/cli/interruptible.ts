@@ -1,7 +1,10 @@
-/** npm passes Ctrl-C on, so it comes twice. Only a later one ends the process at once. */
+/**
+ * npm forwards Ctrl-C, so the signal arrives twice. Only a signal after this grace period terminates the process
+ * immediately.
+ */
 const REPEAT_MS = 3_000;
 
-/** While `work` runs, these signals ask it to stop in an orderly way and do not end the process. */
+/** While `work` runs, these signals trigger a graceful abort instead of terminating the process. */
 export async function interruptible<T>(
   signals: readonly NodeJS.Signals[],
   work: (signal: AbortSignal) => Promise<T>,

@@ -1,4 +1,4 @@
-/** The command line's entry: the process around it. It loads little, since what it loads, every command waits for. */
+/** CLI entry point. Keep imports to a minimum, because they add to the startup time of every command. */
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { EXIT, exitStatusOf, type ExitStatus } from '../contract/exit-codes.ts';
@@ -8,7 +8,10 @@ import { findInstallation } from '../engine/base/tool/installation.ts';
 import type { ProcessContext } from './terminal.ts';
 import { restoreProcessName, stopWithLauncher } from './watch-launcher.ts';
 
-/** The reader of the output may leave (`| head`); a run goes on without a listener, and a full disk under the output is reported. */
+/**
+ * Ignores EPIPE (as with `| head`), so a run continues without a reader. Other write errors, such as a full disk, are
+ * reported.
+ */
 function onBrokenOutput(error: NodeJS.ErrnoException): void {
   if (error.code === 'EPIPE') return;
   process.stderr.write(`blackstart: the output could not be written: ${error.message}\n`);
@@ -26,7 +29,10 @@ async function handOverToChosenVersion(argv: readonly string[]): Promise<void> {
     replaceProcess(successor.node, [...process.execArgv, commandLineOf(successor), ...argv], process.env);
 }
 
-/** The steps of the First drill call these a dozen times, and loading the engine would take longer than their work. */
+/**
+ * Fast path for the demo's helper tools. The demo calls them a dozen times, and loading the engine would take longer
+ * than the tools themselves.
+ */
 async function runAsDrillTool(io: ProcessContext): Promise<ExitStatus> {
   const { runDrillTool } = await import('../engine/console/drill/drill-tool.ts');
   try {
@@ -43,7 +49,7 @@ async function runAsDrillTool(io: ProcessContext): Promise<ExitStatus> {
   }
 }
 
-/** It ends the process itself, since what it has started must not keep it alive. */
+/** Exits explicitly, so processes started by the tool do not keep this one alive. */
 async function runAsIsolatedTool(io: ProcessContext): Promise<never> {
   const { runIsolatedTool } = await import('../engine/proof/application/isolated-tool.ts');
   const { status, stdout, stderr } = await runIsolatedTool(io.argv.slice(1), io.env);
@@ -76,7 +82,7 @@ const status = await run({
   argv,
   env: process.env,
   cwd: process.env['INIT_CWD'] ?? process.cwd(),
-  // Opening it takes time, and few commands read it.
+  // Open stdin lazily, because opening it is slow and few commands read it.
   get stdin() {
     return process.stdin;
   },

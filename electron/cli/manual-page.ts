@@ -1,4 +1,4 @@
-/** blackstart(1) in roff, from the same texts as `--help`. */
+/** Generates the blackstart(1) man page in roff from the `--help` texts. */
 import type { Command } from 'commander';
 import { EXIT_HELP } from '../contract/exit-codes.ts';
 import { toSentence } from '../contract/wording.ts';
@@ -6,7 +6,7 @@ import { VERSION } from '../engine/base/platform/version.ts';
 import { CliCommand } from './cli-command.ts';
 import { listCommands, optionDescription, type ListedCommand } from './command-tree.ts';
 
-/** Text that roff takes as it is; a hyphen stays one that can be pasted. */
+/** Escapes text for roff. Hyphens remain ASCII hyphens, so commands can be pasted. */
 function plain(text: string): string {
   return text
     .replaceAll('\\', '\\e')

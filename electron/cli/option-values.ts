@@ -14,8 +14,8 @@ export const TRUST_OPTION = [
 ] as const;
 
 /**
- * The day of an option as `2026-12-01`.
- * @throws EngineError `usage` when it is no day, or could be two
+ * Parses a date option and returns it in the form `2026-12-01`.
+ * @throws EngineError `usage` if the date is invalid or ambiguous
  */
 export function parseDayOption(option: string, text: string): string {
   const read = parseTypedDay(text, Date.now());
@@ -23,14 +23,14 @@ export function parseDayOption(option: string, text: string): string {
   throw new EngineError('usage', `${option}: ${read.problem}.`, { hint: DAY_EXAMPLE });
 }
 
-/** Milliseconds since 1970. EngineError as `parseDayOption`. */
+/** Parses a time option and returns milliseconds since the epoch. Throws like `parseDayOption`. */
 export function parseTimeOption(option: string, text: string): number {
   const read = parseTypedTime(text, Date.now());
   if ('at' in read) return read.at;
   throw new EngineError('usage', `${option}: ${read.problem}.`, { hint: TIME_EXAMPLES });
 }
 
-/** A parser for an option. */
+/** Returns a commander option parser for integers in the given range. */
 export function wholeNumber(least = 0, most = 999_999): (text: string) => number {
   return (text) => {
     if (/^\d+$/u.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
@@ -44,14 +44,14 @@ export function appendParam(text: string, all: Record<string, string> = {}): Rec
   return { ...all, [text.slice(0, at)]: text.slice(at + 1) };
 }
 
-/** @throws EngineError `usage` with the message `refusal` and the list of choices */
+/** @throws EngineError `usage` with `refusal` as the message and the valid choices as the hint */
 export function parseChoice<T extends string>({ options }: { options: T[] }, text: string, refusal: string): T {
   const choice = options.find((option) => option === text);
   if (choice === undefined) throw new EngineError('usage', refusal, { hint: `Use one of: ${options.join(', ')}.` });
   return choice;
 }
 
-/** @throws EngineError `usage` with the rule that the value breaks */
+/** @throws EngineError `usage` with the validation error as the hint */
 export function parseValue<T>(schema: z.ZodType<T>, option: string, text: string): T {
   const { data, error } = schema.safeParse(text);
   if (error === undefined) return data;
@@ -60,7 +60,7 @@ export function parseValue<T>(schema: z.ZodType<T>, option: string, text: string
   });
 }
 
-/** @throws EngineError `not-found` when nothing is there, `usage` when it is a file */
+/** @throws EngineError `not-found` if the path does not exist, or `usage` if it is a file */
 export function requireFolder(path: string, hintForFile = 'Name the folder that it is in.'): string {
   if (isFolder(path)) return path;
   throw existsSync(path)

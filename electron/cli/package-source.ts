@@ -2,7 +2,7 @@ import { EngineError } from '../contract/errors.ts';
 import { isFolder } from '../engine/base/files/file-access.ts';
 import type { Session } from './session.ts';
 
-/** The value of `--from`, or of the variable that stands for it: an address or a folder. */
+/** Parses the value of `--from` or its environment variable as a URL or a folder. */
 export function parseSource(session: Session, from: string, variable: string): URL | string | undefined {
   if (from === '') return undefined;
   const address = /^https?:\/\//iu.test(from) ? URL.parse(from) : null;

@@ -1,16 +1,19 @@
-/** A person's passphrase: from the environment variable that was named, or asked for; never from the command line itself. */
+/** Reads a user's passphrase from an environment variable or a prompt. It is never accepted as an argument. */
 import { EngineError } from '../contract/errors.ts';
 import type { ProcessContext } from './terminal.ts';
 import type { Session } from './session.ts';
 import { readVariable, readNamedSecret, askNewSecret } from './secret-input.ts';
 import { askHidden } from './run-in-terminal/questions.ts';
 
-/** @throws EngineError `usage` for an empty variable, `waiting` when nobody can be asked */
+/** @throws EngineError `usage` if the variable is empty, or `waiting` if there is no terminal to prompt in */
 export async function readPassphrase(session: Session, variable: string | undefined): Promise<string> {
   return given(session, variable) ?? askHidden(session.io, 'Passphrase: ');
 }
 
-/** A new one is typed twice: a slip would lock its owner out. EngineError as `readPassphrase`, and `usage` when the two differ. */
+/**
+ * Prompts twice, because a typo would lock the user out. Throws like `readPassphrase`, and `usage` if the entries do
+ * not match.
+ */
 export async function readNewPassphrase(session: Session, variable: string | undefined): Promise<string> {
   const known = given(session, variable);
   if (known !== null) return known;
@@ -35,7 +38,7 @@ export interface NewPassphraseOptions {
   newPassphraseFile?: string;
 }
 
-/** Of a key or a file. Null when no option names it. */
+/** Reads the new passphrase for a key or file from the options. Returns null if neither option is set. */
 export function readNamedNewPassphrase(session: Session, options: NewPassphraseOptions): Promise<Uint8Array | null> {
   const place = { env: options.newPassphraseEnv, file: options.newPassphraseFile };
   return readNamedSecret(place, 'The new passphrase', session);

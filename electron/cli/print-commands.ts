@@ -1,4 +1,4 @@
-/** `runbook show --commands`: each step with the commands of a live run, filled with the usual values. */
+/** Implements `runbook show --commands`, which prints each step's live commands with the default parameter values. */
 import { dirname } from 'node:path';
 import { withoutQuotingMarks } from '../contract/quoting.ts';
 import type { Runbook } from '../contract/runbook.ts';
@@ -9,7 +9,7 @@ import { rowsOf } from '../engine/runbooks/format/table-rows.ts';
 import { quoteForShell } from './own-command.ts';
 import type { Terminal } from './terminal.ts';
 
-/** What only a run knows, such as a captured value, stays in braces. */
+/** Values that are only known at run time, such as captures, remain as placeholders in braces. */
 export function printCommands(terminal: Terminal, runbook: Runbook, dataDir: string): void {
   const builtIns = { runbook_dir: dirname(runbook.path), data_dir: dataDir };
   const { questions } = resolveParams(runbook, {}, 'live', { builtIns });
@@ -17,7 +17,7 @@ export function printCommands(terminal: Terminal, runbook: Runbook, dataDir: str
   const names = { values: { ...builtIns, ...values }, captures: new Set<string>() };
   const shown = (text: string): string => withoutQuotingMarks(fillForDisplay(text, names));
   const command = (argv: readonly string[]): string => showArgv(argv, names).map(quoteForShell).join(' ');
-  // A script keeps its line breaks, so that it can be pasted.
+  // Preserve line breaks, so scripts can be pasted.
   const printScript = (text: string): void => terminal.line(...text.split('\n'));
   for (const [index, { title, block }] of runbook.steps.entries()) {
     terminal.line(terminal.paint('bold', `${index + 1}. ${shown(title)}`));

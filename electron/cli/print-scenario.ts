@@ -1,4 +1,4 @@
-/** A filled scenario for the terminal, with the ids that an answers file uses. */
+/** Prints a scenario with its facts filled in, including the IDs used in answers files. */
 import { expectationsOf } from '../contract/runbook.ts';
 import { AskedFact, FACT_LABELS, type FactName } from '../contract/scenario/facts.ts';
 import type { ExerciseInject, ExercisePlan } from '../contract/tabletop/plan.ts';

@@ -1,4 +1,4 @@
-/** `status` without a run: the answers of the start page. */
+/** Implements `status` without a run ID, which prints the same summary as the start page. */
 import type { HomeView, Recoverable } from '../contract/home.ts';
 import { describeLongPause } from '../contract/long-pause.ts';
 import { roundedDuration } from '../contract/outage-words.ts';

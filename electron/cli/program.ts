@@ -1,4 +1,4 @@
-/** The whole command line: options that every command knows, the commands, and the way that errors leave. */
+/** Builds the CLI: global options, commands and top-level error handling. */
 import { type Command, CommanderError } from 'commander';
 import { toEnvelope } from '../contract/errors.ts';
 import { abortCommand } from './commands/abort.ts';
@@ -37,7 +37,7 @@ import { type CommandRunner, CliCommand, descendants } from './cli-command.ts';
 import { optionDescription } from './command-tree.ts';
 import { usageError } from './usage-error.ts';
 
-/** In the order of the help. */
+/** Command groups, in the order shown in the help. */
 const GROUPS = {
   'The first day:': [proveCommand, statusCommand, runCommand, drillCommand, windowCommand],
   'Systems:': [runbookCommand, readyCommand, coverCommand, timerCommand, examplesCommand],
@@ -71,7 +71,7 @@ export function buildProgram(runAction: CommandRunner): Command {
   return program;
 }
 
-/** Every help has the exit statuses, and no command ends the process by itself. */
+/** Appends the exit codes to the help, and stops commander from calling `process.exit`. */
 function finish(command: Command, runner: CommandRunner): void {
   if (command instanceof CliCommand) command.runner = runner;
   command
@@ -81,7 +81,7 @@ function finish(command: Command, runner: CommandRunner): void {
     .showSuggestionAfterError(true);
 }
 
-/** Runs one command line to its end. Never throws. */
+/** Runs one command and returns its exit code. Never throws. */
 export async function runCommandLine(io: ProcessContext): Promise<ExitStatus> {
   const json = io.argv.includes('--json') || io.argv.includes('--json-lines');
   let status: ExitStatus = EXIT.good;
@@ -93,8 +93,8 @@ export async function runCommandLine(io: ProcessContext): Promise<ExitStatus> {
       await session.close();
     }
   });
-  // commander's own messages are said once, by us, in the one form that errors have
-  let help = ''; // of a command that was left out: it lists those that there are
+  // Suppress commander's error output, so each error is printed once and in our standard format.
+  let help = ''; // Printed if the subcommand is missing, because it lists the available ones.
   for (const command of descendants(program))
     command.configureOutput({
       writeOut: (text) => void io.stdout.write(withOwnCommands(text, io)),

@@ -1,4 +1,7 @@
-/** Executes a run on the command line: live progress, answers from a file or from the person at the terminal, the document at the end. */
+/**
+ * Executes a run from the command line. Shows live progress, takes answers from a file or from prompts, and prints the
+ * result.
+ */
 import { dirname } from 'node:path';
 import { toRunDocument } from '../contract/run/run-document.ts';
 import type { RunDocument, RunStepDocument, RunView } from '../contract/run.ts';
@@ -27,18 +30,21 @@ import { toJsonLine, toOneLine } from './printable.ts';
 interface RunInTerminalOptions {
   answers?: string;
   jsonLines?: boolean;
-  /** Who tries again what had failed before; see `AnsweringOptions`. */
+  /** Name of the user who retries previously failed steps. See `AnsweringOptions`. */
   retry?: string | undefined;
-  /** For a run in a data folder of its own, which `resume` does not find: the command that begins it anew. */
+  /** Command that restarts the run. Set if the run has its own data folder, where `resume` would not find it. */
   startAgain?: readonly string[];
 }
 
-/** Whether a person answers at this terminal; with an exercise at the table the answers file leads. */
+/** Returns whether the user can be prompted. Tabletop exercises are driven by the answers file regardless. */
 export function isInteractiveSession({ terminal }: Pick<Session, 'terminal'>): boolean {
   return terminal.interactive && !terminal.json;
 }
 
-/** A person at the terminal starts the programs of a live run, and the lines of a rehearsal that no answers file carries. */
+/**
+ * In an interactive session, the user starts each program of a live run, and each stage of a rehearsal that has no
+ * answers file.
+ */
 export function paceAtTerminal(
   session: Pick<Session, 'terminal'>,
   mode: Mode,
@@ -61,7 +67,7 @@ export async function runInTerminal(
   const answers = file === undefined ? {} : parseAnswers(text, file);
   const stop = new AbortController();
   const interrupt = (signal: NodeJS.Signals): void => {
-    // of Ctrl-C alone somebody waits to see what it does
+    // Only Ctrl-C means that a user is waiting for feedback.
     if (signal === 'SIGINT') terminal.progress('\nStopping the running programs. You can resume this run later.');
     stop.abort();
   };
@@ -101,7 +107,7 @@ export async function runInTerminal(
   }
 }
 
-/** Once the last system of an outage is recovered, the person who is there closes it. */
+/** Prompts the operator to close the incident once its last system is recovered. */
 async function endOutage(
   session: Session,
   folder: DataFolder,
@@ -121,7 +127,10 @@ async function endOutage(
     await askToClose(session, folder, incident.id, operator.name);
 }
 
-/** The person who was asked knows what is needed; everybody else is told, with the file that answers it. */
+/**
+ * An interactive user has already seen the prompt. Otherwise, this prints the pending inputs and an answers file for
+ * them.
+ */
 function printWhyStopped(
   session: Session,
   folder: DataFolder,
@@ -153,7 +162,10 @@ function printOutcome(
   }
 }
 
-/** With `--json-lines` every event as it is acknowledged; otherwise a line for each step that changes. */
+/**
+ * With `--json-lines`, prints each event once it is committed. Otherwise prints a line for each step that changes
+ * state.
+ */
 function watch(
   session: Session,
   folder: DataFolder,
@@ -198,7 +210,10 @@ function eventLine({ seq, type, wall, actor, run, data }: JournalEvent) {
   return { seq, type, ...(typeof step === 'string' ? { step } : {}), run, wall, actor, data };
 }
 
-/** Nothing for a step that stands as it did; what is asked next tells by itself that a step waits, or why it failed. */
+/**
+ * Returns nothing if the step's state is unchanged. In an interactive session, waiting states and failure details are
+ * left to the next prompt.
+ */
 function changeLines(
   terminal: Terminal,
   changed: RunStepDocument,

@@ -1,4 +1,4 @@
-/** A run in the terminal: one line a step, then the clocks. */
+/** Formats a run for the terminal: one line per step, followed by the timings. */
 import { LATE_COPY } from '../contract/copies.ts';
 import { NOT_ISOLATED } from '../contract/isolation.ts';
 import type { RunDocument, RunStepDocument, RunView, StepStatus } from '../contract/run.ts';
@@ -22,7 +22,7 @@ const MARK: Readonly<Record<StepStatus, readonly [string, Colour]>> = {
   not_executed: ['·', 'dim'],
 };
 
-/** `✓ restore-data   done in 12 s, budget 45 min`; what failed says why on the lines below. */
+/** Formats a step as its mark, ID, state, duration and budget. Failure details follow on separate lines. */
 export function formatStepLines(terminal: Terminal, step: RunStepDocument, elapsedSeconds?: number): string[] {
   const [mark, colour] = MARK[step.state];
   const time =
@@ -35,7 +35,7 @@ export function formatStepLines(terminal: Terminal, step: RunStepDocument, elaps
   const head = `${clock}${terminal.paint(colour, mark)} ${step.id.padEnd(28)} ${terminal.paint(colour, step.state.replace('_', ' ').padEnd(12))} ${[time === '' ? '' : `${time}${budget}`, late].filter((part) => part !== '').join(', ')}`;
   const why = step.reason === undefined ? [] : [`      ${step.reason}`];
   const said = (step.said ?? '').split('\n').flatMap((line) => (line === '' ? [] : [`        ${line}`]));
-  // the reason tells of the first one already
+  // Skip the assertion that the step's reason already mentions.
   const broken = step.assertions
     .filter(({ ok, actual }) => !ok && step.reason?.includes(actual) !== true)
     .map(
@@ -46,7 +46,7 @@ export function formatStepLines(terminal: Terminal, step: RunStepDocument, elaps
   return [head.trimEnd(), ...why, ...said, ...broken, ...open];
 }
 
-/** Of a window that the runbook sets: by when it is due while that is open, and that it was missed. */
+/** Describes the deadline that the runbook sets for a step, if it is still pending or was missed. */
 function dueWords({ due, state }: RunStepDocument): string {
   if (due === undefined || due.by === null || due.met === true) return '';
   const by = `${formatUtcTime(due.by)} UTC`;
@@ -75,7 +75,7 @@ const LINE_MARK: Readonly<Record<LineStatus, readonly [string, Colour]>> = {
   'not-needed': MARK.skipped,
 };
 
-/** `✓ 2  Restore the database  Done  42 min of 1 h` */
+/** Formats a stage, for example `✓ 2  Restore the database  Done  42 min of 1 h`. */
 export function formatLine(terminal: Terminal, line: RunLine, all: readonly RunLine[]): string {
   const [mark, colour] = LINE_MARK[line.status];
   const title = line.title.padEnd(Math.max(...all.map((one) => one.title.length)));
@@ -87,7 +87,10 @@ export function formatLine(terminal: Terminal, line: RunLine, all: readonly RunL
   return `${terminal.paint(colour, mark)} ${line.number}  ${title}  ${status}  ${time}`.trimEnd();
 }
 
-/** Steps stand under the lines that are under way or fell short; what is outside the list, while it needs somebody. */
+/**
+ * Prints the stages, expanding those that are in progress or incomplete. Steps outside any stage are only listed while
+ * they need attention.
+ */
 export function printLines(terminal: Terminal, view: RunView): void {
   const lines = linesOfRun(view, Date.now());
   const printSteps = (steps: readonly RunStepDocument[]): void => {

@@ -1,4 +1,4 @@
-/** What the commands that write a runbook share. */
+/** Helpers shared by the commands that create runbooks. */
 import { join } from 'node:path';
 import { saveRunbook } from '../engine/runbooks/authoring/save-runbook.ts';
 import { RUNBOOK_SUFFIX } from '../engine/runbooks/format/library.ts';

@@ -1,4 +1,6 @@
-/** Secrets for a command: from a variable, a file, standard input or a hidden question; never from the command line itself. */
+/**
+ * Reads secrets from an environment variable, a file, stdin or a hidden prompt. They are never accepted as arguments.
+ */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { EngineError } from '../contract/errors.ts';
 import { SIZE_LIMITS } from '../contract/limits.ts';
@@ -14,10 +16,11 @@ export interface SecretInputOptions {
 }
 
 /**
- * Null when no place was named. The bytes are as they were saved, and the caller overwrites them: a byte-order mark or a final newline is
- * for those who take them to judge.
- * @param what for messages: "The passphrase" @throws EngineError `usage` for a variable that is not set or two places, `not-found`
- *   or `refused` for the file; no message holds anything of the content
+ * Returns the secret's raw bytes, or null if no source was specified. The caller must handle any byte order mark or
+ * trailing newline, and must zero the bytes. Error messages never include the content.
+ * @param what subject for error messages, such as "The passphrase"
+ * @throws EngineError `usage` if the variable is not set or two sources are specified; `not-found` or `refused` for
+ * file errors
  */
 export async function readNamedSecret(
   { env, file, stdin }: SecretInputOptions,
@@ -32,14 +35,14 @@ export async function readNamedSecret(
   return null;
 }
 
-/** Asks a person; null when nobody can be asked, or they give nothing. */
+/** Prompts for a secret. Returns null if there is no terminal or the input is empty. */
 export async function askSecret(io: ProcessContext, question: string): Promise<Uint8Array | null> {
   if (!io.stdin.isTTY || !io.stderr.isTTY) return null;
   const typed = Buffer.from(await askHidden(io, question), 'utf8');
   return typed.length === 0 ? null : typed;
 }
 
-/** A passphrase that is new is typed twice. EngineError `usage` when the two differ. */
+/** Prompts for a new passphrase twice. Throws EngineError `usage` if the entries do not match. */
 export async function askNewSecret(io: ProcessContext, whose: string): Promise<Uint8Array | null> {
   const first = await askSecret(io, `New passphrase of ${whose}: `);
   if (first === null) return null;
@@ -53,7 +56,7 @@ export async function askNewSecret(io: ProcessContext, whose: string): Promise<U
   });
 }
 
-/** @throws EngineError `usage` for one that is not set */
+/** @throws EngineError `usage` if the variable is not set, or is empty unless `mayBeEmpty` is true */
 export function readVariable({ env }: ProcessContext, name: string, { mayBeEmpty = false } = {}): string {
   const value = env[name];
   if (value !== undefined && (value !== '' || mayBeEmpty)) return value;

@@ -1,4 +1,4 @@
-/** One command's session: where its data lies, what it may write, and how it speaks. */
+/** Per-command context that provides path resolution, access to the data folder and terminal output. */
 import { existsSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, resolve } from 'node:path';
@@ -35,33 +35,43 @@ export interface Session {
   readonly terminal: Terminal;
   readonly installation: Installation;
   readonly dataDir: string;
-  /** A path of the caller as an absolute one. */
+  /** Resolves a path against the caller's working directory. */
   path(named: string): string;
-  /** The same for one that was typed at a prompt, where no shell has read it. */
+  /** Like `path`, for a path entered at a prompt, which no shell has expanded or unquoted. */
   typedPath(typed: string): string;
-  /** A command over the same folders, as the caller can type it. */
+  /** Formats a command that the user can paste, using the same data and runbook folders. */
   command(args: readonly string[]): string;
-  /** The bytes of a caller's file. EngineError `not-found` when it cannot be read, `refused` above `largest` bytes. */
+  /**
+   * Reads a user-supplied file. Throws EngineError `not-found` if it is unreadable, or `refused` if it exceeds
+   * `largest` bytes.
+   */
   read(named: string, largest: number): Uint8Array;
-  /** The same as text, whatever way it was saved in. EngineError `refused` when it is no text, with the line. */
+  /**
+   * Reads a user-supplied file as text, detecting its encoding. Throws EngineError `refused`, with the line number, if
+   * it is not text.
+   */
   readText(named: string): string;
-  /** The data folder to read; takes no lock, and only updates the index and removes restored data that a kill left behind. */
+  /**
+   * Opens the data folder for reading, without the lock. It only writes to update the index and to remove restored data
+   * left by a killed process.
+   */
   reader(): DataFolderReader;
-  /** The data folder to write; holds the lock until the command ends. */
+  /** Opens the data folder for writing, and holds the lock until the command exits. */
   writer(): DataFolder;
   /**
-   * For proofs and checks, which can take hours and only append: from now on `writer` does not keep the lock. They still do
-   * not begin while a run or another command holds it.
+   * Stops `writer` from holding the lock. Intended for restore tests and checks, which can take hours and only append.
+   * They still cannot start while a run or another command holds the lock.
    */
   shareFolder(): void;
   /**
-   * The same with this laptop's key unlocked as far as it can be: for commands that sign. What stays locked is reported on stderr and
-   * holds nothing up; only what cannot be without a signature fails, with `waiting`.
+   * Like `writer`, but also tries to unlock the device key, for commands that sign. If the key stays locked, a warning
+   * goes to stderr and the command continues. Only operations that require a signature fail, with `waiting`.
    */
   signing(): Promise<DataFolder>;
-  /** The passphrase of this laptop's key as the command line names it, or as a person types it; null when nobody can be asked. */
+  /**
+   * Reads the device key passphrase from the options or a prompt. Returns null if there is no terminal to prompt in.
+   */
   devicePassphrase(): Promise<Uint8Array | null>;
-  /** How the data folder is opened. */
   readonly folderOptions: DataFolderOptions;
   close(): Promise<void>;
 }
@@ -87,7 +97,8 @@ export function openSession(io: ProcessContext, given: unknown): Session {
   const device: SecretInputOptions = { env: devicePassphraseEnv, file: devicePassphraseFile };
   const vault: SecretInputOptions = { env: vaultPassphraseEnv, file: vaultPassphraseFile };
   const folders = [
-    // also a folder that the environment names: the command may be pasted where that is another one
+    // Include a folder set by BLACKSTART_DATA too, because the command may be pasted into a shell with a different
+    // environment.
     ...(options.dataDir === undefined && !io.env['BLACKSTART_DATA'] ? [] : ['--data-dir', dataDir]),
     ...options.runbooks.flatMap((dir) => ['--runbooks', path(dir)]),
   ];
@@ -100,7 +111,7 @@ export function openSession(io: ProcessContext, given: unknown): Session {
     dataDir,
     runbookDirs:
       options.runbooks.length === 0 ? defaultRunbookDirs(installation.runbooks, dataDir) : options.runbooks.map(path),
-    withKit: options.runbooks.length === 0, // folders that are named on the command line are the only ones
+    withKit: options.runbooks.length === 0, // With --runbooks, only the specified folders are used.
     clock: systemClock(),
     nodePath: installation.node,
     launcher: installation.launcher,
@@ -150,7 +161,7 @@ export function openSession(io: ProcessContext, given: unknown): Session {
   };
 }
 
-/** A command such as `restore` works with any data folder, so an unusable one need not stop it. */
+/** Suggests --data-dir on disk errors, because commands such as `restore` work with any data folder. */
 function openForWriting(options: Parameters<typeof openDataFolder>[0]): DataFolder {
   try {
     return openDataFolder(options);
@@ -161,7 +172,7 @@ function openForWriting(options: Parameters<typeof openDataFolder>[0]): DataFold
   }
 }
 
-/** The keyring first, which asks nobody on the command line; then the passphrase. */
+/** Tries the keyring first, because it needs no terminal prompt, then falls back to the passphrase. */
 async function unlocked(
   folder: DataFolder,
   passphrase: () => Promise<Uint8Array | null>,
@@ -171,7 +182,7 @@ async function unlocked(
   let key = await folder.deviceKey.unlock();
   if (key.locked !== null && key.guards.includes('passphrase')) {
     const given = await passphrase().catch((thrown: unknown) => {
-      // A passphrase that cannot be had leaves the key locked; it keeps nobody from recovering.
+      // If the passphrase is unavailable, the key stays locked. That must not block a recovery.
       terminal.progress(describeError(thrown));
       return null;
     });
@@ -185,7 +196,7 @@ async function unlocked(
   return folder;
 }
 
-/** The file that stands where this folder, or one above it, would have to be. */
+/** Returns the file that occupies the path of this folder or one of its parents, or null if there is none. */
 function fileInTheWay(folder: string): string | null {
   const state = attempt(() => statSync(folder));
   if (state !== null) return state.isDirectory() ? null : folder;

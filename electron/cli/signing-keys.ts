@@ -1,4 +1,4 @@
-/** What the commands that sign and verify share: the keys of `--key` and `--trust`. */
+/** Loads the `--key` and `--trust` keys for the commands that sign and verify. */
 import { existsSync } from 'node:fs';
 import { EngineError } from '../contract/errors.ts';
 import { type ExitStatus, EXIT } from '../contract/exit-codes.ts';
@@ -9,7 +9,9 @@ import type { Session } from './session.ts';
 import type { Terminal } from './terminal.ts';
 import { readTextFile } from '../engine/base/files/read-text-file.ts';
 
-/** Without a file: the device key, which is made at first use. EngineError `waiting` while it is locked. */
+/**
+ * Defaults to the device key, which is created on first use. Throws EngineError `waiting` if the device key is locked.
+ */
 export async function readSigner(session: Session, keyFile: string | undefined): Promise<Signer> {
   if (keyFile === undefined) return (await session.signing()).deviceKey.signer();
   return parseSigningKey(Buffer.from(session.read(keyFile, SIZE_LIMITS.secret)).toString('utf8').trim());
@@ -29,7 +31,7 @@ export function readVerifiers(session: Session, trust: readonly string[]): Verif
   ];
 }
 
-/** An invalid signature is the answer of a verification, not an error. Everything else is thrown again. */
+/** Prints an invalid signature as a verification result rather than an error. Any other error is rethrown. */
 export function printRefusal(terminal: Terminal, verdict: string, thrown: unknown): ExitStatus {
   if (!(thrown instanceof EngineError) || thrown.code !== 'refused') throw thrown;
   terminal.document({ ok: false, problem: thrown.message });

@@ -1,4 +1,4 @@
-/** Ready recoveries in the terminal. */
+/** Lists, copies and suggests runbook templates. */
 import { existsSync, statSync } from 'node:fs';
 import { EngineError } from '../contract/errors.ts';
 import { NEW_RUNBOOK_QUESTIONS, type NewRunbookAnswers } from '../contract/new-runbook.ts';
@@ -55,7 +55,7 @@ export function copyStarter(
   terminal.line(`Add it to this laptop: ${session.command(['runbook', 'add', path, '--link'])}`);
 }
 
-/** Each ready recovery once, for the backup with the most rows. */
+/** Suggests each template at most once, for the backup with the most rows. */
 export function offerStarters(session: Session, proofs: readonly BackupProof[]): void {
   const rowsOf = ({ tables }: BackupProof): number => tables.reduce((sum, { rows }) => sum + rows, 0);
   const offered = new Set<string>();

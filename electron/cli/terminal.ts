@@ -1,13 +1,13 @@
-/** What a command may say, and where: answers on stdout, everything else on stderr. */
+/** Terminal output for commands. Results go to stdout, and everything else goes to stderr. */
 import type { ErrorEnvelope } from '../contract/errors.ts';
 import { withDataFolder, withOwnCommands } from './own-command.ts';
 import { toJsonLine, toPrintableLines, withColour } from './printable.ts';
 
-/** The streams and surroundings of one command; tests hand in their own. */
+/** The streams and environment of a command. Tests inject their own. */
 export interface ProcessContext {
-  argv: readonly string[]; // without node and script
+  argv: readonly string[]; // Excludes the node executable and the script path.
   env: Readonly<Record<string, string | undefined>>;
-  /** Folder that relative paths of the caller are relative to. */
+  /** Directory against which the user's relative paths are resolved. */
   cwd: string;
   stdin: NodeJS.ReadStream;
   stdout: NodeJS.WriteStream;
@@ -26,19 +26,22 @@ const CODES: Readonly<Record<Colour, string>> = {
 
 export interface Terminal {
   readonly json: boolean;
-  /** True when a person can be asked: stdin and stderr are terminals. */
+  /** True if the user can be prompted, meaning that stdin and stderr are both TTYs. */
   readonly interactive: boolean;
-  /** The one JSON document of a `--json` command; silent without `--json`. */
+  /** Prints the command's single JSON document. Does nothing without `--json`. */
   document(value: unknown): void;
-  /** The answer for people; silent with `--json`. Each argument is one line: a line break inside it is printed as a space. */
+  /**
+   * Prints human-readable output. Does nothing with `--json`. Each argument is one line, and embedded line breaks
+   * become spaces.
+   */
   line(...lines: string[]): void;
-  /** The same for progress and set-up text, always on stderr. */
+  /** Like `line`, for progress and setup messages. Always writes to stderr. */
   progress(...lines: string[]): void;
   paint(colour: Colour, text: string): string;
   error(envelope: ErrorEnvelope): void;
 }
 
-/** @param dataDir as `--data-dir` names it */
+/** @param dataDir the value of `--data-dir` */
 export function createTerminal(io: ProcessContext, json: boolean, dataDir?: string): Terminal {
   const colourful = io.stdout.isTTY && io.env['NO_COLOR'] === undefined;
   const paint = (colour: Colour, text: string): string => (colourful ? withColour(CODES[colour], text) : text);
@@ -59,7 +62,7 @@ export function createTerminal(io: ProcessContext, json: boolean, dataDir?: stri
   };
 }
 
-/** `file:line:column: message`, then the hint on a line of its own. */
+/** Formats an error as `file:line:column: message`, with the hint on a separate line. */
 function errorLines({ message, hint, at }: ErrorEnvelope): string[] {
   const isNamed = at?.line === undefined && message.includes(at?.file ?? '');
   const place = isNamed ? '' : [at?.file, at?.line, at?.column].filter((part) => part !== undefined).join(':');

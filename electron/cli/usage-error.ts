@@ -1,9 +1,9 @@
-/** What commander refuses, in our words. */
+/** Converts commander's parse errors into our own usage errors. */
 import type { Command, CommanderError } from 'commander';
 import { EngineError } from '../contract/errors.ts';
 import { capitalize, pluralize, toSentence } from '../contract/wording.ts';
 
-/** Its hint names the help of the command that was meant. */
+/** The hint points to the help for the intended command. */
 export function usageError({ message }: CommanderError, program: Command, argv: readonly string[]): EngineError {
   const words = ['blackstart'];
   let meant = program;
@@ -28,7 +28,7 @@ export function usageError({ message }: CommanderError, program: Command, argv: 
   return new EngineError('usage', toSentence(capitalize(said)), { hint: `For help, run: ${words.join(' ')} --help` });
 }
 
-/** All at once; commander names only the first. */
+/** Lists all missing options, because commander only reports the first. */
 function missingOptions(command: Command): string {
   return command.options
     .filter((option) => option.mandatory && command.getOptionValue(option.attributeName()) === undefined)

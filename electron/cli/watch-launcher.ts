@@ -1,17 +1,20 @@
-/** A launcher cannot forward a SIGKILL. That concerns `npm run`, and our own launcher under a Node without `process.execve`. */
+/**
+ * Detects when the launcher dies, because it cannot forward SIGKILL. This affects `npm run`, and our own launcher on
+ * Node versions without `process.execve`.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { attempt } from '../engine/base/platform/attempt.ts';
 import { isLiving, type ProcessEntry, readProcess } from '../engine/base/tool/process-table.ts';
 
 const VARIABLE = 'BLACKSTART_LAUNCHER_PID';
 const POLL_MS = 25;
-/** Between npm and the command line, there can be a shell and our launcher. */
+/** A shell and our launcher may sit between npm and this process. */
 const MOST_ANCESTORS = 3;
 
-/** Treats the end of a launcher as a SIGTERM, so that a run stops its programs and records the result. */
+/** Treats the launcher's exit as SIGTERM, so a run stops its programs and records the result. */
 export function stopWithLauncher(): void {
   const launcher = process.env[VARIABLE];
-  // A command line that this process starts has another parent.
+  // Child CLI processes have a different parent, so they must not inherit this variable.
   Reflect.deleteProperty(process.env, VARIABLE);
   const npm = findNpm();
   if (launcher === undefined && npm === null) return;
@@ -22,12 +25,12 @@ export function stopWithLauncher(): void {
   }, POLL_MS).unref();
 }
 
-/** Node 24 names its process `MainThread`, under which an operator would not look for it in `top` or with `pkill`. */
+/** Node 24 names its process `MainThread`, which an operator would not think to look for in `top` or `pkill`. */
 export function restoreProcessName(): void {
   if (nameOf('self') === 'MainThread') attempt(() => writeFileSync('/proc/self/comm', 'node'));
 }
 
-/** Linux only. */
+/** Returns the process name. Only works on Linux. */
 const nameOf = (pid: number | 'self'): string => attempt(() => readFileSync(`/proc/${pid}/comm`, 'utf8').trim()) ?? '';
 
 function findNpm(): ProcessEntry | null {

@@ -1,7 +1,7 @@
-/** Lines that end between words, for a terminal of so many columns; what follows keeps the indentation of its line. */
+/** Word-wraps text to the terminal width. Continuation lines keep the indentation of the original line. */
 const COLOURS = /\0?\u001b\[[\d;]*m/gu;
 
-/** @param columns 0 on a terminal whose size nobody has set */
+/** @param columns terminal width; 0 if the size is unknown, which disables wrapping */
 export function wrapWords(text: string, columns = Infinity): string {
   return text
     .split('\n')

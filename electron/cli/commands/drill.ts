@@ -127,7 +127,7 @@ function dueCommand(): CliCommand {
     });
 }
 
-/** One line for each runbook, however many dates it has. */
+/** Returns one note per runbook, even if it is scheduled on several dates. */
 function emulationNotes(drills: readonly { runbook: string; rehearsal_emulates?: string | undefined }[]): Set<string> {
   return new Set(
     drills.flatMap(({ runbook, rehearsal_emulates }) =>
@@ -165,7 +165,7 @@ function scheduleCommand(): CliCommand {
     });
 }
 
-/** The programs that the First drill's steps run. They open no data folder. */
+/** Helper tools called by the demo's steps. They do not open a data folder. */
 function toolCommand(): CliCommand {
   return new CliCommand('tool')
     .description(`the tools of the First drill: ${Object.keys(DRILL_TOOLS).join(', ')}`)

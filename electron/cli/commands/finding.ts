@@ -109,7 +109,7 @@ function withFields(command: CliCommand): CliCommand {
     .option('--drill <title>', 'the drill of the runbook that will retest it');
 }
 
-/** `-` takes back what was said. */
+/** A value of `-` clears the field. */
 function patchOf(given: Given): ActionItemPatch {
   const { title, description, severity, rootCause, action, owner, due: typed, status, drill, retest } = given;
   const due = typed === undefined || typed === '-' ? typed : parseDayOption('--due', typed);

@@ -1,4 +1,6 @@
-/** Blackstart itself in a kit: packed on one laptop; tried, taken over or given up on another. */
+/**
+ * Commands that pack Blackstart itself into a kit, and that test, activate or roll back that version on another laptop.
+ */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../contract/errors.ts';
@@ -31,7 +33,7 @@ import { accountName } from '../../engine/base/platform/account-name.ts';
 
 const runningProgram = ({ installation: { root, node } }: Session): Program => ({ version: VERSION, root, node });
 
-/** Holds the data folder meanwhile, so that no run is under way when the program changes. */
+/** Holds the data folder lock throughout, so no run can be in progress while the version changes. */
 export function changeProgram(
   session: Session,
   by: string | undefined,

@@ -1,4 +1,4 @@
-/** Kits on a stick: signed on one laptop, checked and imported on another. */
+/** Commands that sign a kit on one laptop, and verify and import it on another. */
 import { EngineError } from '../../contract/errors.ts';
 import type { InstalledKit, MissingItem, KitImportProgress } from '../../contract/kit.ts';
 import { pluralize, formatBytes, formatDuration } from '../../contract/wording.ts';
@@ -38,7 +38,7 @@ export function kitSignCommand(): CliCommand {
     .handle(async (session, folder: string, { key, number }: { key?: string; number?: number }) => {
       const path = requireFolder(session.path(folder));
       const signer = await readSigner(session, key);
-      // A key from a file needs no data folder, so nothing is recorded then.
+      // Signing with a key file does not need a data folder, so it is not recorded in the audit log.
       const kit = await interruptible(['SIGINT', 'SIGTERM'], (signal) =>
         key === undefined
           ? session.writer().kits.sign(path, accountName(), { number, signal })
@@ -162,7 +162,7 @@ export function printImported({ terminal, command }: Session, kit: InstalledKit)
     terminal.line(`Other systems need ${others} of the missing items. To see them, run: ${command(['kit', 'status'])}`);
 }
 
-/** What is missing from the installed kit, and what went away with the one before. */
+/** Prints the items missing from the installed kit, and the files removed since the previous kit. */
 export function printMissingItems(
   terminal: Terminal,
   { sheet, problem, lacks, gone }: InstalledKit,
@@ -186,7 +186,7 @@ function neededBy({ needed_by }: MissingItem): string {
   return [...new Set(needed_by.map(({ runbook }) => runbook))].join(', ');
 }
 
-/** One line a tenth of the way. */
+/** Prints a progress line every 10%. */
 function progressTeller({ progress }: Terminal): (progress: KitImportProgress) => void {
   let shownAt = 0;
   return ({ doing, done, total, eta_s }) => {

@@ -1,4 +1,7 @@
-/** One guided import: the signer's key, the kit with its runbooks, the people, PostgreSQL, and Blackstart itself. */
+/**
+ * Guided setup from a kit. Imports the signer's key, the kit and its runbooks, the people, PostgreSQL and Blackstart
+ * itself.
+ */
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, delimiter, join } from 'node:path';
@@ -51,7 +54,7 @@ export function kitSetupCommand(): CliCommand {
       const folder = requireFolder(session.path(named));
       const by = options.by ?? accountName();
       if (options.trust.length === 0) await agreeOnSigner(session, folder);
-      // as in a data folder that the window makes
+      // Hide the examples, as the window does when it creates a data folder.
       if (!existsSync(join(session.dataDir, 'journal.sqlite'))) setExamplesHidden(session.dataDir, true);
       const kit = await importKitFolder(session, folder, { trust: options.trust, by });
       printImported(session, kit);
@@ -62,11 +65,14 @@ export function kitSetupCommand(): CliCommand {
     });
 }
 
-/** The stick names its own key, which proves nothing until a person has compared it. */
+/**
+ * The signer's key comes from the same USB drive as the kit, so it is not trusted until the user has compared its
+ * fingerprint.
+ */
 async function agreeOnSigner(session: Session, folder: string): Promise<void> {
   const note = readKitManifestNote(folder);
   const isTrusted = attempt(() => openKitManifest(note, readVerifiers(session, []))) !== null;
-  // Without the file, the import says which key is missing.
+  // If the signer file is absent, the import reports which key is missing.
   if (isTrusted || !existsSync(join(folder, SIGNER_FILE))) return;
   const key = parseVerifier(readVerifierKey(session, join(folder, SIGNER_FILE)));
   const { number, made_at } = openKitManifest(note, [key]);
@@ -108,7 +114,7 @@ function enrolPeople({ dataDir, writer, terminal }: Session, kit: string): Peopl
   return people;
 }
 
-/** @returns the versions of the servers that the kit has and this laptop did not */
+/** Installs the database servers from the kit that this laptop does not have yet, and returns their versions. */
 async function addServers({ dataDir, io, terminal }: Session): Promise<string[]> {
   const present = SERVER_NAMES.flatMap((name) => listAddedServers(dataDir, name)).map(({ version }) => version);
   const builds = listBuildsIn(kitRoot(dataDir)).filter(({ version }) => !present.includes(version));

@@ -46,9 +46,9 @@ interface Options extends SourceOptions, KeepOptions, KeepProvingOptions, Compar
 interface Results {
   proofs: BackupProof[];
   runbooks: KeptRunbook[];
-  /** Of backups whose proof could not begin. */
+  /** Backups whose restore test could not start. */
   errors: { path: string; error: ErrorEnvelope }[];
-  /** Of backups that were proven, but whose runbook could not be saved. */
+  /** Backups that were verified, but whose runbook could not be saved. */
   unsaved: Results['errors'];
 }
 
@@ -105,7 +105,7 @@ function listProofs(session: Session): ExitStatus {
   return EXIT.good;
 }
 
-/** Every backup of every place. One that cannot be opened does not keep the others from being proven. */
+/** Tests every backup found at the given paths. A backup that cannot be opened does not stop the remaining tests. */
 async function provePaths(
   session: Session,
   paths: readonly string[],
@@ -128,7 +128,8 @@ async function provePaths(
           if (options.copy === undefined) sources.push(...otherSources(source, backup, sources));
         });
         if (opened.passphrase !== undefined) typed.push(opened.passphrase);
-        // Roles, maintenance databases and empty tables come last: they are sound if data lies beside them.
+        // Test roles, maintenance databases and empty tables last: they only pass if another backup alongside them
+        // contains data.
         if (mayBeEmpty(opened.backup) && sources.length > 1 && !putOff.has(source)) {
           putOff.set(source, hasServersOwnName(opened.backup.name) ? 0 : (opened.backup.copies[0]?.size ?? 0));
           continue;
@@ -162,7 +163,10 @@ async function provePaths(
   return conclude(session, results, await writePages(session, results.proofs, options.page));
 }
 
-/** Both grow while they are gone through. @param putOff with their sizes: the largest is the likeliest to have rows */
+/**
+ * Iterates lazily, because both collections grow during iteration.
+ * @param deferred maps each source to its size; the largest goes first because it is the most likely to contain rows
+ */
 function* inProvingOrder(sources: readonly BackupSource[], putOff: ReadonlyMap<BackupSource, number>) {
   yield* sources;
   yield* [...putOff].toSorted(([, a], [, b]) => b - a).map(([source]) => source);
@@ -184,7 +188,8 @@ async function judgeAndKeep(
     const [again] = runbooks.flatMap(
       ({ runbook, from }) => [runbook.proof, ...runbook.other_proofs][from.indexOf(first)] ?? [],
     );
-    // Saving has proven the newest copy again. That stands neither for a copy that somebody chose, nor for a fault between backups.
+    // Saving tested the latest restore point again. That result does not replace the test of an explicitly selected
+    // restore point, or one that found a problem across backups.
     const hasFault = together?.nodes.some(({ outcome }) => outcome === 'warn' || outcome === 'fail') === true;
     const saysMore = first.choice.by !== 'newest' || hasFault;
     if (again === undefined || saysMore) results.proofs.push(together?.proof ?? first);

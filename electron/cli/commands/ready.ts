@@ -98,7 +98,7 @@ async function runChecks(
       const again = await askMissingSecrets(session, withCalledSecrets(plan), ran, secrets);
       if (again.length > 0) await runOnly(again);
     }
-    // After the checks, so that what holds by now needs no override.
+    // Apply overrides after the checks have run, so a check that now passes is not overridden.
     for (const [check, said] of Object.entries(withCurrentCheckIds(runbook, answers.overrides)))
       folder.readiness.override(runbook, check, said, params);
     const find = (id: string): Runbook => folder.library.find(id).runbook;
@@ -111,7 +111,10 @@ async function runChecks(
   }
 }
 
-/** What a person once confirmed may be a check that Blackstart now runs. The word under its former id is then not needed. */
+/**
+ * A manual attestation may since have been replaced by an automated check. Attestations under its former ID are then
+ * ignored.
+ */
 function attestationsOf(plan: CheckPlan, { attestations = {} }: Answers) {
   const isRunNow = (name: string): boolean =>
     checksNamed(plan, name).some(({ block }) => block.kind !== 'attest' && block.id !== name.split('/').at(-1));
@@ -153,7 +156,7 @@ async function takeSecrets(
   }
 }
 
-/** EngineError `refused` for a secret without an escrow, and as `EscrowAccess` for the shares. */
+/** @throws EngineError `refused` if the secret is not escrowed. Errors about the shares come from `EscrowAccess`. */
 async function takeQuorum(
   access: EscrowAccess,
   { front }: Runbook,
@@ -209,7 +212,7 @@ const STATE: Readonly<Record<ReadinessState, readonly [string, Colour]>> = {
   NOT_READY: ['Not ready', 'red'],
 };
 
-/** How long this laptop would take for the whole backup, where a restore was measured. */
+/** Describes the estimated time to restore the full backup on this laptop, or returns null if no restore was timed. */
 function fullSizeWords({ evidence }: CheckResult): string | null {
   const { projected_ms: time, full_size: size } = factsOf(evidence);
   return time === undefined

@@ -75,7 +75,7 @@ function requireOneWay({ keyring, unwrap }: ProtectOptions, byPassphrase: Uint8A
 
 async function protect(session: Session, { keyring, by }: ProtectOptions, byPassphrase: Uint8Array | undefined) {
   const folder = session.writer();
-  // To change its guards takes what guards it now, also while it is open.
+  // Changing the protection requires the current keyring entry or passphrase, even if the key is already unlocked.
   const { guards, locked } = await folder.deviceKey.unlock();
   const current =
     guards.includes('passphrase') && (locked !== null || !guards.includes('keyring'))

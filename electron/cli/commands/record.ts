@@ -39,7 +39,7 @@ export function recordCommand(): CliCommand {
     .addCommand(verifyBundleCommand());
 }
 
-/** @returns the exit status that the verification deserves */
+/** Prints the verification result and returns the matching exit code. */
 function printVerification(terminal: Terminal, verification: RecordVerification, what = 'The record') {
   terminal.document(verification);
   const { ok, entries, checkpoints, head, problems } = verification;
@@ -83,7 +83,7 @@ function verifyCommand(): CliCommand {
           throw new EngineError('usage', '--by is only used together with --accept-damage.', {
             hint: 'Add --accept-damage REASON.',
           });
-        // Nothing else is opened first: a database that nobody should use is what this is for.
+        // Do not open the data folder first: this command must also work on a database that is unsafe to use.
         const found = await verifyRecordInChild(dataDir, { anchors: anchor.map(path) }, installation.node);
         return printVerification(
           terminal,
@@ -93,7 +93,7 @@ function verifyCommand(): CliCommand {
     );
 }
 
-/** Takes the lock: this one writes. */
+/** Takes the data folder lock, because it writes to the audit log. */
 async function recordAcceptedDamage(session: Session, reason: string, by: string | undefined): Promise<void> {
   const { terminal, dataDir } = session;
   if (by === undefined)
@@ -250,7 +250,7 @@ function verifyBundleCommand(): CliCommand {
         trusted: readTrustedKeys(dataDir, device).map(({ vkey }) => vkey),
       });
       const status = printVerification(terminal, verification, 'The evidence bundle');
-      // What never was a bundle is refused input, not an altered record.
+      // A file that is not a bundle at all is invalid input, not a sign of tampering.
       return verification.problems.some(({ kind }) => kind === 'bundle.other') ? EXIT.refused : status;
     });
 }

@@ -15,7 +15,7 @@ interface Options {
   by?: string;
 }
 
-/** Lines of progress while objects are copied and read back: every tenth of the way, so that a log stays short. */
+/** Progress is printed every 10% while objects are uploaded and read back, to keep logs short. */
 const TENTHS = 10;
 
 export function replicateCommand(): CliCommand {

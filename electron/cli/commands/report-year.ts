@@ -42,7 +42,7 @@ export function reportYearCommand(): CliCommand {
     });
 }
 
-/** It ends today at the latest: days to come are no gap. */
+/** The period is capped at today, so future days are not reported as gaps. */
 function periodOf(year: string | undefined, days: Partial<ReportPeriod>, today: string): ReportPeriod {
   const hint = 'Give a year, such as 2026, or --from DAY and --to DAY.';
   if (year !== undefined && (!/^2\d{3}$/u.test(year) || (days.from ?? days.to) !== undefined))

@@ -52,7 +52,7 @@ export function reportCommand(): CliCommand {
         });
       const file = output === undefined ? undefined : path(output);
       const { text, unsigned } = await exportReport(reader(), { run, format, revision, path: file });
-      // Not through the terminal, which adapts the commands in a text: every byte is signed.
+      // Bypass `terminal`, which rewrites commands in the text and would invalidate the signature.
       if (file === undefined) io.stdout.write(text);
       else terminal.line(`Written: ${file}`);
       terminal.document({ path: file, signed: unsigned === null });
@@ -129,7 +129,7 @@ function printHotWash(terminal: Terminal, wash: RecordedHotWash | null): ExitSta
   return wash === null ? EXIT.waiting : EXIT.good;
 }
 
-/** @param asked whether the question was what is missing: then an open field waits for a person */
+/** @param asked true if the user asked for the missing fields; any missing field then results in `EXIT.waiting` */
 function printStatus(terminal: Terminal, status: ReportStatus, asked: boolean): ExitStatus {
   terminal.document(status);
   const { issued, roles, open } = status;

@@ -60,7 +60,7 @@ export function restoreCommand(): CliCommand {
     });
 }
 
-/** A proof takes every backup of a place. A restore must not guess which one is meant. */
+/** A restore test covers every backup at a location, but a restore must not guess which one the user wants. */
 function refuseSeveral(
   { pattern, others, other_stanzas: stanzas = [], source }: RecognisedBackup,
   copy?: string,
@@ -75,7 +75,7 @@ function refuseSeveral(
     });
 }
 
-/** The server is asked before the backup is read, so a wrong password costs no time. */
+/** The restore connects to the server before it reads the backup, so a wrong password fails fast. */
 async function restoreWithPassword(session: Session, request: RestoreRequest, tries = 0): Promise<BackupRestore> {
   try {
     return await withProgressLine(session, (onProgress) => restoreBackup(session.writer(), { ...request, onProgress }));

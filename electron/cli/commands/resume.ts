@@ -52,7 +52,7 @@ export function resumeCommand(): CliCommand {
     });
 }
 
-/** An edited runbook is told of; a person at the terminal chooses, and without one the old text counts. */
+/** Reports any edits to the runbook and prompts for the version to use. Without a terminal, the old version is kept. */
 async function chooseText(
   session: Session,
   { runs }: DataFolder,

@@ -85,7 +85,7 @@ export function runCommand(): CliCommand {
       const isScripted = options.answers !== undefined || options.jsonLines === true;
       const complete = isAsked ? await askBeforeStart(session, folder, request, { isScripted }) : request;
       return runInTerminal(session, folder, options, async (answers, text) => {
-        // Scripts give `{}` or the null device on purpose, to say that there are no answers.
+        // Scripts pass `{}` or the null device to state explicitly that there are no answers.
         if (mode === 'tabletop' && options.answers !== undefined && options.answers !== devNull && isBlankYaml(text))
           requireTabletopAnswers(answers, options.answers);
         return folder.runs.start(complete, paceAtTerminal(session, mode, runbook.front, options), answers);
@@ -93,7 +93,10 @@ export function runCommand(): CliCommand {
     });
 }
 
-/** A live run joins its outage by itself. A rehearsal that stands beside its incident is seldom meant. */
+/**
+ * A live run joins its incident automatically. A rehearsal does not, and leaving it out of an open incident is usually
+ * a mistake.
+ */
 function warnOfOpenIncident(
   { terminal }: Session,
   { incidents }: DataFolder,

@@ -1,4 +1,7 @@
-/** A person's own runbooks: added once, and available to every command and to the window from then on. */
+/**
+ * Commands that add and remove the user's own runbooks. An added runbook is available to all commands and to the
+ * window.
+ */
 import type { AddedRunbooks } from '../../contract/added-runbooks.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { pluralize } from '../../contract/wording.ts';

@@ -1,4 +1,4 @@
-/** A page, script or job becomes a draft, and a person reviews its steps. */
+/** Commands that convert a page, script or job into a draft runbook, and let the user review its steps. */
 import { hash } from 'node:crypto';
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT } from '../../contract/exit-codes.ts';

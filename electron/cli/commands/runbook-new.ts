@@ -1,4 +1,4 @@
-/** A first runbook from five questions, or from a ready recovery. */
+/** Creates a runbook from the answers to five questions, or from a template. */
 import { homedir } from 'node:os';
 import { EngineError } from '../../contract/errors.ts';
 import { NEW_RUNBOOK_QUESTIONS, NO_ANSWERS, type NewRunbookAnswers } from '../../contract/new-runbook.ts';

@@ -10,12 +10,13 @@ export function runsCommand(): CliCommand {
     .example('blackstart runs --json')
     .handle(async ({ terminal, reader }) => {
       const folder = reader();
-      // only JSON shows the steps
+      // Only the JSON output includes steps, so summaries are enough otherwise.
       const runs = terminal.json ? folder.runs.documents() : folder.runs.summaries();
       const others = (await folder.imported.list()).filter(
         ({ imported: { run } }) => !runs.some(({ id }) => id === run),
       );
-      // of other laptops, judged now: marked, and without content when their bundle does not hold any more
+      // Imported runs are verified on every read and marked as imported. If the bundle no longer verifies, the run is
+      // listed without content.
       const marked = others.flatMap(({ imported: { summary: _summary, ...imported }, view }) =>
         view === null ? [] : [{ ...toRunDocument(view), imported }],
       );

@@ -1,4 +1,4 @@
-/** Completions and the manual page, both made from the help. */
+/** Commands that generate shell completions and the man page from the help texts. */
 import { Argument, type Command } from 'commander';
 import { CliCommand } from '../cli-command.ts';
 import { COMPLETIONS, type Shell } from '../completions.ts';

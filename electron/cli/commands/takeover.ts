@@ -44,7 +44,7 @@ export function takeoverCommand(): CliCommand {
     .handle(async (session, named: string, options: Options) => {
       const folder = await session.signing();
       const file = session.path(named);
-      const isFile = existsSync(file) || /[./\\]/u.test(named); // no id of a run has these signs
+      const isFile = existsSync(file) || /[./\\]/u.test(named); // Run IDs never contain these characters.
       const run = isFile ? (await folder.imported.add(file)).run : named;
       const { operator, reason, param, incident } = options;
       const isAskedLive = isInteractiveSession(session) && (await folder.imported.view(run)).mode === 'live';

@@ -54,7 +54,7 @@ function setCommand(): CliCommand {
       .note(STORES_NOTE)
       .note('Write the keys of an object store as KEY_ID:SECRET, or give a credentials file of the AWS tools.')
       .example('blackstart vault set blackstart-s3/default --value-file keys.txt')
-      // Otherwise what stands there too much would be repeated in the complaint.
+      // Otherwise commander would echo the extra argument, which may be the secret, in its error message.
       .allowExcessArguments(true)
       .handle(async (session, name: string, options: SetOptions, command: CliCommand) => {
         const { terminal } = session;

@@ -1,4 +1,4 @@
-/** The window of an installed Blackstart, and the download that an installation from npm needs for it. */
+/** Commands that open the window of an installed Blackstart, and download Electron for an npm installation. */
 import { EngineError } from '../../contract/errors.ts';
 import {
   findWindowPlace,
@@ -21,7 +21,9 @@ interface SetupOptions {
   save?: string;
 }
 
-/** Without any, an installed Blackstart opens its window if it can; else the commands are listed. */
+/**
+ * With no arguments, an installed Blackstart opens its window if a display is available. Otherwise it prints the help.
+ */
 export function wordsWithoutArguments(env: WindowPlace['env']): string[] {
   return findInstallation().kind !== 'checkout' && hasDisplay(env) ? ['window'] : [];
 }
@@ -40,7 +42,7 @@ export function windowCommand(): CliCommand {
       const program = await requireWindow(session, place, {});
       const { kind, root, node } = place.installation;
       const { NODE_OPTIONS: _options, ELECTRON_RUN_AS_NODE: _asNode, ...env } = place.env;
-      // Chromium has no sandbox for root, and refuses to start unless it is told so.
+      // Chromium does not support its sandbox as root, and refuses to start without --no-sandbox.
       const asRoot = process.platform === 'linux' && process.getuid?.() === 0 ? ['--no-sandbox'] : [];
       const words = [...asRoot, ...(kind === 'npm' ? [root] : []), `--data-dir=${session.dataDir}`, ...switches];
       replaceProcess(program, words, kind === 'npm' ? { ...env, BLACKSTART_CHILD_NODE: node } : env);
@@ -71,7 +73,7 @@ function requireInstalled({ io }: Session): WindowPlace {
   });
 }
 
-/** Downloads what is missing. @returns the program to start */
+/** Downloads Electron if necessary, and returns the path of the executable. */
 async function requireWindow(session: Session, place: WindowPlace, options: SetupOptions): Promise<string> {
   const isFromNpm = place.installation.kind === 'npm';
   if (isFromNpm && (findWindowProgram(place) === null || options.save !== undefined))
@@ -96,7 +98,10 @@ async function download(session: Session, { programsDir, env }: WindowPlace, opt
   await interruptible(['SIGINT', 'SIGTERM'], (signal) => addElectron(pinned, { programsDir, from, save, env, signal }));
 }
 
-/** A server or a container lacks the libraries of a desktop, and the loader would name only the first. */
+/**
+ * Reports all missing desktop libraries at once. Servers and containers often lack them, and the loader only names the
+ * first.
+ */
 async function requireLibraries(program: string, { io }: Session): Promise<void> {
   const request = { cwd: '/', env: toolEnvironment(io.env, []), marker: 'setup' };
   const [linked, known] = await Promise.all([
@@ -104,7 +109,7 @@ async function requireLibraries(program: string, { io }: Session): Promise<void>
     runQuietly(['/sbin/ldconfig', '-p'], request),
   ]);
   const missing = new Set([...linked.stdout.matchAll(/^\s*(\S+) => not found$/gmu)].map(([, name]) => name));
-  // Chromium loads this one later, and ends without a word if it cannot.
+  // Chromium loads this library at run time, and exits silently if it is missing.
   if (!io.env['WAYLAND_DISPLAY'] && known.stdout.includes('libc.so') && !known.stdout.includes('libX11-xcb.so'))
     missing.add('libX11-xcb.so.1');
   if (missing.size > 0)

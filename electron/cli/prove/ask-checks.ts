@@ -1,4 +1,4 @@
-/** What must hold for every copy of a backup. */
+/** Prompts for the checks that every restore point of a backup must pass. */
 import {
   describeCheck,
   formatAmount,
@@ -10,7 +10,7 @@ import { type BackupProof, ownTables, unitsOf } from '../../contract/prove.ts';
 import type { BackupToKeep } from '../../engine/console/runbook-from-proof/try-checks.ts';
 import type { Dialog } from './dialog.ts';
 
-/** @param place a table, `TABLE.COLUMN` or the path of a file */
+/** @param location a table, `TABLE.COLUMN` or a file path */
 export function backupWith<T extends { proof: BackupProof }>(backups: readonly T[], place: string): T | undefined {
   const has = ({ proof }: T): boolean =>
     ownTables(proof).some(({ name }) => place === name || place.startsWith(`${name}.`) || place.startsWith(`${name}/`));
@@ -26,7 +26,7 @@ export async function askChecks(dialog: Dialog, proposed: readonly BackupToKeep[
 }
 
 async function askLimits(dialog: Dialog, backup: BackupToKeep): Promise<readonly ProposedCheck[]> {
-  // "Lose at most" says how old a copy may be.
+  // The maximum backup age is set by the RPO prompt instead.
   for (let checks = backup.checks.filter(({ kind }) => kind !== 'copy-age'); ;) {
     dialog.say(`\nWhat must hold for every copy of ${backup.proof.backup.name}:`);
     for (const [index, check] of checks.entries())

@@ -1,4 +1,4 @@
-/** The questions between the proofs and their system. Enter takes what is proposed. */
+/** Prompts for saving tested backups as a system. Enter accepts the default. */
 import { dirname } from 'node:path';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { NOT_ISOLATED } from '../../contract/isolation.ts';
@@ -45,7 +45,10 @@ export function chosenProofs({ backups, answers }: KeepChoice): BackupProof[] {
   return backups.map(({ proof }) => proof).filter((proof) => answers.parts.some((part) => isPartOf(part, proof)));
 }
 
-/** @param proposed after a refusal, the answers of the first try @throws QuestionCancelled when the person wants no system */
+/**
+ * @param proposed the defaults; after an error, the answers from the previous attempt
+ * @throws QuestionCancelled if the user declines to save a system
+ */
 export async function askWhatToKeep(dialog: Dialog, proposed: KeepChoice): Promise<KeepChoice> {
   await dialog.discardTypedLines();
   const these = proposed.backups.length === 1 ? 'this backup' : 'these backups';

@@ -1,4 +1,4 @@
-/** `prove --compare` and `prove --accept` in the terminal. */
+/** Implements `prove --compare` and `prove --accept`. */
 import { EngineError } from '../../contract/errors.ts';
 import { EXIT, type ExitStatus } from '../../contract/exit-codes.ts';
 import type { BackupProof, RecognisedBackup } from '../../contract/prove.ts';
@@ -32,7 +32,7 @@ export function acceptChanges(session: Session, id: string, by: string): ExitSta
   return EXIT.good;
 }
 
-/** @param places the later copy last; before it, if at all, the path or the name of the earlier one */
+/** @param paths the later restore point, optionally preceded by the path or name of the earlier one */
 export async function compareInTerminal(
   session: Session,
   places: readonly string[],

@@ -1,4 +1,4 @@
-/** Questions with a proposal, which Enter takes. Each throws QuestionCancelled when the person leaves. */
+/** Prompts with a default that Enter accepts. Each throws QuestionCancelled if the user cancels. */
 import { Questions } from '../run-in-terminal/questions.ts';
 import type { Session } from '../session.ts';
 import { toOneLine } from '../printable.ts';
@@ -18,7 +18,7 @@ export class Dialog {
     this.#questions.say(toOneLine(text));
   }
 
-  /** After long work. */
+  /** Call this after a long operation, so stray keystrokes do not answer the next prompt. */
   discardTypedLines(): Promise<void> {
     return this.#questions.discardTypedLines();
   }
@@ -38,7 +38,10 @@ export class Dialog {
     }
   }
 
-  /** A hyphen answers "none". @param problemOf says why an answer is asked for again */
+  /**
+   * Entering `-` clears the value.
+   * @param problemOf returns an error message to prompt again, or null to accept the answer
+   */
   async askValue(label: string, proposed: string, problemOf: (text: string) => string | null): Promise<string> {
     for (;;) {
       const typed = await this.ask(proposed === '' ? `${label}: ` : `${label} [${proposed}]: `);

@@ -1,4 +1,4 @@
-/** The options of `prove` that save a system. */
+/** The `prove` options for saving a system. */
 import { InvalidArgumentError } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
 import type { CliCommand } from '../cli-command.ts';
@@ -51,7 +51,7 @@ export function withKeepOptions(command: CliCommand): CliCommand {
     .option('--no-rehearse', 'with --save: do not rehearse the new runbook');
 }
 
-/** Before the restore, which may take long. */
+/** Validates the options up front, because the restore can take a long time. */
 export function checkKeepOptions({ save, name, into, minRows, planted, appKey, rehearse }: KeepOptions): void {
   const given = {
     name,

@@ -1,4 +1,4 @@
-/** `prove --all`, `--since-when` and `--pick` in the terminal. */
+/** Implements `prove --all`, `--since-when` and `--pick`. */
 import { Option } from 'commander';
 import { describeError, EngineError, toEnvelope } from '../../contract/errors.ts';
 import { EXIT, exitStatusOf, type ExitStatus } from '../../contract/exit-codes.ts';
@@ -96,7 +96,10 @@ export function withKeepProvingOptions(command: CliCommand): CliCommand {
     .hook('preAction', () => refuseIgnoredOptions(command));
 }
 
-/** Somebody who gives --mail must not wait for a mail that never comes. */
+/**
+ * Rejects options that would be silently ignored, so a user who passes --mail does not wait for an email that is never
+ * sent.
+ */
 function refuseIgnoredOptions(command: CliCommand): void {
   const refuse = (message: string): never => {
     throw new EngineError('usage', message, { hint: 'For help, run: blackstart prove --help' });

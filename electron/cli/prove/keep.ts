@@ -1,4 +1,4 @@
-/** After the proofs: saves a system with its runbook, as the flags say or as the person answers. */
+/** Saves tested backups as a system with a runbook, based on flags or interactive prompts. */
 import { describeError, EngineError, type ErrorEnvelope, toEnvelope } from '../../contract/errors.ts';
 import { isProven } from '../../contract/nightly.ts';
 import type { KeptRunbook, KnownSecret, ProposedCheck } from '../../contract/proposed-check.ts';
@@ -31,13 +31,13 @@ export interface ProvenBackup {
 }
 
 export interface Kept {
-  /** Each with the proofs that it was made of, in the order of its own. */
+  /** Each runbook with the restore tests it was created from, in the same order as the runbook's own tests. */
   runbooks: { runbook: KeptRunbook; from: BackupProof[] }[];
-  /** Of backups that were proven, but whose runbook could not be saved. */
+  /** Backups that were verified, but whose runbook could not be saved. */
   unsaved: { path: string; error: ErrorEnvelope }[];
 }
 
-/** @param isAlone no other backup was named or found, so a refusal is that of the command */
+/** @param isAlone true if this is the only backup, in which case an error fails the whole command */
 export async function keepInTerminal(
   session: Session,
   all: readonly ProvenBackup[],
@@ -67,7 +67,7 @@ export async function keepInTerminal(
   return kept;
 }
 
-/** `--save` asks only this question, and only at a terminal. */
+/** This is the only prompt shown with `--save`, and it only appears in a terminal. */
 async function mayRehearse(session: Session, proofs: readonly BackupProof[], signal: AbortSignal): Promise<boolean> {
   if (!isInteractiveSession(session) || !isRehearsalUnisolated(session.writer(), proofs)) return true;
   const dialog = new Dialog(session, signal);
@@ -80,14 +80,17 @@ async function mayRehearse(session: Session, proofs: readonly BackupProof[], sig
   }
 }
 
-/** Roles and maintenance databases pass only beside data, so their check would fail every night. */
+/**
+ * Omits roles and maintenance databases from a group. They only pass alongside data, so their check would fail in every
+ * nightly run.
+ */
 function groupBySystem(proven: readonly ProvenBackup[], { name }: KeepOptions): ProvenBackup[][] {
   if (name === undefined || proven.length < 2) return proven.map((one) => [one]);
   const data = proven.filter(({ proof }) => !isServersOwn(proof));
   return [data.length === 0 ? [...proven] : data];
 }
 
-/** Of several backups, an option is for the one that has its table. */
+/** With several backups, each option applies to the backup that contains its table. */
 function withOptions({ path }: Session, group: readonly ProvenBackup[], options: KeepOptions): BackupToKeep[] {
   const { minRows = [], planted, appKey } = options;
   const secret: KnownSecret | undefined =

@@ -1,4 +1,4 @@
-/** The options that `prove --all` and `timer set` share. */
+/** Options shared by `prove --all` and `timer set`. */
 import { InvalidArgumentError } from 'commander';
 import { WebhookService } from '../../contract/nightly.ts';
 import { Duration, durationSeconds } from '../../contract/scalars.ts';

@@ -1,4 +1,4 @@
-/** From the words of a command line to a recognised backup. Asks only for what is missing. */
+/** Resolves command-line arguments to a recognised backup, prompting only for what is missing. */
 import { existsSync } from 'node:fs';
 import { EngineError } from '../../contract/errors.ts';
 import type { BackupSource, RecognisedBackup } from '../../contract/prove.ts';
@@ -25,7 +25,7 @@ export interface SourceOptions {
 
 export interface OpenedBackup {
   backup: RecognisedBackup;
-  /** What the person typed; the caller overwrites it. */
+  /** The passphrase that the user entered. The caller must zero it. */
   passphrase: Uint8Array | undefined;
 }
 
@@ -65,9 +65,9 @@ export function sourceOf({ path }: Session, named: string, options: SourceOption
 }
 
 /**
- * @param typed a passphrase that opened another backup of the same place
- * @param onRecognised also hears of a backup that stays closed
- * @throws EngineError `waiting` when something is missing and nobody can be asked
+ * @param typed a passphrase that unlocked another backup at the same location
+ * @param onRecognised also called for a backup that cannot be unlocked
+ * @throws EngineError `waiting` if a key, passphrase or credential is missing and the user cannot be prompted
  */
 export async function openBackup(
   session: Session,
@@ -110,7 +110,7 @@ async function askPassphrase(session: Session): Promise<Uint8Array | null> {
   return askPassphrase(session);
 }
 
-/** People who use restic have set its own variables. */
+/** Falls back to restic's own environment variables, which restic users will already have set. */
 function withResticPassword({ io: { env }, path }: Session, source: BackupSource): BackupSource {
   if (!existsSync(`${source.at}/snapshots`)) return source;
   if (env['RESTIC_PASSWORD_FILE']) return { ...source, passphrase_file: path(env['RESTIC_PASSWORD_FILE']) };
@@ -123,7 +123,7 @@ const HOW_TO_GIVE = {
   'store-keys': 'Give the keys with --credentials, or store them: blackstart vault set blackstart-s3/default',
 };
 
-/** A key that does not open a file is a failed proof, and is recorded as one. */
+/** If a key was provided but does not decrypt the file, the restore test goes ahead and is recorded as failed. */
 function stillClosed(opened: OpenedBackup): OpenedBackup {
   const { source, needs, summary, copies } = opened.backup;
   const wasGiven =
@@ -135,7 +135,7 @@ function stillClosed(opened: OpenedBackup): OpenedBackup {
   });
 }
 
-/** For what takes one backup. */
+/** Guards operations that accept only a single backup. */
 export function refuseSeveral({ source, pattern, others }: RecognisedBackup): void {
   if (others.length > 0 && source.at !== pattern)
     throw new EngineError('usage', `There are several backups at ${source.at}.`, {

@@ -1,4 +1,4 @@
-/** What was saved and tried, and the offer to sign it. */
+/** Prints what was saved and rehearsed, and offers to sign the files. */
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describeError, EngineError } from '../../contract/errors.ts';
@@ -37,10 +37,13 @@ export function printKept({ terminal }: Session, kept: KeptRunbook): void {
   printIsolation(terminal, kept.rehearsal ?? {});
 }
 
-/** Shows both files. The signature is for the bytes that were shown. @returns whether they are signed */
+/**
+ * Shows both files and offers to sign them. The signature covers exactly the bytes that were shown.
+ * @returns whether the files were signed
+ */
 export async function offerSigning(dialog: Dialog, { path, sign_path, files, proof }: KeptRunbook): Promise<boolean> {
   const { session } = dialog;
-  // The signature of a folder covers more than is shown here.
+  // Signing a folder would cover more files than are shown here.
   if (sign_path !== path) return false;
   try {
     const { added } = await session.signing();

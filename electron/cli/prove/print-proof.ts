@@ -1,4 +1,4 @@
-/** A proof in the terminal: one line of progress while it runs, then what came back. */
+/** Prints a restore test: a progress line while it runs, then the result and the restored contents. */
 import {
   type BackupProof,
   type ProofProgress,
@@ -35,9 +35,9 @@ import { toOneLine, toPrintable } from '../printable.ts';
 
 const TABLES_SHOWN = 20;
 const GROUPS_SHOWN = 4;
-/** A log gets a line this often. */
+/** Interval between progress lines when stderr is not a terminal. */
 const LOG_MS = 10_000;
-/** Of a shorter restore, much is the start of the server. */
+/** In a restore shorter than this, server startup accounts for much of the time. */
 const SHORT_SAMPLE_MS = 10_000;
 export const CLEAR_LINE = '\r\u001b[K';
 
@@ -121,7 +121,10 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
   terminal.line(`  Recorded as proof ${proof.id}.${took === undefined ? '' : ' The restored data is removed.'}`);
 }
 
-/** What the other backups of the same command say of one that is printed already. */
+/**
+ * Prints the revised result for a backup after it has been evaluated together with the other backups of the same
+ * command.
+ */
 export function printAmended(terminal: Terminal, { proof, nodes }: AmendedProof): void {
   terminal.line(
     `${terminal.paint(...VERDICTS[proof.outcome])}: ${proof.copy.name}, judged together with the other backups.`,
@@ -181,7 +184,7 @@ function printComparison(terminal: Terminal, comparison: Comparison): void {
   const leftOut = describeLeftOut(comparison.left_out);
   if (leftOut !== null) terminal.line(`  ${leftOut}`);
   if (isAccepted) terminal.line('  These changes were accepted.');
-  // The summary tells only the first few.
+  // The summary only includes the first few changes.
   else if (changes.length > CHANGES_SHOWN) for (const change of changes) terminal.line(`  ${describeChange(change)}`);
   if (needsAccepting(comparison)) terminal.line(`  ${howToAccept(comparison)}`);
 }

@@ -1,4 +1,4 @@
-/** Puts the signed page of a proof into a file. */
+/** Writes the signed test report of a restore test to a file. */
 import { join } from 'node:path';
 import { InvalidArgumentError } from 'commander';
 import { EngineError } from '../../contract/errors.ts';
@@ -9,13 +9,16 @@ import { signProofPage } from '../../engine/reports/signed-pages/proof-page.ts';
 import { writeReport } from '../../engine/reports/run-report/write-report.ts';
 import type { Session } from '../session.ts';
 
-/** So that `--page backups/*` cannot write over a backup. */
+/** Requires an .html extension, so `--page backups/*` cannot overwrite a backup. */
 export function parsePageFile(text: string): string {
   if (!/\.html$/iu.test(text)) throw new InvalidArgumentError('Give a file name that ends in .html.');
   return text;
 }
 
-/** Without a file into the data folder: the current folder may be the backup itself. @returns the path */
+/**
+ * Writes the test report and returns its path. Defaults to the data folder, because the working directory may be the
+ * backup itself.
+ */
 export function writePage(session: Session, folder: DataFolder, proof: BackupProof, file: string | undefined): string {
   const pages = join(session.dataDir, 'pages');
   const name = `${proof.backup.name.replace(/[^\w-]+/gu, '-').slice(0, 40)}-${proof.ended_at.slice(0, 10)}-${proof.id}.html`;
@@ -26,7 +29,10 @@ export function writePage(session: Session, folder: DataFolder, proof: BackupPro
   return path;
 }
 
-/** A page that nobody asked for asks for no passphrase and fails no proof. @returns the paths */
+/**
+ * Writes the test reports and returns their paths. Unless a file was requested, this never prompts for a passphrase or
+ * fails the command.
+ */
 export async function writePages(
   session: Session,
   proofs: readonly BackupProof[],

@@ -1,4 +1,6 @@
-/** A step that failed, was interrupted, or cannot go on: why, in its program's own words, and the ways on. */
+/**
+ * Handles a failed, interrupted or blocked step by showing the cause, the program's output and the available actions.
+ */
 import type { RunView, StepView } from '../../contract/run.ts';
 import { plainText } from '../../engine/base/tool/terminal-text.ts';
 import { askReason, indent, type TerminalPrompt, type PromptResult } from './terminal-prompt.ts';
@@ -9,7 +11,7 @@ import { switchPace } from './start-line.ts';
 import { availableStepActions, type StepAction } from './step-actions.ts';
 import { askCommands, askOtherCopy, askStatus, askTerminal, askToChange, printRunbook } from './unplanned.ts';
 
-/** Bytes of an output that are shown at once. */
+/** Maximum number of output bytes to show. */
 const SHOWN_BYTES = 8000;
 
 export async function askAfterFailure(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
@@ -40,7 +42,7 @@ export async function askAfterFailure(at: TerminalPrompt, view: RunView, step: S
   return chooseStepAction(at, view, step);
 }
 
-/** Each way on has a letter; anything else shows the letters again. */
+/** Each action is selected with one letter. Any other input shows the menu again. */
 export async function chooseStepAction(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const { questions, terminal, signal } = at;
   const ways = availableStepActions(view, step);
@@ -105,7 +107,10 @@ async function take(at: TerminalPrompt, view: RunView, step: StepView, { way }: 
   }
 }
 
-/** What the outage had taken is marked as back; any other third party has said that it is done. */
+/**
+ * If the step is blocked by services that are down, marks them as up. Otherwise records that the third party has
+ * finished.
+ */
 function unblock({ folder }: TerminalPrompt, view: RunView, { id }: StepView): PromptResult {
   const missing = folder.runs.live(view.id)?.runState.steps.get(id)?.lacks ?? [];
   return {
@@ -124,7 +129,7 @@ function showOutput({ folder, questions }: TerminalPrompt, view: RunView, { id, 
   return 'again';
 }
 
-/** The whole word, as in the window: a letter that was typed too early must not end a recovery. */
+/** Requires the full word "abort", as in the window, so a stray keystroke cannot end a recovery. */
 async function abort(at: TerminalPrompt): Promise<PromptResult> {
   const said = await at.questions.line(
     'This ends the run. You cannot resume it. Type abort to confirm (Enter to go back): ',

@@ -1,4 +1,4 @@
-/** An approval at the terminal: somebody else comes, reads what will run, and types their passphrase. */
+/** Approval prompt. A second person reviews what will run and enters their passphrase. */
 import type { RunView, StepView } from '../../contract/run.ts';
 import { countedApprovers, eligibleApprovers, missingApprovals } from '../../contract/run/approvals.ts';
 import { approvalScope } from '../../contract/run/approval-scope.ts';
@@ -20,7 +20,7 @@ export async function askApproval(at: TerminalPrompt, view: RunView, step: StepV
   return askApprover(at, view, step, 'approve');
 }
 
-/** The person who approves may see this run for the first time. */
+/** Shows the full context, because the approver may be seeing this run for the first time. */
 function showWhatIsApproved(at: TerminalPrompt, view: RunView, step: StepView): void {
   const { questions, terminal } = at;
   const { chosen, next, more } = approvalScope(view, step);

@@ -1,13 +1,18 @@
-/** An unplanned terminal on the operator's own one: their keys go to it, and its masked output comes back as it is. */
+/**
+ * Attaches the operator's terminal to an ad-hoc terminal session. Keystrokes are forwarded, and the masked output is
+ * written back unchanged.
+ */
 import { terminalName } from '../../contract/run/unplanned.ts';
 import type { TerminalPrompt } from './terminal-prompt.ts';
 
-/** Ctrl-]. Ctrl-C belongs to the program, and a host that hangs takes no `exit`. */
+/** Ctrl-] closes the session, because Ctrl-C is forwarded to the program and a hung host does not respond to `exit`. */
 const CLOSE_KEY = '\u001d';
-/** What a program that is cut off leaves switched on: another screen, marked pasting, a hidden cursor, colours. */
+/**
+ * Resets modes that a killed program may leave enabled: alternate screen, bracketed paste, hidden cursor and colours.
+ */
 const RESET_MODES = '\u001b[?1047l\u001b[?2004l\u001b[?25h\u001b[0m\r\n';
 
-/** @param run starts the terminal, and resolves when it has ended */
+/** @param run starts the terminal session and resolves when it ends */
 export async function attachTerminal(
   { folder: { runs }, questions }: TerminalPrompt,
   id: string,
@@ -18,7 +23,7 @@ export async function attachTerminal(
     const command = text.includes(CLOSE_KEY)
       ? ({ do: 'stop-command' } as const)
       : ({ do: 'input', step, text } as const);
-    // Keys before its start and after its end have nowhere to go.
+    // Keystrokes before the session starts or after it ends are dropped.
     runs.executeCommand(id, command).catch(() => undefined);
   });
   const unsubscribe = runs.subscribe((news) => {

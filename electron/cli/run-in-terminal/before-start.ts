@@ -1,4 +1,4 @@
-/** What a run needs before it begins, asked of the person at the terminal: values, who runs it, and reasons to go on all the same. */
+/** Prompts for what a run needs before it starts: parameters, the operator, and reasons for overriding any warnings. */
 import { describeError, EngineError, toEnvelope } from '../../contract/errors.ts';
 import { NOT_ISOLATED } from '../../contract/isolation.ts';
 import { TIME_EXAMPLES } from '../../contract/typed-time.ts';
@@ -29,11 +29,11 @@ import { chooseCopy } from './choose-copy.ts';
 interface Start {
   questions: Questions;
   folder: DataFolder;
-  /** It lists the copies of each backup once, however often it is called. */
+  /** Caches the restore point listing of each backup across calls. */
   prepare: (request: StartRequest) => ReturnType<DataFolder['runs']['prepare']>;
 }
 
-/** @throws EngineError `waiting` when the person leaves; nothing has begun then */
+/** @throws EngineError `waiting` if the user cancels, in which case nothing has been started */
 export async function askBeforeStart(
   session: Session,
   folder: DataFolder,
@@ -84,7 +84,7 @@ async function askSince(
   return undefined;
 }
 
-/** Nobody is asked where the newest copy is proven, or is the only one. */
+/** Skips the prompt if the latest restore point is verified or is the only one. */
 async function askCopies(
   { questions, folder, prepare }: Start,
   request: StartRequest,
@@ -145,7 +145,7 @@ async function askPlaces(
   }
 }
 
-/** Of a live run that goes on: the person who goes on with it proves who they are. */
+/** Authenticates the operator who resumes a live run. */
 export async function askResumingOperator(
   session: Session,
   folder: DataFolder,
@@ -205,7 +205,7 @@ async function askReasons({ questions, prepare }: Start, request: StartRequest):
   return known;
 }
 
-/** Enter alone is no answer: "now" would make the recovery look faster than it was. */
+/** There is no default, because defaulting to "now" would make the recovery look faster than it was. */
 async function askOutageTime(questions: Questions): Promise<string> {
   questions.say(`The recovery time counts from the start of the outage. A guess is enough. ${TIME_EXAMPLES}`);
   for (;;) {
@@ -246,7 +246,7 @@ async function askOperatorName(questions: Questions, folder: DataFolder): Promis
   }
 }
 
-/** Somebody who is not enrolled is refused here, before anything is asked. */
+/** Rejects a name that is not enrolled before prompting for the passphrase. */
 async function passphraseOf(questions: Questions, folder: DataFolder, named: string): Promise<string> {
   const person = folder.people.findNamed(named);
   if (person === null)

@@ -1,4 +1,4 @@
-/** The copies of a backup as a list, and the choice of one. */
+/** Lists the restore points of a backup and prompts the user to select one. */
 import {
   type CopySlot,
   type OfferedCopy,
@@ -14,7 +14,10 @@ import { joinLines } from '../../contract/escape-invisible.ts';
 
 const SHOWN = 6;
 
-/** Enter takes the newest proven one. @param prove where it is given, a person may ask for a proof first; null is returned then */
+/**
+ * Enter selects the latest verified restore point.
+ * @param prove if set, the user can request a restore test first, in which case null is returned
+ */
 export async function chooseCopy(
   questions: Questions,
   slot: CopySlot,

@@ -1,22 +1,22 @@
-/** One of a numbered list, at the terminal: by its number, its name or its id. */
+/** Prompts the user to select an item from a numbered list by number, name or ID. */
 import type { Questions } from './questions.ts';
 import { joinLines } from '../../contract/escape-invisible.ts';
 
 interface Listed {
   id: string;
   name: string;
-  /** Where the list does not count from one. */
+  /** Overrides the default numbering, which starts at 1. */
   number?: number;
 }
 
 interface Choosing<T> {
   questions: Questions;
   signal?: AbortSignal | undefined;
-  /** What an empty line means; left out, it is asked again. */
+  /** Result for empty input. If omitted, empty input repeats the prompt. */
   empty?: T | null | undefined;
 }
 
-/** Null when the person types `?`, which asks for the other ways. */
+/** Returns null if the user types `?` to see the other actions. */
 export async function chooseFrom<T extends Listed>(
   { questions, signal, empty }: Choosing<T>,
   list: readonly T[],

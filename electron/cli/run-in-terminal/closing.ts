@@ -1,4 +1,4 @@
-/** Closing an outage at the terminal: does it work, what is open, what should the runbook keep, and the signature. */
+/** Prompts for closing an incident: system health, remaining work, changes to save to the runbook, and a signature. */
 import { type ClosingAnswers, NOTHING_SAID, type WorksAnswer } from '../../contract/closing.ts';
 import { describeError, EngineError } from '../../contract/errors.ts';
 import { listKeepOffers } from '../../contract/keep-offers.ts';
@@ -21,7 +21,7 @@ const ANSWERS: Readonly<Record<string, WorksAnswer>> = {
   no: 'no',
 };
 
-/** @returns false when the person leaves it open */
+/** @returns false if the user leaves the incident open */
 export async function askToClose(session: Session, folder: DataFolder, id: string, by: string): Promise<boolean> {
   const questions = new Questions(session.io);
   try {

@@ -1,4 +1,4 @@
-/** What each kind of waiting step asks a person at the terminal. A `?` shows the other ways on. */
+/** Prompts for each kind of waiting step. Typing `?` shows the other actions. */
 import type { RunView, StepView } from '../../contract/run.ts';
 import { requireStep } from '../../contract/run/state.ts';
 import { destructiveEffectOfStep } from '../../engine/recovery/run/rules/line-gate.ts';
@@ -46,7 +46,7 @@ async function ask(at: TerminalPrompt, step: StepView): Promise<PromptResult> {
 
 type Asks<K extends NonNullable<StepView['asks']>['kind']> = Extract<NonNullable<StepView['asks']>, { kind: K }>;
 
-/** What destroys something is asked for. Without lines, everything else starts as soon as it may. */
+/** Destructive steps require confirmation. In a run without stages, all other steps start as soon as they are ready. */
 async function start(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const run = at.folder.runs.stateOf(view.id);
   const why = step.simulated
@@ -150,7 +150,7 @@ async function askShares({ questions, signal, path }: TerminalPrompt): Promise<s
   }
 }
 
-/** The next living channel, its address and the words; nobody reached means that the next one is due. */
+/** Shows the next available channel, its address and the message. If no one is reached, the next channel is used. */
 async function notify(
   at: TerminalPrompt,
   step: StepView,
@@ -171,7 +171,7 @@ async function notify(
   return channel === undefined ? 'again' : { command: { do: 'not-reached', audience, channel: name, whom: 'nobody' } };
 }
 
-/** The person who says it types their passphrase, unless it is the operator. */
+/** The person attesting must enter their passphrase, unless they are the operator. */
 async function attest(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const { folder, questions, signal } = at;
   questions.say(

@@ -1,17 +1,17 @@
-/** What a person at the terminal sees while a line runs by itself: each command, what it prints, and how it ended. */
+/** Prints each command, its output and its result while a stage runs. */
 import type { StepProgress } from '../../contract/run/view-step.ts';
 import { plainText } from '../../engine/base/tool/terminal-text.ts';
 import { formatStepLines } from '../run-text.ts';
 import { indent, showCommands, type TerminalPrompt } from './terminal-prompt.ts';
 
 const LINE_FEED = 10;
-/** A progress bar never ends its line. */
+/** Flush a partial line once it exceeds this size, because progress bars never print a newline. */
 const HELD_BYTES = 4096;
 
 export class LineProgress {
   readonly #at: Pick<TerminalPrompt, 'terminal' | 'questions'>;
   readonly #shownStates = new Map<string, string>();
-  /** By step that runs: output after its last line end. */
+  /** Buffered output after the last newline, keyed by running step. */
   readonly #held = new Map<string, Buffer>();
   #looked = '';
 
@@ -44,7 +44,7 @@ export class LineProgress {
 
   #showStep(step: StepProgress): void {
     const rows = formatStepLines(this.#at.terminal, { ...step, id: step.title });
-    // The question that follows a failure says why.
+    // After a failure, the next prompt shows the reason.
     for (const row of step.waiting_for === null ? rows : rows.slice(0, 1)) this.#at.questions.say(`  ${row}`);
     if (step.state !== 'running') return;
     showCommands(this.#at, step, '      ');

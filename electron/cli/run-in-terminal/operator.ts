@@ -1,4 +1,4 @@
-/** The person at the terminal in a run: asked for what a step needs, with the same ways on as in the window. */
+/** Prompts the operator for the input that a step needs, offering the same actions as the window. */
 import { toEnvelope } from '../../contract/errors.ts';
 import type { RunView, StepView } from '../../contract/run.ts';
 import type { LiveRun } from '../../engine/recovery/run/manager/live-run.ts';
@@ -9,9 +9,9 @@ import { chooseStepAction, askAfterFailure } from './after-failure.ts';
 import { QuestionCancelled } from './questions.ts';
 import { needsLook } from '../../engine/recovery/run/rules/next-actions.ts';
 
-/** Asks for the step that needs somebody most. False when the person wants to leave the run. */
+/** Prompts for the most urgent waiting step. Returns false if the user quits the run. */
 export async function askOperator(at: TerminalPrompt, live: LiveRun): Promise<boolean> {
-  // Blackstart looks at an interrupted step before anybody is asked about it.
+  // Wait for the engine to check an interrupted step before prompting about it.
   if (live.runState.order.some((one) => needsLook(live.runState, one))) {
     await live.nextChange();
     return true;
@@ -33,7 +33,7 @@ export async function askOperator(at: TerminalPrompt, live: LiveRun): Promise<bo
   return true;
 }
 
-/** What failed comes first, then what waits for a person here, then what waits for others. */
+/** Failed steps come first, then steps waiting for the operator, then steps waiting for third parties. */
 export function nextStepNeedingPerson({ steps, pace, current }: RunView): StepView | null {
   const open = steps.filter(({ waiting_for }) => waiting_for !== null);
   return (

@@ -1,4 +1,4 @@
-/** Questions to the person at the terminal, while a run goes on and says so above them. Ctrl-C and Ctrl-D leave the run. */
+/** Terminal prompts that let a run print its output above them. Ctrl-C and Ctrl-D quit the run. */
 import { createInterface, type Interface } from 'node:readline';
 import { Writable } from 'node:stream';
 import { StringDecoder } from 'node:string_decoder';
@@ -9,7 +9,7 @@ import { wrapWords } from '../wrap-words.ts';
 import { EngineError } from '../../contract/errors.ts';
 import { toPrintable } from '../printable.ts';
 
-/** The person wants to leave, or what was asked for is not needed any more. */
+/** Thrown if the user cancels a prompt or the answer is no longer needed. */
 export class QuestionCancelled extends Error {
   override readonly name = 'QuestionCancelled';
 }
@@ -30,12 +30,15 @@ export class Questions {
     this.#io = io;
   }
 
-  /** Sentences, which break between words where the terminal is narrow. */
+  /** Prints prose, word-wrapped to the terminal width. */
   say(text: string): void {
     this.print(wrapWords(withOwnCommands(text, this.#io), this.#io.stderr.columns));
   }
 
-  /** What is copied or came from a program stays as it is. Above a question that is open, which then stands there again with what was typed. */
+  /**
+   * Prints commands and program output without wrapping. If a prompt is open, prints above it and redraws it with the
+   * input so far.
+   */
   print(given: string): void {
     const { stderr } = this.#io;
     const text = toPrintable(given);
@@ -48,26 +51,31 @@ export class Questions {
     else this.#open.lines.prompt(true);
   }
 
-  /** @throws QuestionCancelled at Ctrl-C, at the end of the input, and when `signal` aborts */
+  /** @throws QuestionCancelled on Ctrl-C, on EOF, or when `signal` aborts */
   line(prompt: string, signal?: AbortSignal): Promise<string> {
     return this.#ask(prompt, false, signal);
   }
 
-  /** An Enter that was pressed while a program ran must not answer a question that nobody has seen. */
+  /**
+   * Discards type-ahead, so an Enter pressed while a program was running does not answer a prompt that the user has not
+   * seen.
+   */
   async discardTypedLines(): Promise<void> {
     this.#io.stdin.resume();
     await setTimeout(DISCARD_MS);
-    await setImmediate(); // on a busy machine the time may be over before the input was looked at
+    await setImmediate(); // On a busy machine, the timer may fire before stdin has been polled.
     this.#io.stdin.pause();
   }
 
-  /** A terminal that does not know its size says 0. */
+  /** Falls back to 80x24, because a terminal of unknown size reports 0. */
   get size(): { columns: number; rows: number } {
     const { columns, rows } = this.#io.stderr;
     return { columns: columns || 80, rows: rows || 24 };
   }
 
-  /** Gives the terminal to another program until `release`: each key goes to `type` at once, also Ctrl-C. */
+  /**
+   * Switches to raw mode until `release` is called. Every keystroke, including Ctrl-C, is passed straight to `type`.
+   */
   takeOver(type: (text: string) => void): { write(output: Uint8Array | string): void; release(): void } {
     const { stdin, stderr } = this.#io;
     const decoder = new StringDecoder();
@@ -79,12 +87,15 @@ export class Questions {
     };
   }
 
-  /** A line without showing what is typed. */
+  /** Reads a line without echoing it. */
   hidden(prompt: string, signal?: AbortSignal): Promise<string> {
     return this.#ask(prompt, true, signal);
   }
 
-  /** Lines without showing them, also when they are pasted at once. @param next the prompt of the next line; null after the last */
+  /**
+   * Reads several lines without echoing them, even if they are pasted at once.
+   * @param next returns the prompt for the next line, or null after the last line
+   */
   hiddenLines(prompt: string, next: (typed: readonly string[]) => string | null): Promise<string> {
     return this.#ask(prompt, true, undefined, next);
   }
@@ -100,7 +111,7 @@ export class Questions {
     const prompt = rows.pop() ?? '';
     const output = isHidden ? new Writable({ write: (_chunk, _encoding, done) => done() }) : stderr;
     const lines = createInterface({ input: stdin, output, terminal: true, historySize: 0 });
-    // Only now: until readline has the terminal, the terminal itself shows what is typed.
+    // Print the prompt only after readline has taken over, because until then the terminal itself echoes input.
     for (const row of rows) stderr.write(`${row}\n`);
     this.#open = { lines, prompt, isHidden };
     return new Promise<string>((resolve, reject) => {
@@ -113,7 +124,7 @@ export class Questions {
       lines.once('SIGINT', leave);
       lines.once('close', () => {
         signal?.removeEventListener('abort', leave);
-        reject(new QuestionCancelled('the input ended')); // does nothing after an answer
+        reject(new QuestionCancelled('the input ended')); // This is a no-op if the prompt was already answered.
       });
       const typed: string[] = [];
       let isAnswered = false;
@@ -138,12 +149,15 @@ export class Questions {
   }
 }
 
-/** Asks one line without showing what is typed. @throws EngineError `waiting` at Ctrl-C and Ctrl-D */
+/**
+ * Prompts for one line without echoing it.
+ * @throws EngineError `waiting` on Ctrl-C or Ctrl-D
+ */
 export function askHidden(io: ProcessContext, question: string): Promise<string> {
   return requireAnswer(new Questions(io).hidden(question));
 }
 
-/** @throws EngineError `waiting` when the person leaves the question */
+/** @throws EngineError `waiting` if the user cancels the prompt */
 export async function requireAnswer<T>(asked: Promise<T>): Promise<T> {
   try {
     return await asked;

@@ -1,4 +1,4 @@
-/** The tests of places, a line for each finding. */
+/** Prints the results of the target tests, one line per result. */
 import type { CopySlot } from '../../contract/copies.ts';
 import { listFindings, type PlaceTest } from '../../contract/place-tests.ts';
 import { capitalize } from '../../contract/wording.ts';

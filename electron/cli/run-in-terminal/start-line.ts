@@ -1,4 +1,4 @@
-/** The start of a line at the terminal: where the run stands, what will run, and one Enter. */
+/** Prompt for starting a stage. Shows the run's progress and the steps that will run, then waits for Enter. */
 import type { RunView, StepView } from '../../contract/run.ts';
 import { linesOfRun, needsPerson, openSteps } from '../../contract/run/lines.ts';
 import { formatLine } from '../run-text.ts';
@@ -30,7 +30,7 @@ export function switchPace({ pace }: RunView): PromptResult {
   return { command: { do: 'pace', pace: pace === 'lines' ? 'steps' : 'lines' } };
 }
 
-/** The whole list, before the first thing that a line asks. */
+/** Prints all stages before the first prompt of each stage. */
 export function showLinesBefore({ questions, terminal }: TerminalPrompt, view: RunView, step: StepView): void {
   if (step.starts_line !== true) return;
   const lines = linesOfRun(view, Date.now());

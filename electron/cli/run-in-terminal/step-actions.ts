@@ -1,4 +1,4 @@
-/** What a person at the terminal may do with a step that needs them: what the engine would take, no more. Pure. */
+/** Pure function that lists the actions available for a waiting step. It offers only what the engine would accept. */
 import type { RunView, StepView } from '../../contract/run.ts';
 import { canBeDoneByHand } from '../../contract/run/by-hand.ts';
 
@@ -32,7 +32,7 @@ export interface StepAction {
 
 export function availableStepActions(view: RunView, step: StepView): StepAction[] {
   const needsDecision = step.state === 'failed' || step.state === 'unknown';
-  const isDeferred = step.state === 'waiting' && step.waiting_for === 'answer'; // it is asked for again at the end
+  const isDeferred = step.state === 'waiting' && step.waiting_for === 'answer'; // A deferred step is prompted for again at the end.
   const isStopped = needsDecision || isDeferred;
   const survivors = view.survivors.filter(({ step: id }) => id === step.id).map(({ pid }) => pid);
   const isStillRunning = survivors.length > 0;

@@ -1,4 +1,4 @@
-/** What every question of a run at the terminal has available. */
+/** Context shared by all prompts during a run. */
 import type { RunCommand, StepView } from '../../contract/run.ts';
 import type { DataFolder } from '../../engine/console/data-folder/open-data-folder.ts';
 import type { Actor } from '../../engine/recovery/run/rules/decide-command.ts';
@@ -12,13 +12,16 @@ export interface TerminalPrompt {
   folder: DataFolder;
   terminal: Terminal;
   questions: Questions;
-  /** A path as it was typed, from the caller's folder on. */
+  /** Resolves a path entered at a prompt against the working directory. */
   path(typed: string): string;
-  /** Ends a question when the run is to be left. */
+  /** Cancels an open prompt when the run is interrupted. */
   signal: AbortSignal;
 }
 
-/** What became of a question: a command, by whom where it is not the operator; nothing yet; a wish for the other ways on; or the person leaves. */
+/**
+ * The result of a prompt: a command (with `actor` if it is not from the operator), or a request to prompt again, show
+ * the action menu or quit.
+ */
 export type PromptResult = { command: RunCommand; actor?: Actor } | 'again' | 'other-ways' | 'leave';
 
 export function indent(text: string, by = '  '): string {
@@ -28,7 +31,10 @@ export function indent(text: string, by = '  '): string {
     .join('\n');
 }
 
-/** As they can be pasted into a shell; a pipe ends its line. Of a table or of several actions, those that are left. */
+/**
+ * Prints commands so they can be pasted into a shell, with a line break after each pipe. For a step with several rows
+ * or actions, prints only the remaining ones.
+ */
 export function showCommands(
   { questions }: Pick<TerminalPrompt, 'questions'>,
   step: Pick<StepView, 'rows' | 'commands' | 'place'>,
@@ -44,7 +50,10 @@ export function showCommands(
   }
 }
 
-/** Before a start: of several actions their names, and the first command, which says where they act. */
+/**
+ * Prints a short preview before a step starts. For several actions, shows their names and only the first command, which
+ * identifies the target.
+ */
 export function showInShort(
   at: Pick<TerminalPrompt, 'questions'>,
   step: Pick<StepView, 'rows' | 'commands' | 'place'>,
@@ -58,7 +67,7 @@ export function showInShort(
   at.questions.say('    To read all its commands, type ? and then i.');
 }
 
-/** Enter means no. */
+/** Enter selects `byDefault`. */
 export async function askYesOrNo(
   { questions, signal }: Pick<TerminalPrompt, 'questions'> & { signal?: AbortSignal },
   question: string,
@@ -68,7 +77,9 @@ export async function askYesOrNo(
   return /^y/iu.test(answer.trim() || byDefault);
 }
 
-/** A command with a reason for the record; the person who chose it by mistake goes back. */
+/**
+ * Prompts for the reason to record with a command. Empty input goes back, in case the action was selected by mistake.
+ */
 export async function askReason(
   { questions, signal }: TerminalPrompt,
   command: (reason: string) => RunCommand,
@@ -77,7 +88,10 @@ export async function askReason(
   return reason === '' ? 'again' : { command: command(reason) };
 }
 
-/** Null when nothing is typed: the person who forgot it goes back. EngineError `refused` for somebody who was revoked. */
+/**
+ * Returns null on empty input, so a user who has forgotten the passphrase can go back. A revoked person is rejected
+ * with EngineError `refused`.
+ */
 export async function askPassphrase(
   { folder, questions, signal }: Pick<TerminalPrompt, 'folder' | 'questions'> & { signal?: AbortSignal },
   { id, name }: { id: string; name: string },

@@ -1,4 +1,7 @@
-/** Beyond the runbook, at the terminal: change a value, take another copy, run a command, open a terminal, say how it stands. */
+/**
+ * Prompts for ad-hoc actions: changing a parameter or restore point, running a command, opening a terminal and writing
+ * a status update.
+ */
 import type { RunCommand, RunView, StepView } from '../../contract/run.ts';
 import { sortValues } from '../../contract/run/sort-values.ts';
 import { describeDueAudiences, draftStatus } from '../../contract/run/status-text.ts';
