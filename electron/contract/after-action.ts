@@ -13,7 +13,7 @@ const Words = z
   .trim()
   .min(1)
   .max(20_000)
-  .regex(/^(?:\P{Cc}|[\n\r\t])*$/u, 'text without control characters');
+  .regex(/^(?:\P{Cc}|[\n\r\t])*$/u, 'control characters are not allowed');
 
 /** Debrief notes taken at the end of a run. At least one field is required. */
 export const HotWash = z.strictObject({
@@ -28,8 +28,8 @@ export const HOT_WASH_QUESTIONS: Readonly<Record<keyof HotWash, string>> = {
   planned: 'What was planned',
   happened: 'What happened',
   went_well: 'What went well',
-  went_badly: 'What went badly',
-  why: 'Why it happened like this',
+  went_badly: 'What went wrong',
+  why: 'Why it happened',
 };
 export const HOT_WASH_PARTS = HotWash.keyof().options;
 
@@ -155,7 +155,7 @@ export function describeDueDate({
   overdue_days,
   closed,
 }: Pick<ActionItem, 'due' | 'overdue_days' | 'closed'>): string {
-  if (due === null) return 'no date';
+  if (due === null) return 'no due date';
   if (closed || overdue_days === 0) return `due ${due}`;
   return `${overdue_days} ${overdue_days === 1 ? 'day' : 'days'} overdue`;
 }

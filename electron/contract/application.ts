@@ -25,7 +25,7 @@ export const Works = z.union([
     http: z
       .string()
       .max(1024)
-      .regex(/^(?:https?:\/\/[^\s/@]+(?:\/\S*)?|\{\{\w+\}\}\S*)$/u, 'write an http or https address, without a login'),
+      .regex(/^(?:https?:\/\/[^\s/@]+(?:\/\S*)?|\{\{\w+\}\}\S*)$/u, 'expected an http or https URL without credentials'),
     status: z.int().min(100).max(599).optional(),
     contains: z.string().min(1).optional(),
     ...asked,
@@ -37,7 +37,7 @@ export type Works = z.infer<typeof Works>;
 const started = {
   /** Port for the health check (`works`), if it differs from the port of the live URL. */
   port: z.int().min(1).max(65_535).optional(),
-  env: z.record(z.string().regex(/^[A-Za-z_]\w*$/u, 'write letters, digits and "_"'), EnvValue).optional(),
+  env: z.record(z.string().regex(/^[A-Za-z_]\w*$/u, 'only letters, digits and "_" are allowed'), EnvValue).optional(),
   /** Databases and folders that the application needs. Defaults to all of the system's data. */
   data: z.array(Id).optional(),
   /** Whether `prove --all` also starts the application. */
@@ -55,7 +55,7 @@ export const Application = z.union([
     ...started,
   }),
   z.strictObject({
-    compose: z.string().regex(/^\w[\w.-]*\.ya?ml$/u, 'name a YAML file in the folder of the system file'),
+    compose: z.string().regex(/^\w[\w.-]*\.ya?ml$/u, 'expected a YAML file in the same folder as the system file'),
     ...started,
   }),
 ]);

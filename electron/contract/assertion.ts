@@ -15,12 +15,12 @@ export const TextTest = z
   })
   .refine(
     (test) => Object.keys(test).length > 0,
-    'say what the text must be: equals, contains, matches, not_matches or version',
+    'at least one of equals, contains, matches, not_matches or version is required',
   );
 
 export const NumberTest = z
   .strictObject({ min: z.number().optional(), max: z.number().optional(), equals: z.number().optional() })
-  .refine((test) => Object.keys(test).length > 0, 'say what the number must be: min, max or equals');
+  .refine((test) => Object.keys(test).length > 0, 'at least one of min, max or equals is required');
 
 const label = { title: z.string().optional() };
 
@@ -38,16 +38,16 @@ export const JsonAssertion = z
   })
   .refine(
     (test) => [test.equals, test.min, test.max, test.matches, test.exists].some((value) => value !== undefined),
-    'say what the value must be: equals, min, max, matches or exists',
+    'at least one of equals, min, max, matches or exists is required',
   );
 /** A number, or a single `{{name}}` reference that resolves to a number. */
 const Bound = z
-  .union([z.number(), z.string().regex(/^\{\{[a-z][\w.]*\}\}$/u, 'write a number, or {{name}}')])
+  .union([z.number(), z.string().regex(/^\{\{[a-z][\w.]*\}\}$/u, 'expected a number or {{name}}')])
   .optional();
 export const NumberAssertion = z.strictObject({
   number: z
     .strictObject({ min: Bound, max: Bound, equals: Bound })
-    .refine((test) => Object.keys(test).length > 0, 'say what the number must be: min, max or equals'),
+    .refine((test) => Object.keys(test).length > 0, 'at least one of min, max or equals is required'),
   ...label,
 });
 export const FileAssertion = z
@@ -61,7 +61,7 @@ export const FileAssertion = z
   })
   .refine(
     (test) => [test.exists, test.sha256, test.min_size, test.max_age].some((value) => value !== undefined),
-    'say what the file must be: exists, sha256, min_size or max_age',
+    'at least one of exists, sha256, min_size or max_age is required',
   );
 
 /** An assertion on the output of one program. */

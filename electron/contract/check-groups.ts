@@ -20,7 +20,7 @@ export const KIT_GROUPS = [
   'Files and folders',
   'Contacts',
   'This laptop',
-  'Sign-offs by people',
+  'Sign-offs',
   'Restores',
 ] as const;
 
@@ -46,7 +46,7 @@ const GROUPS: Readonly<Record<CheckKind, Groups>> = {
   clock: { readiness: 'This laptop', kit: 'This laptop' },
   power: { readiness: 'This laptop', kit: 'This laptop' },
   encryption: { readiness: 'This laptop', kit: 'This laptop' },
-  attest: { readiness: 'People', kit: 'Sign-offs by people' },
+  attest: { readiness: 'People', kit: 'Sign-offs' },
   contacts: { readiness: 'People', kit: 'Contacts' },
   command: { readiness: 'Other checks', kit: null },
   http: { readiness: 'Other checks', kit: null },

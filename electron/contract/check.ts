@@ -35,8 +35,8 @@ export const BackupEngine = z.enum([
 ]);
 export type BackupEngine = z.infer<typeof BackupEngine>;
 
-const OneValue = z.string().regex(/^\{\{[a-z]\w*\}\}$/u, 'write it out, or write {{name}}');
-export const RowCount = z.union([z.int().min(0), z.string().regex(/^\d+$/u, 'write a number, or {{name}}'), OneValue]);
+const OneValue = z.string().regex(/^\{\{[a-z]\w*\}\}$/u, 'expected a literal value or {{name}}');
+export const RowCount = z.union([z.int().min(0), z.string().regex(/^\d+$/u, 'expected a number or {{name}}'), OneValue]);
 export const BackupAge = z.union([Duration, OneValue]);
 
 export const keeping = {

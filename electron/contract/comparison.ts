@@ -75,7 +75,7 @@ export function findAlarm(evidence: Readonly<Record<string, unknown>>): Ransomwa
 
 /** Returns a clause without a full stop. */
 export const describeLastClean = ({ last_clean_at: at }: Pick<RansomwareAlarm, 'last_clean_at'>): string =>
-  at === null ? 'no clean backup is known' : `the last clean backup is from ${formatUtcDateTime(at)}`;
+  at === null ? 'no known clean backup exists' : `the last clean backup is from ${formatUtcDateTime(at)}`;
 
 export const describeAlarm = (where: string, alarm: Pick<RansomwareAlarm, 'last_clean_at'>): string =>
   `${RANSOMWARE} in ${where}; ${describeLastClean(alarm)}.`;
@@ -90,11 +90,11 @@ export function describeLeftOut(tables: readonly LeftOutTable[] = []): string | 
     .slice(0, MOST_LEFT_OUT)
     .map(({ name, before, now }) => `${name} (${before.toLocaleString('en-US')} → ${now.toLocaleString('en-US')})`);
   const more = tables.length > named.length ? ` and ${tables.length - named.length} more` : '';
-  return `Judged only in the total, because they look like sessions, caches, queues or logs: ${named.join(', ')}${more}.`;
+  return `These tables look like sessions, caches, queues or logs and only count toward the total: ${named.join(', ')}${more}.`;
 }
 
 export const howToAccept = ({ id }: Pick<Comparison, 'id'>): string =>
-  `If that is intended, run: blackstart prove --accept ${id ?? ''}`;
+  `If this is expected, run: blackstart prove --accept ${id ?? ''}`;
 
 /** Returns the previous count, the current count and the change, such as "−92 %" or "same". */
 export function formatCompared({ before, now, is_bytes }: ComparedCount): [string, string, string] {

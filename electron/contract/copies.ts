@@ -98,9 +98,9 @@ export const isLateCopy = ({ made_at }: Pick<OfferedCopy, 'made_at'>, outage: nu
   Date.parse(made_at) > outage;
 
 export const LATE_COPY = {
-  short: 'may hold the damage',
-  warning: 'The copy was made after the outage began, so it may hold the damage.',
-  advice: 'If data was deleted or changed, take an older copy.',
+  short: 'may contain the damage',
+  warning: 'This backup was taken after the incident started and may contain the damage.',
+  advice: 'If data was deleted or changed, select an older backup.',
 };
 
 /**
@@ -121,11 +121,11 @@ export const whyLossUnknown = (
 ): { short: string; warning: string } =>
   isLateCopy(copy, outage)
     ? LATE_COPY
-    : { short: 'data loss unknown', warning: 'The data loss is unknown, because its WAL archive has not been tested.' };
+    : { short: 'data loss unknown', warning: 'The data loss is unknown because the WAL archive has not been tested.' };
 
 export const STANDING_WORDS: Readonly<Record<CopyStanding, string>> = {
-  proven: 'Proven',
-  outdated: 'Proven long ago',
-  failed: 'Failed its proof',
-  none: 'Not proven',
+  proven: 'Verified',
+  outdated: 'Verified (outdated)',
+  failed: 'Failed',
+  none: 'Not verified',
 };

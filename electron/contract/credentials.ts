@@ -16,7 +16,7 @@ export type CredentialStoreSetting = z.infer<typeof CredentialStoreSetting>;
 /** `SERVICE/ACCOUNT`, as written after `keychain:` in a runbook. */
 export const CredentialName = z
   .string()
-  .regex(/^[A-Za-z0-9][\w.:@-]{0,63}\/[\w.:@/+-]{1,128}$/u, 'write SERVICE/ACCOUNT, for example blackstart-s3/default');
+  .regex(/^[A-Za-z0-9][\w.:@-]{0,63}\/[\w.:@/+-]{1,128}$/u, 'expected SERVICE/ACCOUNT, such as blackstart-s3/default');
 
 /** A credential stored on this laptop. Listing credentials never reads their values. */
 export const Credential = z.object({

@@ -18,17 +18,17 @@ export function describeExpectation(assertion: Assertion): string {
   if ('stdout' in assertion) return describeText('the output', assertion.stdout);
   if ('stderr' in assertion) return describeText('the error output', assertion.stderr);
   if ('json' in assertion) return describeJson(assertion);
-  if ('number' in assertion) return `the output as a number ${describeNumber(assertion.number)}`;
+  if ('number' in assertion) return `the numeric output ${describeNumber(assertion.number)}`;
   if ('file' in assertion) return describeFile(assertion);
   return describeRun(assertion);
 }
 
 export function describeQuery(assertion: QueryAssertion): string {
   const parts: string[] = [];
-  if (assertion.stdout !== undefined) parts.push(describeText('the answer', assertion.stdout));
-  if (assertion.number !== undefined) parts.push(`the answer as a number ${describeNumber(assertion.number)}`);
-  if (assertion.max_age !== undefined) parts.push(`a time at most ${assertion.max_age} before the copy was made`);
-  return parts.length === 0 ? 'the query is answered' : parts.join(', and ');
+  if (assertion.stdout !== undefined) parts.push(describeText('the result', assertion.stdout));
+  if (assertion.number !== undefined) parts.push(`the numeric result ${describeNumber(assertion.number)}`);
+  if (assertion.max_age !== undefined) parts.push(`a timestamp at most ${assertion.max_age} older than the backup`);
+  return parts.length === 0 ? 'the query succeeds' : parts.join(', and ');
 }
 
 export function describeText(subject: string, test: TextRule): string {
@@ -37,7 +37,7 @@ export function describeText(subject: string, test: TextRule): string {
   if (test.contains !== undefined) parts.push(`contains ${quote(test.contains)}`);
   if (test.matches !== undefined) parts.push(`matches /${test.matches}/`);
   if (test.not_matches !== undefined) parts.push(`does not match /${test.not_matches}/`);
-  if (test.version !== undefined) parts.push(`names a version ${test.version}`);
+  if (test.version !== undefined) parts.push(`contains a version matching ${test.version}`);
   return `${subject} ${parts.join(' and ')}`;
 }
 
@@ -50,21 +50,21 @@ export function describeNumber(test: NumberRule): string {
 }
 
 function describeJson(assertion: JsonAssertion): string {
-  const subject = assertion.json === '' ? 'the JSON output' : `${assertion.json} of the JSON output`;
+  const subject = assertion.json === '' ? 'the JSON output' : `${assertion.json} in the JSON output`;
   const parts: string[] = [];
-  if (assertion.exists === false) parts.push('is not there');
+  if (assertion.exists === false) parts.push('does not exist');
   if (assertion.equals !== undefined) parts.push(`is ${JSON.stringify(assertion.equals)}`);
   if (assertion.min !== undefined) parts.push(`is at least ${assertion.min}`);
   if (assertion.max !== undefined) parts.push(`is at most ${assertion.max}`);
   if (assertion.matches !== undefined) parts.push(`matches /${assertion.matches}/`);
-  return `${subject} ${parts.length === 0 ? 'is there' : parts.join(' and ')}`;
+  return `${subject} ${parts.length === 0 ? 'exists' : parts.join(' and ')}`;
 }
 
 function describeFile(assertion: FileAssertion): string {
-  if (assertion.exists === false) return `the file ${assertion.file} is not there`;
-  const parts = ['is there'];
-  if (assertion.sha256 !== undefined) parts.push(`has the SHA-256 ${assertion.sha256.replace(/^sha256:/u, '')}`);
-  if (assertion.min_size !== undefined) parts.push(`has at least ${assertion.min_size}`);
+  if (assertion.exists === false) return `the file ${assertion.file} does not exist`;
+  const parts = ['exists'];
+  if (assertion.sha256 !== undefined) parts.push(`has SHA-256 ${assertion.sha256.replace(/^sha256:/u, '')}`);
+  if (assertion.min_size !== undefined) parts.push(`is at least ${assertion.min_size} in size`);
   if (assertion.max_age !== undefined) parts.push(`is at most ${assertion.max_age} old`);
   return `the file ${assertion.file} ${parts.join(', ')}`;
 }

@@ -13,7 +13,7 @@ export const FIRST_DRILL_ID = 'first-drill';
  * Explains why a rehearsal does not count as this exercise. Shown in the window, the terminal and the calendar file.
  */
 export function describeEmulation(emulated: string): string {
-  return `A rehearsal does not count: it only emulates ${emulated}. Do this drill on the real systems, then add its result under “history:” in the runbook file. A live run counts too, but it carries out the whole runbook on production.`;
+  return `A rehearsal does not count because it only emulates ${emulated}. Run this exercise on the real systems, then add the result under “history:” in the runbook file. A live recovery also counts, but it runs the entire runbook against production.`;
 }
 
 /** A recurring exercise, with its next due date and what it would verify. */

@@ -13,7 +13,7 @@ export const EscrowKeyId = z
   .string()
   .regex(
     /^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$/u,
-    'the id of a key is letters, digits, ".", "_" and "-", and has at most 64 characters',
+    'a key id may only contain letters, digits, ".", "_" and "-", up to 64 characters',
   );
 export type EscrowKeyId = z.infer<typeof EscrowKeyId>;
 

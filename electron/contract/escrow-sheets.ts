@@ -34,17 +34,17 @@ export type SheetTarget = z.infer<typeof SheetTarget>;
 
 export const WHAT_KEEPS_SHEETS: Readonly<Record<SheetTarget, string>> = {
   printer:
-    'The print queue of this computer keeps each job, by default for a day, and an office printer may keep it on its disk for years. Use a simple printer on a cable. Afterwards delete the jobs with "cancel -a -x", and switch the printer off.',
-  pdf: 'The PDF holds all sheets, so whoever gets it has the key. A deleted file can often be brought back from a disk, a backup or a cloud folder. Save it in memory (/dev/shm on Linux), print it on one side of the paper, and delete it. The print queue and the printer may keep a copy too.',
+    'This computer keeps print jobs for one day by default, and an office printer may keep them on its disk for years. Use a basic printer connected by cable. After printing, delete the jobs with "cancel -a -x" and turn the printer off.',
+  pdf: 'The PDF contains all share sheets, so anyone who has it has the key. Deleted files can often be recovered from a disk, a backup or a cloud folder. Save it to a RAM disk (/dev/shm on Linux), print it single-sided, then delete it. The print queue and the printer may also keep a copy.',
   folder:
-    'Whoever gets these files has the key. A deleted file can often be brought back from a disk, a backup or a cloud folder, so use a folder in memory (/dev/shm on Linux), and delete it after printing. The print queue and the printer may keep a copy too.',
+    'Anyone who has these files has the key. Deleted files can often be recovered from a disk, a backup or a cloud folder. Use a folder on a RAM disk (/dev/shm on Linux) and delete it after printing. The print queue and the printer may also keep a copy.',
 };
 
 export const OLD_SHEETS_STILL_WORK =
-  'The old sheets still make the key until they are destroyed or the key is changed. Keep them until the new sheets have opened a backup. Then collect and destroy them. If you cannot get them back, change the key.';
+  'The old share sheets can still reconstruct the key until they are destroyed or the key is rotated. Keep them until the new sheets have decrypted a backup, then collect and destroy them. If you cannot collect them, rotate the key.';
 
 export const NEW_KEY_ADVICE: Readonly<Record<NewKeyKind, string>> = {
   passphrase:
-    'Give it to the backup job now. An existing repository takes it with "restic key add" or "borg key change-passphrase".',
-  age: 'The backup job needs only the public key: "age -r PUBLIC_KEY".',
+    'Configure the backup job with it now. For an existing repository, use "restic key add" or "borg key change-passphrase".',
+  age: 'The backup job only needs the public key: "age -r PUBLIC_KEY".',
 };

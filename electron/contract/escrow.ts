@@ -31,7 +31,7 @@ export type KeyFormat = z.infer<typeof KeyFormat>;
 export const EscrowFormat = z.enum([...ShareScheme.options, ...KeyFormat.options]);
 export type EscrowFormat = z.infer<typeof EscrowFormat>;
 
-const Hex32 = z.string().regex(/^[0-9a-f]{64}$/u, '64 hex digits');
+const Hex32 = z.string().regex(/^[0-9a-f]{64}$/u, 'expected 64 hex digits');
 
 /** `sha256` is only safe for keys and shares with at least 128 bits of entropy. */
 export const CommitmentMethod = z.enum(['sha256', 'scrypt']);
@@ -188,7 +188,7 @@ export const KmsKeyRecord = z.object({
     .string()
     .regex(
       /^arn:[a-z0-9-]+:kms:[a-z0-9-]+:\d{12}:(?:key|alias)\/[A-Za-z0-9/_-]{1,256}$/u,
-      'write an ARN as arn:aws:kms:REGION:ACCOUNT:key/ID',
+      'expected an ARN in the form arn:aws:kms:REGION:ACCOUNT:key/ID',
     ),
   key_version: z.string().min(1).max(128),
   blob_sha256: z.string().regex(/^sha256:[0-9a-f]{64}$/u),
@@ -201,31 +201,31 @@ export type KmsKeyRecord = z.infer<typeof KmsKeyRecord>;
 
 export const ESCROW_FORMAT_LABELS: Readonly<Record<EscrowFormat, string>> = {
   vault: 'Vault or OpenBao shares',
-  ssss: 'shares made by “ssss-split”',
+  ssss: 'ssss shares (ssss-split)',
   slip39: 'SLIP-39 words',
   horcrux: 'Horcrux files',
-  gfsplit: 'shares made by “gfsplit”',
+  gfsplit: 'gfsplit shares',
   age: 'age identity',
-  openpgp: 'OpenPGP key, or its paperkey printout',
-  borg: 'Borg key, on paper or exported',
+  openpgp: 'OpenPGP key or paperkey printout',
+  borg: 'Borg key (paper or exported)',
   pkcs12: 'PKCS#12 file',
-  pkcs8: 'private key, PEM or DER',
+  pkcs8: 'private key (PEM or DER)',
   jwk: 'JSON Web Key',
   raw: 'raw bytes',
   hex: 'hex text',
   base64: 'base64 text',
   passphrase: 'passphrase',
-  'kms-wrapped': 'encrypted by a key service (KMS)',
+  'kms-wrapped': 'KMS-wrapped key',
 };
 
 /** Each value is a clause that can follow "verified that". */
 export const ESCROW_LEVEL_MEANINGS: Readonly<Record<EscrowLevel, string>> = {
-  L0: 'the sealed bags are there',
+  L0: 'the sealed bags are present',
   L1: 'the shares are unchanged',
-  L2: 'the shares fit together',
+  L2: 'the shares are consistent',
   L3: 'the enrolled key can be recovered',
-  L4: 'the key opens the backups',
-  L5: 'a recovery works with the key',
+  L4: 'the key decrypts the backups',
+  L5: 'a recovery succeeds with the key',
 };
 
 /** Returns true if the key is not split. Anyone who has it has the key, and checking it verifies L3 directly. */

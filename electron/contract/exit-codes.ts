@@ -31,7 +31,7 @@ export function exitStatusOf(code: ErrorCode): ExitStatus {
 /** The EXIT STATUS section that is appended to every help text. */
 export const EXIT_HELP = `
 EXIT STATUS
-  0  done, and the result is good        4  input refused
-  1  done, and the result is bad         5  waiting for a person; resumable
-  2  the command line was wrong          6  another Blackstart holds the data folder
-  3  something needed was not found      7  internal fault, or the disk failed`;
+  0  success                             4  input rejected
+  1  check or run failed                 5  waiting for user input; resumable
+  2  usage error                         6  data folder locked by another process
+  3  required item not found             7  internal error or disk failure`;

@@ -3,7 +3,7 @@
  */
 import type { CheckResult } from './readiness.ts';
 
-export const FAILED_BACKUP = 'A backup has failed';
+export const FAILED_BACKUP = 'Backup check failed';
 
 export const isFailedBackup = ({ kind, outcome }: Pick<CheckResult, 'kind' | 'outcome'>): boolean =>
   kind === 'backup' && outcome === 'fail';

@@ -69,7 +69,7 @@ export const SecretSource = z.union([
     /** Treats the file as a `.env` file and reads the secret from this variable. */
     variable: z
       .string()
-      .regex(/^[A-Za-z_]\w*$/u, 'the name of a variable is letters, digits and "_"')
+      .regex(/^[A-Za-z_]\w*$/u, 'a variable name may only contain letters, digits and "_"')
       .optional(),
     needs_alive: z.array(Id).optional(),
   }),
@@ -167,7 +167,7 @@ export const FrontMatter = z.strictObject({
     .optional(),
   env_pass: z
     .array(
-      z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/u, 'the name of an environment variable is letters, digits and "_"'),
+      z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/u, 'an environment variable name may only contain letters, digits and "_"'),
     )
     .optional(),
   category: z.array(z.string()).optional(),

@@ -3,7 +3,7 @@ import { z } from 'zod';
 
 export const Fingerprint = z
   .string()
-  .regex(/^SHA256:[A-Za-z0-9+/]{43}$/u, 'Give the whole fingerprint: SHA256: and 43 characters.');
+  .regex(/^SHA256:[A-Za-z0-9+/]{43}$/u, 'Enter the full fingerprint: SHA256: followed by 43 characters.');
 
 export const HostKey = z.object({
   /** Same format as in `known_hosts`: `[HOST]:PORT` if the port is not 22. */
@@ -18,13 +18,13 @@ export type HostKey = z.infer<typeof HostKey>;
 
 export function describeHostKey({ host, type, fingerprint, former }: HostKey): string {
   return former === null
-    ? `The host key of ${host} is new: ${fingerprint} (${type}).`
-    : `The host key of ${host} has changed: it is now ${fingerprint} (${type}), and it was ${former}.`;
+    ? `The host key for ${host} is new: ${fingerprint} (${type}).`
+    : `The host key for ${host} has changed from ${former} to ${fingerprint} (${type}).`;
 }
 
 /** Returns instructions for verifying a host key before accepting it. */
 export function hostKeyAdvice({ type, former }: HostKey): string {
   const file = `/etc/ssh/ssh_host_${/ed25519|ecdsa|rsa/u.exec(type)?.[0] ?? 'TYPE'}_key.pub`;
-  const warning = former === null ? '' : 'A rebuilt server has a new key, but so has one that only pretends to be it. ';
-  return `${warning}Compare the fingerprint with what the host's own console shows for: ssh-keygen -lf ${file}`;
+  const warning = former === null ? '' : 'The server may have been rebuilt, or another host may be impersonating it. ';
+  return `${warning}To verify the fingerprint, open the host's console and run: ssh-keygen -lf ${file}`;
 }

@@ -26,7 +26,7 @@ const oneLine = (text: string): string => text.replace(/\s+/gu, ' ');
 function describeNotKept({ text }: UnplannedCommand): string {
   const line = oneLine(text);
   const shown = line.length > 120 ? `${line.slice(0, 119)}…` : line;
-  return `The earlier command “${shown}” had a secret, so it cannot be kept. If the new step needs it, add it to the runbook yourself, or the step fails next time.`;
+  return `The earlier command “${shown}” contained a secret and cannot be saved. If the new step depends on it, add it to the runbook manually, or the step will fail next time.`;
 }
 
 /** Returns the sentences that describe the saved changes in the report. */
@@ -59,7 +59,7 @@ export function listKeepOffers(runs: readonly RunView[]): KeepOffer[] {
           runbook,
           value,
           cautions: [],
-          words: `${value.label}: ${value.now}${value.was === '' ? '' : `, in place of ${value.was}`}`,
+          words: `${value.label}: ${value.now}${value.was === '' ? '' : ` (was ${value.was})`}`,
         })),
       ...commands
         .filter(({ terminal }) => terminal !== true)
@@ -69,7 +69,7 @@ export function listKeepOffers(runs: readonly RunView[]): KeepOffer[] {
           runbook,
           command,
           cautions: worked.slice(0, worked.indexOf(command)).filter(hadSecret).map(describeNotKept),
-          words: `A new step: ${oneLine(command.text)}`.slice(0, 280),
+          words: `New step: ${oneLine(command.text)}`.slice(0, 280),
         })),
     ];
   });

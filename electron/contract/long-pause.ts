@@ -13,9 +13,9 @@ export function describeLongPause(
   if (last === undefined || [...incidents, ...runs].some(({ mode }) => mode === 'live')) return null;
   const pause = now - Date.parse(last.at);
   if (pause <= (last.has_timer ? NIGHT_OVERDUE_MS : LONG_WITHOUT_TIMER_MS)) return null;
-  const cause = last.has_timer ? ' The laptop was off, or its timer could not test anything.' : '';
+  const cause = last.has_timer ? ' The laptop was off, or the nightly run could not test any backups.' : '';
   return {
-    headline: `This laptop has tested no backup for ${Math.floor(pause / DAY_MS)} days.`,
-    detail: `What it knows of your backups is from ${last.at.slice(0, 10)}.${cause}`,
+    headline: `No backup has been tested on this laptop for ${Math.floor(pause / DAY_MS)} days.`,
+    detail: `The latest test results are from ${last.at.slice(0, 10)}.${cause}`,
   };
 }

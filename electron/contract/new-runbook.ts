@@ -1,10 +1,10 @@
 /** The five questions for creating a first runbook, shared by the terminal and the window. */
 export const NEW_RUNBOOK_QUESTIONS = [
-  { name: 'what', question: 'What do you want to bring back?', example: 'the wiki' },
+  { name: 'what', question: 'What do you want to recover?', example: 'the wiki' },
   { name: 'backup', question: 'Where is its backup?', example: '/mnt/nas/wiki' },
-  { name: 'onto', question: 'What do you restore it onto?', example: 'the spare server db2' },
-  { name: 'works', question: 'How do you see that it works?', example: 'I can log in, or https://wiki.example/health' },
-  { name: 'tell', question: 'Whom do you notify?', example: 'the support team' },
+  { name: 'onto', question: 'Where will you restore it?', example: 'the spare server db2' },
+  { name: 'works', question: 'How will you check that it works?', example: 'I can log in, or https://wiki.example/health' },
+  { name: 'tell', question: 'Who should be notified?', example: 'the support team' },
 ] as const;
 
 export type NewRunbookAnswers = Record<(typeof NEW_RUNBOOK_QUESTIONS)[number]['name'], string>;

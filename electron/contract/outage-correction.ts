@@ -27,7 +27,7 @@ export function describeOutageCorrection({ was, now, by, at, reason }: OutageCor
 
 /** Returns one report table row per correction. */
 export function outageCorrectionRows(corrections: readonly OutageCorrection[] = []): [string, string][] {
-  return corrections.map((correction) => ['Outage time corrected', describeOutageCorrection(correction)]);
+  return corrections.map((correction) => ['Incident start corrected', describeOutageCorrection(correction)]);
 }
 
 /**

@@ -43,20 +43,20 @@ export function describeOutage(outage: OutageSummary): OutagePage {
     sections: [
       { title: 'What happened', paragraphs: whatHappened(outage) },
       {
-        title: 'What is lost',
+        title: 'Data loss',
         paragraphs: [
           ...systems.map((system) => whatIsLost(system, since, systems.length > 1)),
           ...describeReplaced(outage.replaced),
         ],
       },
       whatIsOpen(outage),
-      ...(kept.length === 0 ? [] : [{ title: 'What changes for next time', paragraphs: kept, isList: true as const }]),
+      ...(kept.length === 0 ? [] : [{ title: 'Runbook changes', paragraphs: kept, isList: true as const }]),
     ],
   };
 }
 
 function describeReplaced(names: readonly string[] = []): string[] {
-  return names.length === 0 ? [] : [`What the restore replaced is kept as ${joinWithAnd(names)}.`];
+  return names.length === 0 ? [] : [`The data that the restore replaced is preserved as ${joinWithAnd(names)}.`];
 }
 
 function headlineOf({ system, state, down_s, said }: OutageSystem): string {
@@ -64,13 +64,13 @@ function headlineOf({ system, state, down_s, said }: OutageSystem): string {
   const down = `${name} was down for ${roundedDuration(down_s ?? 0)}.`;
   switch (state) {
     case 'back':
-      return said === 'yes' ? `${down} It works again.` : down;
+      return said === 'yes' ? `${down} Service is restored.` : down;
     case 'partly':
-      return `${down} It works only in part.`;
+      return `${down} Service is partially restored.`;
     case 'restored':
-      return `The recovery of ${name} has ended. Nobody has said whether it works.`;
+      return `The recovery of ${name} has finished, but the service is not confirmed to be working.`;
     case 'down':
-      return `${name} is not back.`;
+      return `${name} is still down.`;
   }
 }
 
@@ -79,39 +79,39 @@ function figuresOf(one: OutageSystem, since: string, isNamed: boolean): OutageFi
     isNamed ? `${systemName(one.system)}: ${text.charAt(0).toLowerCase()}${text.slice(1)}` : text;
   const judge = (met: boolean | null, target: number | null, word: string): string =>
     target === null
-      ? 'no target is set'
-      : `${met === null ? 'not judged against' : met ? 'within' : 'over'} the ${formatDuration(target)} ${word}`;
+      ? 'no objective set'
+      : `${met === null ? 'not evaluated against' : met ? 'within' : 'exceeds'} the ${formatDuration(target)} ${word}`;
   const from = timeInOutage(since, since);
   return [
     {
       label: label(
-        one.back_at === null ? `Down since ${from} UTC` : `Down, ${from} to ${timeInOutage(one.back_at, since)} UTC`,
+        one.back_at === null ? `Down since ${from} UTC` : `Downtime, ${from} to ${timeInOutage(one.back_at, since)} UTC`,
       ),
-      value: one.down_s === null ? (one.state === 'restored' ? 'Not known' : 'Not over') : roundedDuration(one.down_s),
+      value: one.down_s === null ? (one.state === 'restored' ? 'Unknown' : 'Ongoing') : roundedDuration(one.down_s),
       met: metRto(one),
-      judgement: judge(metRto(one), one.rto_s, 'target'),
+      judgement: judge(metRto(one), one.rto_s, 'RTO'),
     },
     {
-      label: label('Data lost'),
-      value: one.lost_s === null ? 'Not known' : roundedDuration(one.lost_s),
+      label: label('Data loss'),
+      value: one.lost_s === null ? 'Unknown' : roundedDuration(one.lost_s),
       met: metRpo(one),
-      judgement: judge(metRpo(one), one.rpo_s, 'allowed'),
+      judgement: judge(metRpo(one), one.rpo_s, 'RPO'),
     },
   ];
 }
 
 function whatHappened({ since, what, attempts, systems, closing }: OutageSummary): string[] {
-  const began = `The outage began on ${formatUtcDateTime(since).slice(0, 16).replace(' ', ' at ')} UTC.`;
+  const began = `The incident started on ${formatUtcDateTime(since).slice(0, 16).replace(' ', ' at ')} UTC.`;
   const ends = systems.flatMap(({ system, back_at, back_by, said }) => {
     const name = systemName(system);
     const byStep =
       back_at === null || back_by === null
         ? []
-        : [`${name} counted as back at ${timeInOutage(back_at, since)}, with the step “${back_by}”.`];
+        : [`${name} was marked as restored at ${timeInOutage(back_at, since)} by the step “${back_by}”.`];
     if (said === null || closing === null) return byStep;
     return [
       ...byStep,
-      `${closing.by} says that ${name} ${{ yes: 'works', partly: 'works only in part', no: 'does not work' }[said]}.`,
+      `${closing.by} reported that ${name} ${{ yes: 'is working', partly: 'is partially working', no: 'is not working' }[said]}.`,
     ];
   });
   const note = closing === null || closing.note === '' ? [] : [`“${closing.note}”`];
@@ -129,9 +129,9 @@ function whatHappened({ since, what, attempts, systems, closing }: OutageSummary
 }
 
 const TROUBLE_WORDS = {
-  mended: 'did not work at first, and then did',
-  'by-hand': 'was finished by hand',
-  left: 'was left undone',
+  mended: 'failed at first, then succeeded',
+  'by-hand': 'was completed manually',
+  left: 'was not completed',
   failed: 'failed',
 };
 const FEW = 3;
@@ -151,18 +151,18 @@ function describeAttempt(attempt: Attempt, since: string, isAgain: boolean): str
   const terminals = commands.filter(({ terminal }) => terminal === true).length;
   const early = commands.filter(({ open_approvals }) => open_approvals.length > 0).length;
   return [
-    `${first} started ${isAgain ? 'again' : `the recovery of ${systemName(attempt.system)}`} at ${timeInOutage(attempt.begun_at, since)}.`,
+    `${first} started ${isAgain ? 'another attempt' : `the recovery of ${systemName(attempt.system)}`} at ${timeInOutage(attempt.begun_at, since)}.`,
     ...later.map((name) => `${name} took over.`),
     ...describeTroubles(troubles.slice(0, FEW)),
     troubles.length > FEW && `${pluralize(troubles.length - FEW, 'more step', 'more steps')} did not go as planned.`,
-    changes.length > 0 && `${pluralize(changes.length, 'value was', 'values were')} changed during the run.`,
+    changes.length > 0 && `${pluralize(changes.length, 'parameter was', 'parameters were')} changed during the run.`,
     commands.length > terminals &&
-      `${pluralize(commands.length - terminals, 'command was', 'commands were')} run that the runbook does not have.`,
-    terminals > 0 && `${pluralize(terminals, 'terminal was', 'terminals were')} opened for work by hand.`,
-    early > 0 && `${early} of these ran while an approval was open.`,
+      `${pluralize(commands.length - terminals, 'ad-hoc command was', 'ad-hoc commands were')} run.`,
+    terminals > 0 && `${pluralize(terminals, 'terminal was', 'terminals were')} opened for manual work.`,
+    early > 0 && `${early} of these ran while an approval was pending.`,
     interruptions > 0 && `Blackstart was interrupted ${interruptions === 1 ? 'once' : `${interruptions} times`}.`,
     aborted !== null &&
-      `This attempt was stopped${finished_at === null ? '' : ` at ${timeInOutage(finished_at, since)}`}: ${toSentence(aborted)}`,
+      `This attempt was aborted${finished_at === null ? '' : ` at ${timeInOutage(finished_at, since)}`}: ${toSentence(aborted)}`,
   ]
     .filter((sentence) => sentence !== false)
     .join(' ');
@@ -179,14 +179,14 @@ function whatIsLost(one: OutageSystem, since: string, isNamed: boolean): string 
 
 function describeLoss({ lost_s, newest_at, is_by_copy, has_late_copy, state }: OutageSystem, since: string): string {
   if (lost_s === null || newest_at === null) {
-    if (has_late_copy) return 'That is not known.';
+    if (has_late_copy) return 'The data loss is unknown.';
     return state === 'down'
-      ? 'That is not known until the data is back.'
-      : 'That is not known: the runbook does not measure it.';
+      ? 'The data loss is unknown until the data is restored.'
+      : 'The data loss is unknown because the runbook does not measure it.';
   }
-  if (lost_s === 0) return 'Nothing that was entered before the outage.';
+  if (lost_s === 0) return 'No data written before the incident was lost.';
   const from = timeInOutage(newest_at, since);
-  return `What was entered between ${from} and ${timeInOutage(since, newest_at)} UTC. ${is_by_copy ? 'This is counted from the time of the copy.' : `The newest entry that came back is from ${from}.`}`;
+  return `Data written between ${from} and ${timeInOutage(since, newest_at)} UTC was lost. ${is_by_copy ? 'This is based on the backup time.' : `The latest restored entry is from ${from}.`}`;
 }
 
 function describeCopy(
@@ -195,67 +195,67 @@ function describeCopy(
   isNamed: boolean,
 ): string {
   const proof = {
-    proven: 'had been proven',
-    outdated: 'had been proven long before',
-    none: 'had not been proven',
-    failed: 'had failed its proof',
+    proven: 'had been verified',
+    outdated: 'had been verified, but the result was outdated',
+    none: 'had not been verified',
+    failed: 'had failed its restore test',
   };
   const others =
     newer === 0
       ? ''
-      : ` ${newer === 1 ? 'A newer copy' : `${newer} newer copies`} existed, and ${newer === 1 ? 'was' : 'were'} not used.`;
+      : ` ${newer === 1 ? 'A newer backup' : `${newer} newer backups`} existed but ${newer === 1 ? 'was' : 'were'} not used.`;
   const why =
     newer_failed > 0
-      ? ` ${newer === 1 ? 'It' : `${newer_failed} of them`} had failed a proof.`
+      ? ` ${newer === 1 ? 'It' : `${newer_failed} of them`} had failed a restore test.`
       : newer > 0 && newer_proven === 0
-        ? ` ${newer === 1 ? 'It was not' : 'None of them was'} proven.`
+        ? ` ${newer === 1 ? 'It had not' : 'None of them had'} been verified.`
         : '';
-  return `${isNamed ? `Of ${title}, the` : 'The'} copy of ${timeInOutage(made_at, since)} was restored, which ${proof[standing]}.${others}${why}`;
+  return `${isNamed ? `For ${title}, the` : 'The'} backup from ${timeInOutage(made_at, since)} was restored. It ${proof[standing]}.${others}${why}`;
 }
 
 function whatIsOpen({ systems, attempts, closing, roles_to_mend = [] }: OutageSummary): OutagePage['sections'][number] {
-  const title = 'What is still open';
+  const title = 'Open items';
   const lastOfEach = systems.flatMap(({ system }) => attempts.findLast((one) => one.system === system) ?? []);
   const items = [
     ...systems
       .filter(({ state }) => state !== 'back')
       .map(
-        ({ system, state }) => `${state === 'restored' ? 'Check that' : 'See to it that'} ${systemName(system)} works.`,
+        ({ system, state }) => `${state === 'restored' ? 'Confirm that' : 'Ensure that'} ${systemName(system)} is working.`,
       ),
     ...lastOfEach.flatMap(({ open_warnings = [] }) => open_warnings),
     ...lastOfEach.flatMap(({ troubles }) =>
       troubles
         .filter(({ end }) => end === 'left' || end === 'failed')
-        .map((step) => `Step ${step.number}, “${step.title}”, was not done.`),
+        .map((step) => `Step ${step.number}, “${step.title}”, was not completed.`),
     ),
     ...systems
       .filter(({ has_late_copy }) => has_late_copy)
-      .map(({ system }) => `Check that the restored data of ${systemName(system)} does not hold the damage.`),
+      .map(({ system }) => `Check that the restored ${systemName(system)} data does not contain the damage.`),
     ...systems
       .filter(({ copies }) => copies.some(({ newer_failed }) => newer_failed > 0))
-      .map(({ system }) => `Find out why a newer copy of ${systemName(system)} is broken.`),
+      .map(({ system }) => `Investigate why a newer backup of ${systemName(system)} failed its restore test.`),
     ...systems
       .filter(({ copies }) =>
         copies.some(({ newer, newer_failed, newer_proven }) => newer > 0 && newer_failed + newer_proven === 0),
       )
       .map(
         ({ system }) =>
-          `Prove the newer copy of ${systemName(system)}. It may hold lost data, or show that the backup is broken.`,
+          `Test the newer backup of ${systemName(system)}. It may contain the lost data or reveal a problem with the backups.`,
       ),
-    ...(closing?.unkept ?? []).map((words) => `The runbook does not have this correction yet. ${toSentence(words)}`),
+    ...(closing?.unkept ?? []).map((words) => `This correction has not been saved to the runbook yet. ${toSentence(words)}`),
     ...roles_to_mend.map(describeCreatedRole),
     ...(closing?.open ?? []).map(({ title: what, owner, due }) => {
-      const who = [owner, due === null ? '' : `by ${due}`].filter((part) => part !== '').join(', ');
+      const who = [owner, due === null ? '' : `due ${due}`].filter((part) => part !== '').join(', ');
       return who === '' ? what : `${what} (${who})`;
     }),
   ];
   if (closing === null || closing.unattended)
     items.push(
       closing === null
-        ? 'The outage is not closed yet, so this list may be incomplete.'
-        : 'No person has said whether anything is open.',
+        ? 'The incident is not closed yet, so this list may be incomplete.'
+        : 'The incident was closed unattended, so open items were not reviewed.',
     );
   return items.length === 0
-    ? { title, paragraphs: [`${closing?.by ?? ''} has named nothing.`] }
+    ? { title, paragraphs: [`${closing?.by ?? ''} reported no open items.`] }
     : { title, paragraphs: items, isList: true };
 }

@@ -47,12 +47,12 @@ export const PaperAlone = z.object({
 });
 export type PaperAlone = z.infer<typeof PaperAlone>;
 
-export const PAPER_ALONE = 'With this laptop and the paper alone';
+export const PAPER_ALONE = 'With only this laptop and the printed shares';
 
 export const PAPER_ANSWERS: Readonly<Record<PaperAnswer, string>> = {
-  yes: 'every key of its recovery can be had',
-  no: 'it does not come back',
-  unknown: 'nobody knows yet whether its keys can be had',
+  yes: 'all keys are available',
+  no: 'recovery is not possible',
+  unknown: 'key availability is unknown',
 };
 
 export function describeKeepers(kept: readonly Keeper[]): string {

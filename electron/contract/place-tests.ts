@@ -51,8 +51,8 @@ export function listFindings(
 function judgeRoom(free: number, needed: number, isShared: boolean): PlaceFinding {
   const about = 'room';
   if (Number.isNaN(needed))
-    return { about, outcome: 'unknown', words: `${formatBytes(free)} free. How much is needed is not known.` };
-  const words = `${formatBytes(free)} free, about ${formatBytes(needed)} needed${isShared ? ' on this disk' : ''}.`;
+    return { about, outcome: 'unknown', words: `${formatBytes(free)} free. The required space is unknown.` };
+  const words = `${formatBytes(free)} free, about ${formatBytes(needed)} required${isShared ? ' on this disk' : ''}.`;
   if (free >= 2 * needed) return { about, outcome: 'pass', words };
-  return { about, outcome: 'warn', words: `${words} ${free < needed ? 'It may not fit.' : 'That is tight.'}` };
+  return { about, outcome: 'warn', words: `${words} ${free < needed ? 'The restore may not fit.' : 'There is little headroom.'}` };
 }

@@ -40,10 +40,10 @@ export function flattenTree(node: ProofNode, depth = 0): (ProofNode & { depth: n
 }
 
 export function describeNodeOutcome({ outcome, parts }: ProofNode): string {
-  if (outcome === 'fail') return parts.some((part) => part.outcome === 'fail') ? 'Failed inside' : 'Failed';
-  if (outcome === 'unknown') return parts.length === 0 ? 'Not opened' : 'Not proven';
-  return outcome === 'pass' ? 'Proven' : 'Warning';
+  if (outcome === 'fail') return parts.some((part) => part.outcome === 'fail') ? 'Part failed' : 'Failed';
+  if (outcome === 'unknown') return parts.length === 0 ? 'Not opened' : 'Not verified';
+  return outcome === 'pass' ? 'Verified' : 'Warning';
 }
 
 /** Returns the display name of a part or folder. */
-export const nameForPeople = (name: string): string => (name === '.' ? '(top folder)' : name);
+export const nameForPeople = (name: string): string => (name === '.' ? '(root folder)' : name);

@@ -68,8 +68,8 @@ export type KeptRunbook = z.infer<typeof KeptRunbook>;
 /** Describes what a successful rehearsal covered. */
 export function describeTried({ steps }: KeptRunbook): string {
   return steps.every(({ tried }) => tried)
-    ? 'The commands of these steps have just worked on this laptop.'
-    : 'The data came back in temporary places on this laptop. The other steps act on the live system, which a rehearsal never reaches.';
+    ? 'The commands in these steps just ran successfully on this laptop.'
+    : 'The data was restored to temporary locations on this laptop. The other steps act on the live system, which a rehearsal never touches.';
 }
 
 /** Returns text such as "1,200 rows" or "2 days". */
@@ -81,8 +81,8 @@ export function formatAmount(amount: number, unit: ProposedCheck['unit']): strin
 
 /** Returns the label text before and after the limit, so that a form can put an input field between them. */
 export function wordsAroundLimit({ kind, table }: ProposedCheck): [before: string, after: string] {
-  if (kind === 'copy-age') return ['Newest copy younger than', ''];
-  if (kind === 'entry-age') return [`Newest entry in ${table ?? ''} at most`, 'older than the copy'];
+  if (kind === 'copy-age') return ['Latest backup newer than', ''];
+  if (kind === 'entry-age') return [`Latest entry in ${table ?? ''} at most`, 'older than the backup'];
   return ['At least', table === null ? '' : `in ${table}`];
 }
 

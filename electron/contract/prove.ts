@@ -173,11 +173,11 @@ export const BackupProof = z.object({
 export type BackupProof = z.infer<typeof BackupProof>;
 
 const WHY_PASSED_OVER: Readonly<Record<PassedOver['reason'], string>> = {
-  unfinished: 'not finished',
-  unreadable: 'cannot be read',
-  'too-many': 'too many files to look into',
-  'unknown-kind': 'no kind of backup that Blackstart knows',
-  'too-deep': 'more than five levels down',
+  unfinished: 'incomplete',
+  unreadable: 'unreadable',
+  'too-many': 'too many files to inspect',
+  'unknown-kind': 'unrecognised backup format',
+  'too-deep': 'more than five levels deep',
   note: 'checksums, logs or notes',
 };
 
@@ -187,7 +187,7 @@ export function describePassedOver({ passed_over: all = [] }: Pick<RecognisedBac
     const more = count > names.length ? ` and ${count - names.length} more` : '';
     return `${names.join(', ')}${more} (${WHY_PASSED_OVER[reason]})`;
   });
-  return groups.length === 0 ? null : `Passed over: ${groups.join('; ')}.`;
+  return groups.length === 0 ? null : `Skipped: ${groups.join('; ')}.`;
 }
 
 /** Counts the files at the location that the test does not cover. Checksums, logs and notes are not counted. */
@@ -204,7 +204,7 @@ export function unitsOf({ units, engine }: Pick<RecognisedBackup, 'units' | 'eng
 
 /** Returns the heading of the name column, such as "Table" or "Tables in db/shop.sql". */
 export function titleOfGroup({ part, units: { group } }: TableGroup): string {
-  return part === null ? capitalize(group) : `${capitalize(group)}s of ${part}`;
+  return part === null ? capitalize(group) : `${capitalize(group)}s in ${part}`;
 }
 
 /** Prefers the latest database entry over a file timestamp, which may only be the time of the dump. */

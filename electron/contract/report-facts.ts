@@ -29,7 +29,7 @@ export const ReportLine = z
   .trim()
   .min(1)
   .max(MAX_LINE_LENGTH)
-  .regex(/^\P{Cc}*$/u, 'one line of text without control characters');
+  .regex(/^\P{Cc}*$/u, 'expected a single line without control characters');
 const Lines = z.array(ReportLine).max(100);
 const When = TypedTimestamp;
 
@@ -66,7 +66,7 @@ export const ReportFacts = z.strictObject({
   trigger: RecoveryTrigger.optional(),
   quarter: z
     .string()
-    .regex(/^\d{4} Q[1-4]$/u, 'write a quarter as 2026 Q3')
+    .regex(/^\d{4} Q[1-4]$/u, 'expected a quarter such as 2026 Q3')
     .optional(),
   data_classes: Lines.optional(),
   third_parties: Lines.optional(),

@@ -359,7 +359,7 @@ export const MAX_PASTED_CHARACTERS = 1024 * 1024;
 
 /** Output and exit code of a step's command that was run on another machine. */
 export const PastedResult = z.object({
-  output: z.string().max(MAX_PASTED_CHARACTERS, 'More than 1 MiB was pasted; attach it as a file instead.'),
+  output: z.string().max(MAX_PASTED_CHARACTERS, 'The pasted output exceeds 1 MiB. Attach it as a file instead.'),
   exit_code: z.int().min(0).max(255),
 });
 export type PastedResult = z.infer<typeof PastedResult>;

@@ -54,7 +54,7 @@ export type InjectExpectation = z.infer<typeof InjectExpectation>;
 
 export const InjectBlock = z.strictObject({
   id: Id,
-  at: z.string().regex(/^(?:manual|H\+\d{1,3}:[0-5]\d)$/u, 'an inject comes at H+0:45 or is manual'),
+  at: z.string().regex(/^(?:manual|H\+\d{1,3}:[0-5]\d)$/u, 'expected a time such as H+0:45, or "manual"'),
   after: Id.optional(), // fires when this step finishes, or at `at` if that is earlier
   title: z.string(),
   for: z.array(z.string().min(1).max(100)).max(10).optional(), // who it is addressed to, such as IT or legal
@@ -91,12 +91,12 @@ export const FindingsBlock = z
   .min(1);
 
 const IncludeBlock = z.strictObject({
-  file: z.string().regex(/^[^./\\:][^/\\:]*$/u, 'name a file in the folder of the runbook, without a path'),
+  file: z.string().regex(/^[^./\\:][^/\\:]*$/u, 'expected the name of a file in the runbook folder, without a path'),
 });
 
 const FormerPath = z
   .string()
-  .regex(/^(?:[a-z][a-z0-9_-]*\/)*(?:[a-z][a-z0-9_-]*|\*)$/u, 'write STEP, CALL/STEP or CALL/*');
+  .regex(/^(?:[a-z][a-z0-9_-]*\/)*(?:[a-z][a-z0-9_-]*|\*)$/u, 'expected STEP, CALL/STEP or CALL/*');
 /** Former step ids that answers files can still use. */
 const FormerIdsBlock = z.strictObject({
   renamed: z.record(FormerPath, FormerPath).optional(),

@@ -39,15 +39,15 @@ export const RESERVED_NAMES: ReadonlySet<string> = new Set([
 /** Ids of steps, checks, audiences, injects and symptoms. */
 export const Id = z
   .string()
-  .regex(/^[a-z][a-z0-9-]{0,63}$/u, 'an id is a-z, 0-9 and "-", begins with a letter, and has at most 64 characters')
-  .refine((id) => !FORBIDDEN_KEYS.has(id), 'this word is reserved and cannot be an id');
+  .regex(/^[a-z][a-z0-9-]{0,63}$/u, 'an id must start with a letter and contain only a-z, 0-9 and "-", up to 64 characters')
+  .refine((id) => !FORBIDDEN_KEYS.has(id), 'a reserved word cannot be used as an id');
 /** Names of parameters, secrets and captures. */
 export const Name = z
   .string()
-  .regex(/^[a-z][a-z0-9_]{0,63}$/u, 'a name is a-z, 0-9 and "_", begins with a letter, and has at most 64 characters')
+  .regex(/^[a-z][a-z0-9_]{0,63}$/u, 'a name must start with a letter and contain only a-z, 0-9 and "_", up to 64 characters')
   .refine(
     (name) => !RESERVED_NAMES.has(name) && !FORBIDDEN_KEYS.has(name),
-    'this word is reserved and cannot be a name',
+    'a reserved word cannot be used as a name',
   );
 
 const DURATION = /^(?:(\d+)d)?(?:(\d+)h)?(?:(\d+)m)?(?:(\d+)s)?$/u;
@@ -55,7 +55,7 @@ export const Duration = z
   .string()
   .regex(
     /^(?=\d)(?:\d{1,6}d)?(?:\d{1,6}h)?(?:\d{1,6}m)?(?:\d{1,9}s)?$/u,
-    'write a duration as 90s, 15m, 4h, 1h30m or 30d',
+    'expected a duration such as 90s, 15m, 4h, 1h30m or 30d',
   );
 
 /** A calendar period: a duration, or a number of months or years. */
@@ -63,33 +63,33 @@ export const Period = z
   .string()
   .regex(
     /^(?:(?=\d)(?:\d{1,6}d)?(?:\d{1,6}h)?(?:\d{1,6}m)?(?:\d{1,9}s)?|\d{1,4}mo|\d{1,3}y)$/u,
-    'write a period as 30d, 12h, 3mo or 1y',
+    'expected a period such as 30d, 12h, 3mo or 1y',
   );
 
 export const Size = z
   .string()
-  .regex(/^\d{1,9}(?:\.\d{1,3})?(?:B|KiB|MiB|GiB|TiB|kB|MB|GB|TB)$/u, 'write a size as 200MiB or 1GB');
+  .regex(/^\d{1,9}(?:\.\d{1,3})?(?:B|KiB|MiB|GiB|TiB|kB|MB|GB|TB)$/u, 'expected a size such as 200MiB or 1GB');
 export const DAY_PATTERN = /^\d{4}-\d{2}-\d{2}$/u;
 /** An RFC 3339 date, or a date and time with a time zone. */
 export const Day = z
   .string()
-  .regex(DAY_PATTERN, 'write a date as 2026-04-25')
+  .regex(DAY_PATTERN, 'expected a date such as 2026-04-25')
   .refine(
     (text) => !Number.isNaN(Date.parse(text)) && new Date(text).toISOString().startsWith(text),
-    'the calendar has no such day',
+    'this date does not exist',
   );
 export const Timestamp = z
   .string()
   .regex(
     /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(?:\.\d{1,9})?(?:Z|[+-]\d{2}:\d{2})$/u,
-    'write a time as 2026-04-25T14:30:00Z',
+    'expected a timestamp such as 2026-04-25T14:30:00Z',
   );
-export const Sha256 = z.string().regex(/^(?:sha256:)?[0-9a-f]{64}$/u, 'a SHA-256 is 64 hex digits');
+export const Sha256 = z.string().regex(/^(?:sha256:)?[0-9a-f]{64}$/u, 'expected a SHA-256 hash of 64 hex digits');
 
 /** Converts a duration such as `1h30m` to seconds. Throws if the text does not match `Duration`. */
 export function durationSeconds(text: string): number {
   const match = DURATION.exec(text);
-  if (match === null) throw new RangeError(`not a duration: ${text}`);
+  if (match === null) throw new RangeError(`invalid duration: ${text}`);
   const [, days = '0', hours = '0', minutes = '0', seconds = '0'] = match;
   return Number(days) * DAY_S + Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds);
 }
@@ -110,7 +110,7 @@ const UNITS: Readonly<Record<string, number>> = {
 export function sizeBytes(text: string): number {
   const match = /^([\d.]+)([A-Za-z]+)$/u.exec(text);
   const unit = UNITS[match?.[2] ?? ''];
-  if (match === null || unit === undefined) throw new RangeError(`not a size: ${text}`);
+  if (match === null || unit === undefined) throw new RangeError(`invalid size: ${text}`);
   return Math.round(Number(match[1]) * unit);
 }
 

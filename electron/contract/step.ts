@@ -21,7 +21,7 @@ export const Capture = z
   })
   .refine(
     (c) => [c.json, c.regex, c.stdout].filter((source) => source !== undefined).length === 1,
-    'a capture has one source: json, regex or stdout',
+    'a capture requires exactly one of json, regex or stdout',
   );
 export type Capture = z.infer<typeof Capture>;
 
@@ -97,7 +97,7 @@ const program = {
   stdin: Stdin.optional(),
   env: z
     .record(
-      z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/u, 'the name of an environment variable is letters, digits and "_"'),
+      z.string().regex(/^[A-Za-z_][A-Za-z0-9_]*$/u, 'an environment variable name may only contain letters, digits and "_"'),
       EnvValue,
     )
     .optional(),

@@ -59,20 +59,20 @@ export type OwnSystem = z.infer<typeof OwnSystem>;
 export type TextAnswer = 'rto' | 'rpo' | 'host' | 'via' | 'service' | 'works' | 'works_text' | 'notify';
 
 export const SYSTEM_QUESTIONS: Readonly<Record<TextAnswer, { label: string; hint: string }>> = {
-  rto: { label: 'Back within', hint: 'How long the system may be down, such as 4h.' },
-  rpo: { label: 'Lose at most', hint: 'How old the newest copy may be, such as 24h.' },
-  host: { label: 'Restore onto', hint: 'A host by SSH, such as root@shop.example.com. Without one, this laptop.' },
-  via: { label: 'Jump host', hint: 'Only if SSH reaches the host through another one.' },
+  rto: { label: 'RTO', hint: 'Recovery time objective: the maximum acceptable downtime, such as 4h.' },
+  rpo: { label: 'RPO', hint: 'Recovery point objective: the maximum age of the latest backup, such as 24h.' },
+  host: { label: 'Target host', hint: 'An SSH host, such as root@shop.example.com. Leave empty to restore to this laptop.' },
+  via: { label: 'Jump host', hint: 'Only required if the target host is reached through another SSH host.' },
   service: {
     label: 'Service to stop and start',
-    hint: 'Units of systemd, or a Compose folder and its services: /srv/shop web. Without one, a person does it.',
+    hint: 'systemd units, or a Compose folder and its services, such as /srv/shop web. Leave empty to do this manually.',
   },
   works: {
-    label: 'How to see that it works',
-    hint: 'An address that answers 200, or a command on the host. Without one, a person looks.',
+    label: 'Health check',
+    hint: 'A URL that returns 200, or a command to run on the host. Leave empty to check manually.',
   },
-  works_text: { label: 'Text that the answer has', hint: 'Best something out of the data, such as a product’s name.' },
-  notify: { label: 'Whom to notify', hint: 'A name, and perhaps mail addresses and phone numbers, between commas.' },
+  works_text: { label: 'Expected text', hint: 'Text that the response must contain, ideally from the data, such as a product name.' },
+  notify: { label: 'Contact to notify', hint: 'A name, optionally followed by email addresses and phone numbers, separated by commas.' },
 };
 
 /** Matches `USER@HOST:PORT`. An IPv6 address must be in brackets. */
@@ -118,7 +118,7 @@ export function withDatabaseLogin(to: string, typed: { user: string; port: strin
 export function databaseLoginProblem(field: 'user' | 'port', typed: string): string | null {
   const text = typed.trim();
   if (text === '' || parseLogin(field === 'user' ? `${text}@localhost` : `localhost:${text}`) !== null) return null;
-  return field === 'user' ? 'Write the name of a database user.' : 'Write a number from 1 to 65535.';
+  return field === 'user' ? 'Enter a valid database user name.' : 'Enter a port number from 1 to 65535.';
 }
 
 /**
@@ -126,7 +126,7 @@ export function databaseLoginProblem(field: 'user' | 'port', typed: string): str
  * @param host the SSH host, or empty for this laptop
  */
 export function usualDatabaseLogin({ kind }: SystemPart, host: string): { user: string; port: string } {
-  const user = kind === 'postgres' && host.trim() !== '' ? 'postgres' : 'your login';
+  const user = kind === 'postgres' && host.trim() !== '' ? 'postgres' : 'your user name';
   return { user, port: kind === 'postgres' ? '5432' : '3306' };
 }
 
@@ -154,26 +154,26 @@ function serviceProblem(text: string): string | null {
   const words = splitList(text);
   const names = text.startsWith('/') ? words.slice(1) : words;
   if (names.length > 0 && names.every((name) => /^\w[\w@:.-]*$/u.test(name))) return null;
-  return 'Write the names of the units, such as gitea, or a Compose folder and its services, such as /srv/shop web.';
+  return 'Enter systemd unit names, such as gitea, or a Compose folder and its services, such as /srv/shop web.';
 }
 
 function worksProblem(text: string): string | null {
   if (isAddress(text))
     return /^https?:\/\/[^\s/@]+(?:\/\S*)?$/u.test(text)
       ? null
-      : 'Write an http or https address, without a login and without spaces.';
-  if (/^[\w-]+(?:\.[\w-]+)+(?::\d+)?(?:\/\S*)?$/u.test(text)) return 'Begin an address with https:// or http://.';
-  return splitCommand(text) === null ? 'Write one program with its arguments. No shell reads it.' : null;
+      : 'Enter an http or https URL without credentials or spaces.';
+  if (/^[\w-]+(?:\.[\w-]+)+(?::\d+)?(?:\/\S*)?$/u.test(text)) return 'A URL must start with https:// or http://.';
+  return splitCommand(text) === null ? 'Enter a single command with its arguments. Shell syntax is not supported.' : null;
 }
 
 /** Returns a validation message, or null if the answer is valid. */
 export function answerProblem(field: TextAnswer, typed: string): string | null {
   const text = typed.trim();
   if (field === 'rto' || field === 'rpo')
-    return /[1-9]/u.test(parseTypedDuration(text) ?? '') ? null : 'Write a time such as 30m, 4h or 2d.';
+    return /[1-9]/u.test(parseTypedDuration(text) ?? '') ? null : 'Enter a duration such as 30m, 4h or 2d.';
   if (text === '') return null;
   if (field === 'host' || field === 'via')
-    return parseLogin(text) === null ? 'Write USER@HOST, or USER@HOST:PORT.' : null;
+    return parseLogin(text) === null ? 'Enter USER@HOST or USER@HOST:PORT.' : null;
   if (field === 'service') return serviceProblem(text);
   return field === 'works' ? worksProblem(text) : null;
 }
@@ -185,26 +185,26 @@ export function targetProblem(part: SystemPart, typed: string): string | null {
   if (part.kind === 'mongodb')
     return /^mongodb(?:\+srv)?:\/\/[^\s/@]+(?:\/(?:\?\S*)?)?$/u.test(to)
       ? null
-      : 'Write mongodb://HOST:PORT, without a login or a database.';
+      : 'Enter mongodb://HOST:PORT, without credentials or a database name.';
   if (isOnServer(part))
-    return parseDatabase(to) === null ? 'Write its name, or :PORT/NAME, or USER@HOST:PORT/NAME.' : null;
-  if (!/^(?:\/|[A-Za-z]:)/u.test(to) || to.split('/').includes('..')) return 'Write the full path, from / on.';
-  if (part.kind === 'sqlite') return to.endsWith('/') || isSharedFolder(to) ? 'Write the path of the file.' : null;
+    return parseDatabase(to) === null ? 'Enter the database as NAME, :PORT/NAME or USER@HOST:PORT/NAME.' : null;
+  if (!/^(?:\/|[A-Za-z]:)/u.test(to) || to.split('/').includes('..')) return 'Enter an absolute path.';
+  if (part.kind === 'sqlite') return to.endsWith('/') || isSharedFolder(to) ? 'Enter the path to a file, not a folder.' : null;
   return part.keeps_others !== true && isSharedFolder(to)
-    ? `All that is in ${to} would be replaced. Name a folder that only this system uses.`
+    ? `Everything in ${to} would be replaced. Enter a folder that only this system uses.`
     : null;
 }
 
 export function ownerProblem(part: SystemPart, typed: string): string | null {
   const pattern = isOnServer(part) ? /^(?!-)\P{C}{0,100}$/u : /^(?:\w[\w.-]*(?::\w[\w.-]*)?)?$/u;
-  return pattern.test(typed.trim()) ? null : 'Write the name of an account, such as www-data.';
+  return pattern.test(typed.trim()) ? null : 'Enter a user name, such as www-data.';
 }
 
 /** Returns the field labels for a part. `owner` is null if the target has no owner. */
 export function labelsOfPart(part: SystemPart): { to: string; owner: string | null } {
   if (part.kind === 'mongodb') return { to: 'Server address', owner: null };
-  const to = isOnServer(part) ? 'Name of the database' : part.kind === 'sqlite' ? 'Path of the file' : 'Folder';
-  return { to, owner: 'Owner, if not as in the backup' };
+  const to = isOnServer(part) ? 'Database name' : part.kind === 'sqlite' ? 'File path' : 'Folder';
+  return { to, owner: 'Owner (default: from the backup)' };
 }
 
 /**

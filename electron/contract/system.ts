@@ -58,7 +58,7 @@ export const PLACE_KINDS = {
   }),
   mongodb: z.strictObject({
     /** The server URL, without a password or database name. */
-    mongodb: Text.regex(/^[^@]*$/u, 'Leave the login out of the address. Use the fields user and options.'),
+    mongodb: Text.regex(/^[^@]*$/u, 'The URL must not contain credentials. Use the user and options fields instead.'),
     user: Text.optional(),
     /** A configuration file for the MongoDB database tools that contains the password. */
     options: Text.optional(),

@@ -5,13 +5,13 @@ import { DAY_MS, formatAgo, formatBytes } from './wording.ts';
 export const TRIAL_VERDICTS: Readonly<Record<SampleProof['verdict'], string>> = {
   opens: 'opens',
   refused: 'does not open',
-  'cannot-tell': 'could not be tried',
+  'cannot-tell': 'could not be tested',
 };
 
 /** Returns text such as "created 9 h ago, 1.2 GB", or an empty string if both values are unknown. */
 export function describeAgeAndSize({ made_at, size }: Pick<SampleProof, 'made_at' | 'size'>, now: number): string {
   return [
-    ...(made_at === undefined ? [] : [`made ${formatAgo(made_at, now)}`]),
+    ...(made_at === undefined ? [] : [`created ${formatAgo(made_at, now)}`]),
     ...(size === undefined ? [] : [formatBytes(size)]),
   ].join(', ');
 }
@@ -45,7 +45,7 @@ export function warnOfOldCopies(
     RARELY_WRITTEN.has(kind) ||
     now - Date.parse(madeAt) < STALE_DAYS * DAY_MS
       ? []
-      : [`The newest backup, ${name}, is old: it was made ${formatAgo(madeAt, now)}. Look at the backup job`],
+      : [`The latest backup, ${name}, is stale: it was created ${formatAgo(madeAt, now)}. Check the backup job`],
   );
 }
 
@@ -55,11 +55,11 @@ export function warnOfOldCopies(
  */
 export function describeBackupInSet(backup: BackupInSet, hasAnswer: boolean, now: number): string {
   const { encryption, copies, oldest, newest } = backup;
-  if (backup.is_repository) return `${newest.name}: ${encryption ?? ''}. Its copies are listed when the key is tried.`;
+  if (backup.is_repository) return `${newest.name}: ${encryption ?? ''}. Restore points are listed when the key is tested.`;
   const found =
     copies === 1
       ? describeCopy(newest, now)
-      : `${copies} copies, newest ${describeCopy(newest, now)}, oldest ${describeCopy(oldest, now)}`;
+      : `${copies} backups, latest ${describeCopy(newest, now)}, oldest ${describeCopy(oldest, now)}`;
   if (encryption !== null) return `${found}: ${encryption}.`;
-  return hasAnswer ? `${found}.` : `${found}: no known encryption, so it cannot prove the key.`;
+  return hasAnswer ? `${found}.` : `${found}: no known encryption detected, so this backup cannot verify the key.`;
 }

@@ -10,8 +10,8 @@ import { DAY_MS } from './wording.ts';
 export type TypedTime = { at: number } | { problem: string };
 
 /** Example formats for error hints. */
-export const TIME_EXAMPLES = 'Write it like "2026-04-25 14:30 UTC", "14:30 today" or "10 min ago".';
-export const DAY_EXAMPLE = 'Write it like 2026-04-25.';
+export const TIME_EXAMPLES = 'Use a format such as "2026-04-25 14:30 UTC", "14:30 today" or "10 min ago".';
+export const DAY_EXAMPLE = 'Use a format such as 2026-04-25.';
 
 const MINUTE_MS = 60_000;
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'] as const;
@@ -83,12 +83,12 @@ export function parseTypedDay(text: string, now: number | null): TypedDayRead {
   if (Array.isArray(day)) return { problem: couldBe(text.trim(), day), days: day };
   const start = day === null ? null : placeDay(day, now, 'future');
   return start === null
-    ? { problem: `"${text.trim()}" is not a day` }
+    ? { problem: `"${text.trim()}" is not a valid date` }
     : { day: new Date(start).toISOString().slice(0, 10) };
 }
 
 function couldBe(text: string, days: readonly string[]): string {
-  return `"${text}" could be ${days.join(' or ')}`;
+  return `"${text}" is ambiguous: it could be ${days.join(' or ')}`;
 }
 
 /** A date in an answers file or contacts file, normalised to the form `2026-04-25`. */
@@ -101,10 +101,10 @@ export const TypedDay = z
   .regex(DAY_PATTERN, {
     error: ({ input }) => {
       const read = parseTypedDay(String(input), null);
-      return 'days' in read ? read.problem : 'write a date as 2026-04-25';
+      return 'days' in read ? read.problem : 'expected a date such as 2026-04-25';
     },
   })
-  .refine((text) => 'day' in parseTypedDay(text, null), 'the calendar has no such day');
+  .refine((text) => 'day' in parseTypedDay(text, null), 'this date does not exist');
 
 const ISO = /^\d{4}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(?:\.\d{1,9})?(?:Z|[+-]\d{2}:\d{2})$/u;
 
@@ -115,12 +115,12 @@ export const TypedTimestamp = z
     const read = ISO.test(text) ? null : parseTypedTime(text, null);
     return read !== null && 'at' in read ? new Date(read.at).toISOString().replace('.000Z', 'Z') : text;
   })
-  .refine((text) => ISO.test(text) && 'at' in parseTypedTime(text, null), 'write a time as 2026-04-25 14:30 UTC');
+  .refine((text) => ISO.test(text) && 'at' in parseTypedTime(text, null), 'expected a time such as 2026-04-25 14:30 UTC');
 
 function unknown(text: string): TypedTime {
   const zone = /\b(?!utc|gmt)([a-z]{2,4}t)\b/iu.exec(text)?.[1];
   return {
-    problem: `"${text.trim()}" is not a time${zone === undefined || !/\d:\d/u.test(text) ? '' : `: write the zone ${zone} as its distance from UTC, such as +02:00`}`,
+    problem: `"${text.trim()}" is not a valid time${zone === undefined || !/\d:\d/u.test(text) ? '' : `: replace the time zone ${zone} with a UTC offset, such as +02:00`}`,
   };
 }
 

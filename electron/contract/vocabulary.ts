@@ -42,7 +42,7 @@ export const ActionItemStatus = z.enum(['open', 'in-work', 'done', 'accepted']);
 export type ActionItemStatus = z.infer<typeof ActionItemStatus>;
 export const ACTION_ITEM_STATUS_LABELS: Readonly<Record<ActionItemStatus, string>> = {
   open: 'open',
-  'in-work': 'in work',
+  'in-work': 'in progress',
   done: 'done',
   accepted: 'accepted',
 };

@@ -48,7 +48,7 @@ export function formatRoughDuration(seconds: number): string {
 /** Returns text such as `2 s ago` or `9 h ago`. Tolerates a few minutes of clock skew. */
 export function formatAgo(instant: string, now: number): string {
   const seconds = (now - Date.parse(instant)) / 1000;
-  return seconds < -5 * 60 ? 'in the future (check the clocks)' : `${formatRoughDuration(seconds)} ago`;
+  return seconds < -5 * 60 ? 'in the future (check for clock skew)' : `${formatRoughDuration(seconds)} ago`;
 }
 
 /** Appends the excess, as in `1 h and 12 s`, if rounding would hide that the objective was missed. */

@@ -17,7 +17,7 @@ export const Expected = z
     max,
     equals: z.union([z.number(), z.string()]).optional(),
   })
-  .refine((test) => Object.keys(test).length > 0, 'say what it must be: min, max, equals, contains or matches');
+  .refine((test) => Object.keys(test).length > 0, 'at least one of min, max, equals, contains or matches is required');
 export type Expected = z.infer<typeof Expected>;
 
 const Sql = z.union([z.string(), z.array(z.string()).min(1).max(100)]);

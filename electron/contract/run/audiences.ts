@@ -73,12 +73,12 @@ export function describeCadence({ every, within, after }: Pick<Audience, 'every'
     within !== undefined
       ? `first within ${spoken(within)}`
       : after !== undefined
-        ? `if it lasts longer than ${spoken(after)}`
+        ? `if the incident lasts longer than ${spoken(after)}`
         : null;
   const again =
-    every === undefined ? null : every === 'continuous' ? 'whenever there is news' : `every ${spoken(every)}`;
+    every === undefined ? null : every === 'continuous' ? 'as updates are available' : `every ${spoken(every)}`;
   if (first !== null && again === null) return within !== undefined ? `once, within ${spoken(within)}` : first;
-  return [first, again].filter((part) => part !== null).join(', then ') || 'when there is news';
+  return [first, again].filter((part) => part !== null).join(', then ') || 'when there is an update';
 }
 
 function spoken(duration: string): string {

@@ -59,9 +59,9 @@ export function isMended(role: CreatedRole, commands: readonly { state: string; 
 
 export function describeCreatedRole(role: CreatedRole): string {
   const created = {
-    nologin: `the role ${role.name} without login. If it must log in`,
+    nologin: `the role ${role.name} with NOLOGIN. If it needs to log in`,
     nopassword: `the role ${role.name} without a password. If it needs one`,
-    locked: `the account ${role.name} locked. To let it log in`,
+    locked: `the account ${role.name} in a locked state. To unlock it`,
   };
   return `The restore created ${created[role.how]}, run this on the database: ${mendingCommand(role)}`;
 }

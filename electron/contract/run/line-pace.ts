@@ -52,6 +52,6 @@ export function holdLines(run: RunState): void {
     step.retryable = false;
     if (step.retrying !== null) Object.assign(step, { state: 'pending', retrying: null });
     if (step.undoing !== null && step.effect === null)
-      Object.assign(step, { state: 'unknown', reason: `It was being undone: ${step.undoing}`, undoing: null });
+      Object.assign(step, { state: 'unknown', reason: `An undo was in progress: ${step.undoing}`, undoing: null });
   }
 }

@@ -20,7 +20,7 @@ export const LINE_STATUS_LABELS = {
   pending: 'Not started',
   ready: 'Ready',
   running: 'Running',
-  waiting: 'Needs you',
+  waiting: 'Needs input',
   blocked: 'Waiting', // for a third party or another stage
   failed: 'Failed',
   unknown: 'Interrupted',

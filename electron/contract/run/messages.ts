@@ -49,14 +49,14 @@ const WORDS = {
   severity: ({ runState }) => frontOf(runState).severity,
   status: ({ runState }) =>
     runState.aborted !== null
-      ? 'the recovery was stopped'
+      ? 'the recovery was aborted'
       : runState.restoredAt !== null
-        ? 'service is back'
+        ? 'service is restored'
         : 'the recovery is in progress',
   impact: ({ runState }) => frontOf(runState).scenario,
   eta: (moment) => forecastWords(moment),
   progress: ({ runState }) =>
-    `${runState.order.filter(({ state }) => isFinalStepStatus(state)).length} of ${runState.order.length} steps are done`,
+    `${runState.order.filter(({ state }) => isFinalStepStatus(state)).length} of ${runState.order.length} steps finished`,
   next_update: ({ audience, now }) => nextUpdate(audience, now),
   forecast: (moment) => forecastWords(moment),
   outage_at: ({ runState }) => dayAndTime(runState.created.outage_at),
@@ -66,7 +66,7 @@ const WORDS = {
   phase: ({ runState, step }) =>
     runState.plan.phases.find(({ id }) => id === underWay(runState, step)?.plan.phase)?.title ??
     underWay(runState, step)?.plan.phase ??
-    'no phase is running',
+    'no stage is running',
   step: ({ runState, step }) => underWay(runState, step)?.plan.title ?? 'no step is running',
   operator: ({ runState }) => runState.operator?.name ?? 'the operator',
   back: (moment) => backWords(moment),
@@ -110,7 +110,7 @@ export function draftMessage(moment: MessageContext): MessageDraft {
 }
 
 /** Used if the runbook defines no template for the audience. */
-const PLAIN = '{{title}}: {{status}}. {{progress}}. Forecast: {{forecast}}. Next update: {{next_update}}.';
+const PLAIN = '{{title}}: {{status}}. {{progress}}. ETA: {{forecast}}. Next update: {{next_update}}.';
 
 type Message = { subject?: string | undefined; text: string };
 
@@ -135,7 +135,7 @@ function templateOf({ runState, step, audience }: MessageContext): Message {
 const FILLED_LATER = /^(?:runbook_dir|run_dir|data_dir|blackstart|scratch\..+)$/u;
 
 /** Returns the placeholder that stays in a draft until the user fills in the value. */
-export const unknownValueMark = (name: string): string => `‹${name}: not known›`;
+export const unknownValueMark = (name: string): string => `‹${name}: unknown›`;
 
 /** Substitutes in a single pass. `{{` in a value is escaped by doubling, so that it is not expanded again later. */
 function fillMoment(text: string, moment: MessageContext): MessageDraft {
@@ -175,7 +175,7 @@ function underWay(run: RunState, step: StepState | null): StepState | null {
 /** Returns the estimated time when service is restored or, if it already is, when the run ends. */
 function forecastWords({ runState, forecast }: MessageContext): string {
   const at = runState.restoredAt === null ? forecast.restored : forecast.finish;
-  return at === null ? 'not known yet' : `${formatUtcTime(iso(at)).slice(0, 5)} UTC`;
+  return at === null ? 'not yet available' : `${formatUtcTime(iso(at)).slice(0, 5)} UTC`;
 }
 
 /** Returns when service was restored on the run's clock, or null if it is not restored yet. */
@@ -207,29 +207,29 @@ function backWords({ runState }: MessageContext): string {
 
 function rpoWords(run: RunState): string {
   const { target_s, achieved_s } = measureRpo(run);
-  const allowed = target_s === null ? 'no target' : `${formatDuration(target_s)} allowed`;
+  const allowed = target_s === null ? 'no RPO set' : `RPO ${formatDuration(target_s)}`;
   return achieved_s === null ? `not measured yet, ${allowed}` : `${formatDuration(achieved_s)} lost, ${allowed}`;
 }
 
 function leftWords({ runState, now }: MessageContext): string {
   const rto = frontOf(runState).targets?.rto;
-  if (rto === undefined) return 'no target';
+  if (rto === undefined) return 'no RTO set';
   const left = outageStart(runState) / 1000 + durationSeconds(rto) - (restoredMoment(runState) ?? now) / 1000;
-  return left < 0 ? `${formatDuration(left)} past the target` : `${formatDuration(left)} left`;
+  return left < 0 ? `${formatDuration(left)} over the RTO` : `${formatDuration(left)} remaining`;
 }
 
 function dayAndTime(instant: string | null): string {
-  return instant === null ? 'a time that is not known yet' : `${formatUtcDateTime(instant).slice(0, 16)} UTC`;
+  return instant === null ? 'an unknown time' : `${formatUtcDateTime(instant).slice(0, 16)} UTC`;
 }
 
 function spokenTarget(duration: string | undefined): string {
-  return duration === undefined ? 'no target' : formatDuration(durationSeconds(duration));
+  return duration === undefined ? 'no RTO set' : formatDuration(durationSeconds(duration));
 }
 
 function nextUpdate(audience: Audience | undefined, now: number): string {
   const every = audience?.every;
-  if (every === 'continuous') return 'as soon as there is news';
+  if (every === 'continuous') return 'as soon as there is new information';
   return every === undefined
-    ? 'when there is news'
+    ? 'when there is new information'
     : `${formatUtcTime(iso(now + durationSeconds(every) * 1000)).slice(0, 5)} UTC`;
 }

@@ -47,7 +47,7 @@ export function planRun(snapshot: RunSnapshot): RunPlan {
 export function runbookOf(plan: RunPlan, scope: string): Runbook {
   if (scope === '') return plan.snapshot.root.runbook;
   const called = plan.snapshot.calls[scope];
-  if (called === undefined) throw new Error(`the frozen run has no runbook for the call ${scope}`);
+  if (called === undefined) throw new Error(`the run snapshot has no runbook for call ${scope}`);
   return called.runbook;
 }
 

@@ -96,19 +96,19 @@ export function createRunState(
     lookout: [
       ...(data.mode === 'live' || (data.dead ?? []).length === 0
         ? []
-        : [`Simulated as down in this drill: ${(data.dead ?? []).join(', ')}`]),
+        : [`Simulated as down in this exercise: ${(data.dead ?? []).join(', ')}`]),
       ...(data.acknowledged_unsigned === null
         ? []
-        : [`This runbook has no trusted signature. It was accepted because: ${data.acknowledged_unsigned}`]),
+        : [`This runbook has no trusted signature. Reason for accepting it: ${data.acknowledged_unsigned}`]),
       ...(data.proceeded_not_ready === null || data.readiness?.startsWith('READY') === true
         ? []
         : [
-            `Started although readiness checks had not passed (${(data.readiness ?? 'not ready').toLowerCase().replaceAll('_', ' ')}), because: ${data.proceeded_not_ready}`,
+            `Started without passing the readiness checks (${(data.readiness ?? 'not ready').toLowerCase().replaceAll('_', ' ')}). Reason: ${data.proceeded_not_ready}`,
           ]),
       ...despiteWords(data),
       ...(data.short_of ?? []).map(
         ({ role, wanted, enrolled }) =>
-          `Started with ${enrolled} of the ${wanted} people that the runbook needs as ${role}, because: ${data.proceeded_not_ready ?? 'no reason given'}`,
+          `Started with ${enrolled} of ${wanted} required people in the ${role} role. Reason: ${data.proceeded_not_ready ?? 'none given'}`,
       ),
     ],
   };
@@ -118,7 +118,7 @@ function despiteWords({ incident }: RunEventOf<'run.created'>['data']): string[]
   if (incident?.despite == null) return [];
   const { by, reason, lacking } = incident.despite;
   return [
-    `Started before ${lacking.join(' and ')} ${lacking.length === 1 ? 'was' : 'were'} back. Accepted by ${by}: ${reason}`,
+    `Started before ${lacking.join(' and ')} ${lacking.length === 1 ? 'was' : 'were'} recovered. Accepted by ${by}: ${reason}`,
   ];
 }
 
@@ -269,7 +269,7 @@ function correctOutage(run: RunState, correction: OutageCorrection): void {
   run.outageCorrections = [...run.outageCorrections, correction];
   for (const [scope, { newestAt }] of run.rpos)
     run.rpos.set(scope, { newestAt, achievedMs: Math.max(0, Date.parse(correction.now) - Date.parse(newestAt)) });
-  run.lookout.push(`Outage time corrected ${describeOutageCorrection(correction)}`);
+  run.lookout.push(`Incident start corrected ${describeOutageCorrection(correction)}`);
 }
 
 function scratchGone(run: RunState, { name, checked, detail }: RunEventOf<'scratch.gone'>['data']): void {
@@ -324,14 +324,14 @@ function edited(
   at: ClockReading,
 ): void {
   const texts = runbooks
-    .map(({ id, before, now }) => `${id} (checksum was ${before.slice(0, 12)}, now ${now.slice(0, 12)})`)
+    .map(({ id, before, now }) => `${id} (checksum changed from ${before.slice(0, 12)} to ${now.slice(0, 12)})`)
     .join(', ');
   if (snapshot === null) {
-    runState.lookout.push(`The runbook was edited after the run began: ${texts}. The run continues with the old text`);
+    runState.lookout.push(`The runbook was edited after the run started: ${texts}. The run continues with the old version`);
     return;
   }
   runState.lookout.push(
-    `The runbook was edited after the run began: ${texts}. ${by} chose the new text for the steps that had failed or not run${signature === 'signed' ? '' : '. The new text has no trusted signature'}`,
+    `The runbook was edited after the run started: ${texts}. ${by} chose the new version for failed and pending steps${signature === 'signed' ? '' : '. The new version has no trusted signature'}`,
   );
   if (runState.readPlan !== null) follow(runState, runState.readPlan(snapshot));
   for (const path of dropped) dropRemovedStep(runState, requireStep(runState, path), at);

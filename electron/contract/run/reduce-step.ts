@@ -81,7 +81,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       return;
     case 'step.confirmed':
       if (step.waitingFor === 'confirmation' && step.plan.block.kind !== 'manual')
-        step.byHand = `Done by hand, because ${downServicesOf(run, step)}`;
+        step.byHand = `Done manually because ${downServicesOf(run, step)}`;
       return personDid(run, step, at);
     case 'step.decided':
       step.option = event.data.option;
@@ -93,7 +93,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
       return approves(run, step, event, at);
     case 'step.refused':
       step.approvals.push({ ...event.data, at: event.wall, verdict: 'refused', unattended: false });
-      return halts(run, step, 'failed', `Refused by ${event.data.name}: ${event.data.reason}`, at);
+      return halts(run, step, 'failed', `Rejected by ${event.data.name}: ${event.data.reason}`, at);
     case 'step.secret':
       if (isItsOwnSecret(step, event.data.name) && step.effect === null && step.undoing === null) {
         begin(run, step, at);
@@ -112,7 +112,7 @@ export function applyStepEvent(run: RunState, step: StepState, event: StepEvent,
     case 'step.deferred':
       return finish(run, step, 'deferred', event.data.reason, at);
     case 'step.overridden':
-      run.lookout.push(`Step ${step.plan.number} ${step.plan.title}: overridden, because: ${event.data.reason}`);
+      run.lookout.push(`Step ${step.plan.number} (${step.plan.title}): overridden. Reason: ${event.data.reason}`);
       return finish(run, step, 'overridden', event.data.reason, at);
     case 'step.goto':
       return abandon(run, step, event.data, at);
@@ -185,7 +185,7 @@ function continueLine(run: RunState, step: StepState, at: ClockReading): void {
 /** Updates a step after all of its processes have exited. */
 function outlived(step: StepState): void {
   if (step.state === 'unknown' && step.survivors.length > 0)
-    step.reason = 'Blackstart stopped during this step; its processes have ended';
+    step.reason = 'Blackstart stopped during this step; the step’s processes have exited';
   step.survivors = [];
 }
 
@@ -206,7 +206,7 @@ export function unblockAfterOutage(run: RunState, at: ClockReading): void {
 export function continueAfterHostKey(run: RunState, data: RunEventOf<'host.accepted'>['data'], at: ClockReading): void {
   const { host, fingerprint, former, by, unattended } = data;
   run.lookout.push(
-    `The ${former === null ? 'new' : 'changed'} host key of ${host} was accepted ${unattended ? 'unattended in the name of' : 'by'} ${by}: ${fingerprint}`,
+    `The ${former === null ? 'new' : 'changed'} host key for ${host} was accepted ${unattended ? 'unattended on behalf of' : 'by'} ${by}: ${fingerprint}`,
   );
   for (const step of run.order) {
     if (step.waitingFor !== 'host-key' || step.hostKey?.host !== host) continue;
@@ -265,7 +265,7 @@ function waits(run: RunState, step: StepState, data: RunEventOf<'step.waiting'>[
 function serves(run: RunState, step: StepState, { state, left, detail }: RunEventOf<'step.service'>['data']): void {
   Object.assign(step, { service: state, leftRunning: left ?? null });
   if (state === 'died')
-    run.lookout.push(`The service of step ${step.plan.number} ${step.plan.title} stopped unexpectedly: ${detail}`);
+    run.lookout.push(`The service started by step ${step.plan.number} (${step.plan.title}) exited unexpectedly: ${detail}`);
 }
 
 function intends(run: RunState, step: StepState, data: RunEventOf<'step.intent'>['data'], at: ClockReading): void {
@@ -312,7 +312,7 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
       run,
       step,
       'failed',
-      data.ok ? `Undone: ${why}` : `The undo failed: ${data.reason ?? 'no reason given'}`,
+      data.ok ? `Undone: ${why}` : `Undo failed: ${data.reason ?? 'no reason given'}`,
       at,
     );
   }
@@ -326,15 +326,15 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
   step.fault = data.fault ?? null;
   step.said = data.said ?? null;
   if (step.byHand !== null) step.searched = undefined; // The program ran elsewhere, so its absence here is not the cause.
-  step.survivors = data.survivors.map((pid) => ({ pid, what: 'it could not be ended' }));
+  step.survivors = data.survivors.map((pid) => ({ pid, what: 'could not be killed' }));
   if (!data.ok && step.byHand !== null)
-    return halts(run, step, 'failed', `${step.byHand}; but ${data.reason ?? 'it did not succeed'}`, at);
+    return halts(run, step, 'failed', `${step.byHand}; verification failed: ${data.reason ?? 'no reason given'}`, at);
   if (!data.ok) {
     halts(
       run,
       step,
       'failed',
-      step.stopped ? `Stopped: ${step.reason ?? ''}` : (data.reason ?? 'It did not succeed'),
+      step.stopped ? `Stopped: ${step.reason ?? ''}` : (data.reason ?? 'The step failed'),
       at,
     );
     step.retryable =
@@ -352,16 +352,16 @@ function results(run: RunState, step: StepState, data: RunEventOf<'step.result'>
 /** Describes a manually completed step and how much of it was verified. */
 function handWords(step: StepState): string {
   const open =
-    step.unjudged.length === 0 ? '' : `; not checked, because its program did not run: ${step.unjudged.join('; ')}`;
-  if (step.pasted !== null) return `${spoken(step)}: run on another machine, checked with the pasted output`;
+    step.unjudged.length === 0 ? '' : `; not verified because the command did not run: ${step.unjudged.join('; ')}`;
+  if (step.pasted !== null) return `${spoken(step)}: run on another machine and verified from the pasted output`;
   const { assertions } = step;
   if (assertions === null || ('inline' in assertions && assertions.inline.length === 0))
-    return `${spoken(step)}: done by hand, not checked by Blackstart${open}`;
-  return `${spoken(step)}: done by hand, then ${open === '' ? '' : 'partly '}checked by Blackstart${open}`;
+    return `${spoken(step)}: done manually, not verified by Blackstart${open}`;
+  return `${spoken(step)}: done manually, then ${open === '' ? '' : 'partially '}verified by Blackstart${open}`;
 }
 
 function spoken({ plan: { number, title } }: StepState): string {
-  return `Step ${number} ${title}`;
+  return `Step ${number} (${title})`;
 }
 
 function downServicesOf(run: RunState, { plan: { block } }: StepState): string {
@@ -414,14 +414,14 @@ function doneByHand(
       run,
       step,
       'succeeded',
-      `It came to its end while Blackstart was stopped. ${step.looked?.words ?? ''}`,
+      `The step finished while Blackstart was not running. ${step.looked?.words ?? ''}`,
       at,
     );
-  step.byHand = `Done by hand: ${reason}`;
+  step.byHand = `Done manually: ${reason}`;
   step.undoing = null;
   step.pasted = pasted ?? null;
   if (verify === true) return toVerify(run, step, at);
-  run.lookout.push(`${spoken(step)}: done by hand, not checked by Blackstart`);
+  run.lookout.push(`${spoken(step)}: done manually, not verified by Blackstart`);
   finish(run, step, 'succeeded', step.byHand, at);
 }
 
@@ -435,10 +435,10 @@ function approves(run: RunState, step: StepState, event: RunEvent & { type: 'ste
   step.approvals.push({ by, name, role, unattended, at: event.wall, verdict: 'approved' });
   addPresentPerson(run, { id: by, name, role });
   if (unattended)
-    run.lookout.push(`Step ${step.plan.number} ${step.plan.title}: approved unattended in the name of ${name}`);
+    run.lookout.push(`Step ${step.plan.number} (${step.plan.title}): approved unattended on behalf of ${name}`);
   if (enrolled_late === true)
     run.lookout.push(
-      `${spoken(step)}: approved by ${name}, who was enrolled after the outage began. Nobody was enrolled earlier`,
+      `${spoken(step)}: approved by ${name}, who was enrolled after the incident started. No one was enrolled before it`,
     );
   const wanted = approvalRequirement(step);
   if (wanted === null || approvers(step).length < wanted.quorum) return;
@@ -509,7 +509,7 @@ function repeats(run: RunState, step: StepState, reason: string, at: ClockReadin
 
 /** Skips a started step that the edited runbook no longer contains. */
 export function dropRemovedStep(run: RunState, step: StepState, at: ClockReading): void {
-  finish(run, step, 'skipped', 'The edited runbook no longer has this step', at);
+  finish(run, step, 'skipped', 'This step was removed from the runbook', at);
 }
 
 function unblocked(run: RunState, step: StepState, at: ClockReading): void {
@@ -531,11 +531,11 @@ function abandon(
 ): void {
   step.abandonedByGoto = true;
   run.lookout.push(
-    `${spoken(step)}: did not succeed; continued at step ${requireStep(run, to).plan.number}, because: ${reason}`,
+    `${spoken(step)}: did not succeed; continued at step ${requireStep(run, to).plan.number}. Reason: ${reason}`,
   );
   rest(run, step, step.state === 'unknown' ? 'unknown' : 'failed', at);
   step.finishedAt = at;
-  step.reason = `${step.reason ?? 'It failed'}; continued at ${to}: ${reason}`;
+  step.reason = `${step.reason ?? 'The step failed'}; continued at ${to}: ${reason}`;
   jump(run, step, to, at);
 }
 

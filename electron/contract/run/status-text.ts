@@ -34,19 +34,19 @@ export function draftStatus(
   const isStuck = current?.state === 'failed' || current?.state === 'unknown';
   const text = [
     view.restored_at === null
-      ? `${name} is down since ${time(since)}.`
+      ? `${name} has been down since ${time(since)}.`
       : `${name} was down from ${time(since)} to ${time(view.restored_at)}.`,
     (view.what ?? '') !== '' && toSentence(view.what ?? ''),
     current !== undefined &&
-      `We are at step ${current.number} of ${view.steps.length}, “${current.title}”${isStuck ? ', which did not work. We are looking into it' : ''}.`,
+      `We are on step ${current.number} of ${view.steps.length}, “${current.title}”${isStuck ? ', which did not succeed. We are investigating' : ''}.`,
     view.restored_at === null &&
       (expected_at === null
-        ? 'We cannot say yet when it will be back.'
-        : `I expect it back at about ${time(expected_at)}.`),
+        ? 'We do not have an ETA yet.'
+        : `We expect service to be restored around ${time(expected_at)}.`),
     loss === null
-      ? 'How much data is lost is not known yet.'
+      ? 'The extent of any data loss is still unknown.'
       : `${loss.isExpected ? 'We expect to lose' : 'We have lost'} about ${roundedDuration(loss.seconds)} of data.`,
-    next_at !== null && `The next update comes at ${time(next_at)}.`,
+    next_at !== null && `Next update at ${time(next_at)}.`,
   ]
     .filter((sentence) => sentence !== false)
     .join(' ');
@@ -58,5 +58,5 @@ export function describeDueAudiences({ audiences }: RunView): string | null {
   const due = audiences.filter(({ due_at }) => due_at !== null).map(({ title }) => title);
   return due.length === 0
     ? null
-    : `The runbook asks you to notify: ${due.join(', ')}. If you name one of these, or one of their contacts, this update counts as that notification.`;
+    : `The runbook requires you to notify: ${due.join(', ')}. If you enter one of these audiences or one of their contacts, this update counts as that notification.`;
 }

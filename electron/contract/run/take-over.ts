@@ -30,7 +30,7 @@ export function createRunStateWithTakeover(
   if (taken === undefined) return createRunState(id, plan, event, readPlan);
   const [first, ...rest] = entries(taken.events);
   if (first?.type !== 'run.created')
-    throw new Error(`what was taken over with the run ${id} does not begin with its creation`);
+    throw new Error(`the events taken over by run ${id} do not start with run.created`);
   const runState = createRunStateWithTakeover(id, plan, first, entries); // the original may itself be a takeover
   for (const there of rest) applyEvent(runState, there);
   return Object.assign(takeUp(runState, event, taken.device), { readPlan });
@@ -68,9 +68,9 @@ function takeUp(runState: RunState, event: Created, device: string): RunState {
   const left = runState.order
     .filter((step) => step.state === 'succeeded' && names(step, 'run_dir'))
     .map(({ plan: { path } }) => path);
-  runState.lookout.push(`Taken over from ${device}: steps that were done there count as done`);
+  runState.lookout.push(`Taken over from ${device}: steps completed there count as done`);
   if (left.length > 0)
-    runState.lookout.push(`Some files are still in the run's folder on ${device}: those of ${left.join(', ')}`);
+    runState.lookout.push(`Files from these steps are still in the run folder on ${device}: ${left.join(', ')}`);
   if ([...runState.scratch.values()].some(({ checked }) => !checked))
     runState.lookout.push(`Temporary resources on ${device} may still exist`);
   return runState;
@@ -91,8 +91,8 @@ function ask(run: RunState, step: StepState, at: ClockReading): void {
   if (step.retrying !== null || step.undoing !== null) {
     const reason =
       step.undoing === null
-        ? `${step.reason ?? 'It failed'}; it was about to run again`
-        : `It was about to be undone: ${step.undoing}`;
+        ? `${step.reason ?? 'The step failed'}; a retry was pending`
+        : `An undo was pending: ${step.undoing}`;
     Object.assign(step, nothingAsked, { state: 'failed', retrying: null, undoing: null, retryable: false, reason });
   }
   if ((step.state === 'failed' || state === 'unknown') && !step.abandonedByGoto) {
@@ -161,11 +161,11 @@ export function unresolvedOutcomeEvents(run: RunState): RunEventBody[] {
     ];
     if (step.effect !== null)
       return unknown(
-        `This step was running on the other laptop (${device}). Its outcome is unknown, and it may still run there`,
+        `This step was running on the other laptop (${device}). Its outcome is unknown, and it may still be running there`,
       );
     return step.state === 'succeeded' && step.plan.block.kind !== 'call' && usedScratch(run, step)
       ? unknown(
-          `Its result is in temporary places on the other laptop (${device}). Run it again, or say why it is done`,
+          `The result of this step is in temporary storage on the other laptop (${device}). Run the step again, or mark it as done and give a reason`,
         )
       : [];
   });

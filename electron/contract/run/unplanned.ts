@@ -139,7 +139,7 @@ export const UNPLANNED_COMMANDS = [
     target: z.string(),
     text: z
       .string()
-      .max(LONGEST_COMMAND, `A command may have ${LONGEST_COMMAND} characters. Put a longer one into a file.`),
+      .max(LONGEST_COMMAND, `A command is limited to ${LONGEST_COMMAND} characters. Put longer commands in a file.`),
     step: StepPath.nullable(),
     password: z.string().optional(),
     terminal: TerminalSize.optional(),

@@ -154,7 +154,7 @@ function leftBehind({ mode, finished, scratch }: RunState): Pick<RunDocument, 'l
   if (mode !== 'rehearsal' || finished === null) return {};
   const left = [...scratch]
     .filter(([, { gone, checked }]) => !gone || !checked)
-    .map(([name, one]) => `${name}: ${one.left ?? 'it was not removed'}`);
+    .map(([name, one]) => `${name}: ${one.left ?? 'not removed'}`);
   return left.length === 0 ? {} : { left_behind: left };
 }
 
@@ -208,7 +208,7 @@ function spansByStep(stretches: readonly TimeInterval[]): Map<string, TimeInterv
 
 /** Returns placeholder text if the blob is missing. Verifying the audit log reports which one. */
 function handoverWords(text: string | null): HandoverNotes {
-  const missing = 'not in the record any more';
+  const missing = 'missing from the audit log';
   return text === null ? { done: missing, running: missing, worries: missing } : HandoverNotes.parse(JSON.parse(text));
 }
 
@@ -217,8 +217,8 @@ function lookoutOf(run: RunState, now: ClockReading): string[] {
   const late = run.order.flatMap((step) => {
     const due = stepTimeWindow(run, step, now);
     if (due?.met !== false || due.by === null) return [];
-    const end = step.state === 'succeeded' || step.state === 'overridden' ? 'finished later' : 'is not finished';
-    return [`Step ${step.plan.number} ${step.plan.title}: due by ${formatUtcTime(iso(due.by))} UTC, but it ${end}`];
+    const end = step.state === 'succeeded' || step.state === 'overridden' ? 'finished late' : 'has not finished';
+    return [`Step ${step.plan.number} (${step.plan.title}): was due by ${formatUtcTime(iso(due.by))} UTC but ${end}`];
   });
   const mended = run.createdRoles.filter((role) => isMended(role, run.commands)).map(describeCreatedRole);
   return [...run.lookout.filter((text) => !mended.some((warning) => text.endsWith(warning))), ...late];

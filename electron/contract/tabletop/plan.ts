@@ -33,7 +33,7 @@ export const RATING_WORDS: Readonly<Record<Rating, string>> = {
 /** A time on the exercise clock, such as `H+0:45` or `H+0:45:30`. */
 export const ExerciseTime = z
   .string()
-  .regex(/^H\+\d{1,3}:[0-5]\d(?::[0-5]\d)?$/u, 'write an exercise time as H+0:45 or H+0:45:30');
+  .regex(/^H\+\d{1,3}:[0-5]\d(?::[0-5]\d)?$/u, 'expected an exercise time such as H+0:45 or H+0:45:30');
 
 export const ExercisePlan = z.strictObject({
   title: z.string().min(1).max(200),

@@ -21,7 +21,7 @@ export function isExerciseEvent(event: RunEvent): event is ExerciseEvent {
 
 export function applyExerciseEvent(run: RunState, event: ExerciseEvent, at: ClockReading): void {
   const { exercise } = run;
-  if (exercise === null) throw new Error(`journal entry ${event.seq}: ${event.type} outside of an exercise`);
+  if (exercise === null) throw new Error(`journal entry ${event.seq}: unexpected ${event.type} outside an exercise`);
   const twice: ExerciseMoment = { h_ms: event.data.h_ms ?? exerciseClockAt(exercise, at), at, by: event.data.by };
   switch (event.type) {
     case 'exercise.planned':

@@ -21,9 +21,9 @@ export type ExerciseOutcome = z.infer<typeof ExerciseOutcome>;
 export const OUTCOME_WORDS: Readonly<Record<ExerciseOutcome, string>> = {
   passed: 'Passed',
   'passed-with-gaps': 'Passed with gaps',
-  failed: 'Not passed',
-  'not-judged': 'Not judged',
-  held: 'Not judged',
+  failed: 'Failed',
+  'not-judged': 'Not evaluated',
+  held: 'Not evaluated',
   stopped: 'Stopped',
   unfinished: 'Not finished',
 };
@@ -49,13 +49,13 @@ export interface JudgedExercise {
 
 export function judgeExercise(exercise: JudgedExercise, isAborted: boolean): ExerciseResult {
   if (exercise.ended?.why === 'real-emergency')
-    return { outcome: 'stopped', summary: 'It was stopped because of a real emergency.' };
-  if (isAborted) return { outcome: 'stopped', summary: 'It was aborted before its end.' };
-  if (exercise.clock.state !== 'over') return { outcome: 'unfinished', summary: 'It has not ended yet.' };
+    return { outcome: 'stopped', summary: 'The exercise was stopped because of a real emergency.' };
+  if (isAborted) return { outcome: 'stopped', summary: 'The exercise was aborted.' };
+  if (exercise.clock.state !== 'over') return { outcome: 'unfinished', summary: 'The exercise has not ended yet.' };
   const outcome = outcomeOf(exercise);
   const summary =
     outcome === 'held'
-      ? 'It had no objectives and no points to earn.'
+      ? 'The exercise had no objectives or scored actions.'
       : [describeObjectives(exercise), describePoints(exercise)].filter((part) => part !== '').join(' ');
   return { outcome, summary };
 }
@@ -91,7 +91,7 @@ function describeObjectives({ objectives }: JudgedExercise): string {
   const count = (...ratings: (Rating | null)[]): number =>
     objectives.filter(({ rating }) => ratings.includes(rating)).length;
   if (objectives.length === 0) return '';
-  if (count(null) === objectives.length) return 'Nobody rated the objectives.';
+  if (count(null) === objectives.length) return 'The objectives were not rated.';
   const met = count('P', 'S');
   const others = Object.entries({ 'partly met': count('M'), 'not met': count('U'), 'not rated': count(null) });
   const rest = others.flatMap(([words, number]) => (number === 0 ? [] : `, ${number} ${words}`)).join('');
@@ -102,5 +102,5 @@ function describePoints({ score: { points, come, judged, pass, open } }: JudgedE
   if (come === 0) return '';
   if (judged === 0) return 'The expected actions were not scored.';
   const unscored = open === 0 ? '' : `; ${pluralize(open, 'action was', 'actions were')} not scored`;
-  return `The expected actions earned ${points} of ${come} points, with ${pass} needed${unscored}.`;
+  return `The expected actions scored ${points} of ${come} points (${pass} required to pass)${unscored}.`;
 }

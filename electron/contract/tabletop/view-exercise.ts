@@ -91,13 +91,13 @@ export function defaultExercisePlan({ front }: Runbook): ExercisePlan {
     excluded: [],
     objectives: texts.slice(0, 20).map((text, index) => ({ id: `objective-${index + 1}`, text: text.slice(0, 1000) })),
     rules: [
-      'Nothing is run and nobody outside the room is called.',
-      'Say what you would do; the facilitator says what comes of it.',
-      'In a real emergency the exercise is over at once.',
+      'No commands are run, and no one outside the room is contacted.',
+      'Describe what you would do. The facilitator tells you the result.',
+      'In a real emergency, the exercise ends immediately.',
     ],
     end: {
       ...(drill?.duration === undefined ? {} : { at: endAt(durationSeconds(drill.duration)) }),
-      when: 'The service is back, or the facilitator ends it.',
+      when: 'Service is restored, or the facilitator ends the exercise.',
     },
     pass_percent: 75,
     observers: [],
