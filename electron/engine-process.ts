@@ -83,15 +83,15 @@ export class EngineSupervisor {
     const node = findNodeForChildren();
     if (node === null) {
       this.#fail(
-        'The Node that checks keys and backups is missing.',
-        app.isPackaged ? 'Install Blackstart again.' : 'Start the console with npm start.',
+        'The Node.js runtime for verifying keys and backups was not found.',
+        app.isPackaged ? 'Reinstall Blackstart.' : 'Start the console with npm start.',
       );
       return;
     }
     this.#setStatus({ state: 'starting' });
     const running = forkEngine({ dataDir: this.#dataDir, node });
     running.on('message', (message) => this.#handleNotice(ShellNotice.parse(message)));
-    running.once('exit', (status) => this.#died(`exit status ${status}`));
+    running.once('exit', (status) => this.#died(`exit code ${status}`));
     this.#running = running;
     this.#silence = setTimeout(() => running.kill(), startTimeoutMs() * 2 ** this.#deaths);
   }
@@ -164,7 +164,7 @@ export class EngineSupervisor {
     if (this.#ending || this.#status.state === 'failed') return;
     this.#deaths += 1;
     if (this.#deaths >= MAX_FAILED_STARTS) {
-      this.#fail(`The engine ended ${MAX_FAILED_STARTS} times before it was ready (${how}).`);
+      this.#fail(`The engine exited ${MAX_FAILED_STARTS} times during startup (${how}).`);
       return;
     }
     this.start();

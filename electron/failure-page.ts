@@ -28,11 +28,11 @@ ${body}
 export function failurePage(error: ErrorEnvelope, dataDir: string, command: string): string {
   const message = `<p role="alert">${escapeHtml(error.message)}</p>${error.hint === undefined ? '' : `<p>${escapeHtml(error.hint)}</p>`}`;
   return page(
-    'the engine did not start',
-    `<h1>The engine did not start</h1>
+    'the engine failed to start',
+    `<h1>The engine failed to start</h1>
 ${message}
-<p>Nothing is lost: runs and records stay in <code>${escapeHtml(dataDir)}</code> as they were.</p>
-<p>You can go on without this window, in a terminal:</p>
+<p>No data was lost. Runs and the audit log in <code>${escapeHtml(dataDir)}</code> are unchanged.</p>
+<p>You can continue in a terminal:</p>
 <pre>${escapeHtml(command)} runbook list
 ${escapeHtml(command)} run RUNBOOK --mode live
 ${escapeHtml(command)} resume last</pre>

@@ -156,7 +156,7 @@ class Console {
     this.#wall?.close();
     if (!this.#engine.keepAwake) app.quit();
     else if (Notification.isSupported())
-      new Notification({ title: 'The recovery goes on', body: 'Start Blackstart again to see it.' }).show();
+      new Notification({ title: 'The recovery is still running', body: 'Reopen Blackstart to view it.' }).show();
   }
 
   /** Accepts only the console's own page in the window's top frame. */

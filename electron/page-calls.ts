@@ -26,7 +26,7 @@ async function askWhich(window: BrowserWindow, question: OpenFileRequest): Promi
 
 async function print(window: BrowserWindow, document: PrintPdfRequest, session: Session): Promise<ChosenPath> {
   const kinds: Kinds = [{ name: 'PDF', extensions: ['pdf'] }];
-  const path = await askWhereTo(window, { title: 'Print to', name: document.name, kinds });
+  const path = await askWhereTo(window, { title: 'Save as PDF', name: document.name, kinds });
   if (path !== null) await printToFile(document.html, path, session);
   return path;
 }
@@ -40,7 +40,7 @@ export function servePageCalls(isOurs: (event: IpcMainInvokeEvent) => boolean, s
   ): void => {
     ipcMain.handle(channel, async (event, given: unknown) => {
       const window = BrowserWindow.fromWebContents(event.sender);
-      if (window === null || !isOurs(event)) throw new Error('This page may not ask for that.');
+      if (window === null || !isOurs(event)) throw new Error('This page is not allowed to make this request.');
       return work(window, parse(given));
     });
   };

@@ -48,7 +48,7 @@ export class ParticipantsWindow {
   /** @param isOurs returns true if a call is from the console's own page */
   serve(isOurs: (event: IpcMainInvokeEvent) => boolean): void {
     ipcMain.handle('open-participants', (event, given: unknown) => {
-      if (!isOurs(event)) throw new Error('This page may not ask for that.');
+      if (!isOurs(event)) throw new Error('This page is not allowed to make this request.');
       this.show(OpenParticipantsRequest.parse(given).run);
     });
     ipcMain.on('participants-ready', (event) => {

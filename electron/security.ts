@@ -83,7 +83,7 @@ function reply(data: Buffer, type: string, policy: string): Reply {
 }
 
 const NOT_THERE: Reply = {
-  data: Buffer.from('There is no such file.'),
+  data: Buffer.from('File not found.'),
   statusCode: 404,
   headers: { 'content-type': 'text/plain', 'content-security-policy': "default-src 'none'" },
 };

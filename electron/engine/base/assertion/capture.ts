@@ -24,7 +24,7 @@ export type CaptureType = Capture['type'];
 
 /** Returns a problem instead of throwing. The step fails with that message. */
 export async function captureValue(output: CapturedText, spec: Capture): Promise<CaptureResult> {
-  if (output.truncated) return { problem: 'The output is too large to take a value from.' };
+  if (output.truncated) return { problem: 'The output is too large to capture a value from.' };
   const source = await sourceOf(output.text, spec);
   return typeof source === 'string' ? parseCapturedValue(source, spec.type) : source;
 }
@@ -41,7 +41,7 @@ const NOUNS: Readonly<Record<CaptureType, string>> = {
   int: 'an integer',
   number: 'a number',
   bool: 'true or false',
-  datetime: 'a time with a time zone, such as 2026-04-25T14:30:00Z or 2026-04-25 14:30:00+00',
+  datetime: 'a timestamp with a time zone, such as 2026-04-25T14:30:00Z or 2026-04-25 14:30:00+00',
 };
 
 async function sourceOf(text: string, spec: Capture): Promise<string | { problem: string }> {
@@ -52,9 +52,9 @@ async function sourceOf(text: string, spec: Capture): Promise<string | { problem
 
 function fromJson(text: string, pointer: string): string | { problem: string } {
   const document = parseJson(text);
-  if (document === undefined) return { problem: `The output is not JSON: ${JSON.stringify(shorten(text))}.` };
+  if (document === undefined) return { problem: `The output is not valid JSON: ${JSON.stringify(shorten(text))}.` };
   const pointed = resolveJsonPointer(document, pointer);
-  if (!pointed.found) return { problem: `There is no ${pointer} in the JSON output.` };
+  if (!pointed.found) return { problem: `${pointer} was not found in the JSON output.` };
   if (isNestedTooDeeply(pointed.value)) return { problem: `The JSON output is ${NESTED_TOO_DEEPLY}.` };
   return typeof pointed.value === 'string' ? pointed.value : JSON.stringify(pointed.value);
 }
@@ -65,14 +65,14 @@ async function fromPattern(text: string, pattern: string): Promise<string | { pr
   switch (result.kind) {
     case 'match': {
       const found = result.groups.length > 1 ? result.groups[1] : result.groups[0];
-      return found ?? { problem: `/${pattern}/ matches, but its group is empty.` };
+      return found ?? { problem: `The pattern /${pattern}/ matched, but its capture group is empty.` };
     }
     case 'none':
-      return { problem: `Nothing in the output matches /${pattern}/.` };
+      return { problem: `The output does not match /${pattern}/.` };
     case 'timeout':
-      return { problem: `The pattern /${pattern}/ took longer than one second and was given up.` };
+      return { problem: `The pattern /${pattern}/ timed out after 1 second.` };
     case 'invalid':
-      return { problem: `/${pattern}/ could not be used: ${result.message}.` };
+      return { problem: `The pattern /${pattern}/ could not be evaluated: ${result.message}.` };
   }
 }
 

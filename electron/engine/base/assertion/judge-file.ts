@@ -17,15 +17,15 @@ export async function judgeFileAssertion(assertion: FileAssertion, folder: strin
   const path = resolve(folder, assertion.file);
   const found = await look(path);
   if (typeof found === 'string') return fails(found);
-  if (found === null) return assertion.exists === false ? holds('it is not there') : fails('it is not there');
-  if (assertion.exists === false) return fails(`it is there, ${found.size} bytes`);
+  if (found === null) return assertion.exists === false ? holds('no such file') : fails('no such file');
+  if (assertion.exists === false) return fails(`an existing path, ${found.size} bytes`);
   const age = Math.round((now - found.mtimeMs) / 1000);
   if (assertion.min_size !== undefined && found.size < sizeBytes(assertion.min_size))
-    return fails(`it has ${found.size} bytes`);
+    return fails(`${found.size} bytes`);
   if (assertion.max_age !== undefined && age > durationSeconds(assertion.max_age))
-    return fails(`it was last changed ${age} s ago, at ${found.mtime.toISOString()}`);
-  if (assertion.sha256 === undefined) return holds(`it is there, ${found.size} bytes`);
-  if (!found.isFile()) return fails('it is not a file, so it has no SHA-256');
+    return fails(`an age of ${age} s (modified ${found.mtime.toISOString()})`);
+  if (assertion.sha256 === undefined) return holds(`an existing path, ${found.size} bytes`);
+  if (!found.isFile()) return fails('a path that is not a regular file (no SHA-256)');
   return judgeDigest(path, assertion.sha256);
 }
 
@@ -34,9 +34,9 @@ async function judgeDigest(path: string, expected: string): Promise<TestVerdict>
     const hash = createHash('sha256');
     await pipeline(createReadStream(path, { highWaterMark: 1024 * 1024 }), hash);
     const actual = hash.digest('hex');
-    return { ok: actual === expected.replace(/^sha256:/u, '').toLowerCase(), actual: `its SHA-256 is ${actual}` };
+    return { ok: actual === expected.replace(/^sha256:/u, '').toLowerCase(), actual: `SHA-256 ${actual}` };
   } catch (error) {
-    return fails(`it cannot be read: ${errorMessage(error)}`);
+    return fails(`an unreadable file: ${errorMessage(error)}`);
   }
 }
 
@@ -47,6 +47,6 @@ async function look(path: string): Promise<Stats | string | null> {
   } catch (error) {
     const code = errorCode(error);
     if (code === 'ENOENT' || code === 'ENOTDIR') return null;
-    return `it cannot be looked at: ${errorMessage(error)}`;
+    return `an inaccessible path: ${errorMessage(error)}`;
   }
 }

@@ -32,7 +32,7 @@ export async function judgeTextTest(test: TextRule, output: CapturedText): Promi
 export function judgeNumberTest(test: NumberRule, output: CapturedText): TestVerdict {
   if (output.truncated) return outputTooLarge(output);
   const value = parseStrictNumber(output.text);
-  if (value === null) return fails(`${quote(removeLastNewline(output.text))}, which is not one number`);
+  if (value === null) return fails(`${quote(removeLastNewline(output.text))} (not a single number)`);
   return { ok: inRange(boundsOf(test), value), actual: String(value) };
 }
 
@@ -46,12 +46,12 @@ function boundsOf(test: NumberRule): Record<string, number> {
 export async function judgeJsonAssertion(assertion: JsonAssertion, output: CapturedText): Promise<TestVerdict> {
   if (output.truncated) return outputTooLarge(output);
   const document = parseJson(output.text);
-  if (document === undefined) return fails(`the output is not JSON: ${quote(removeLastNewline(output.text))}`);
+  if (document === undefined) return fails(`output that is not valid JSON: ${quote(removeLastNewline(output.text))}`);
   const pointed = resolveJsonPointer(document, assertion.json);
-  if (pointed.found && isNestedTooDeeply(pointed.value)) return fails(`the JSON is ${NESTED_TOO_DEEPLY}`);
+  if (pointed.found && isNestedTooDeeply(pointed.value)) return fails(`JSON ${NESTED_TOO_DEEPLY}`);
   if (assertion.exists === false)
-    return pointed.found ? fails(JSON.stringify(pointed.value)) : holds('it is not there');
-  if (!pointed.found) return fails('it is not there');
+    return pointed.found ? fails(JSON.stringify(pointed.value)) : holds('no such field');
+  if (!pointed.found) return fails('no such field');
   return judgeValue(assertion, pointed.value);
 }
 
@@ -59,16 +59,16 @@ async function judgeValue(assertion: JsonAssertion, value: unknown): Promise<Tes
   const shown = JSON.stringify(value);
   if (assertion.equals !== undefined && value !== assertion.equals) {
     const sameText = (typeof value === 'string' ? value : shown) === String(assertion.equals);
-    return fails(sameText ? `${shown}, which is a ${kindOf(value)} and not a ${kindOf(assertion.equals)}` : shown);
+    return fails(sameText ? `${shown} (a ${kindOf(value)}, not a ${kindOf(assertion.equals)})` : shown);
   }
   if (assertion.min !== undefined || assertion.max !== undefined) {
-    if (typeof value !== 'number') return fails(`${shown}, which is a ${kindOf(value)} and not a number`);
+    if (typeof value !== 'number') return fails(`${shown} (a ${kindOf(value)}, not a number)`);
     const { min, max } = assertion;
     if (!inRange({ ...(min === undefined ? {} : { min }), ...(max === undefined ? {} : { max }) }, value))
       return fails(shown);
   }
   if (assertion.matches === undefined) return holds(shown);
-  if (typeof value === 'object') return fails(`${shown}, which is no text`);
+  if (typeof value === 'object') return fails(`${shown} (not a string)`);
   return judgePattern(assertion.matches, typeof value === 'string' ? value : JSON.stringify(value), true);
 }
 
@@ -78,20 +78,20 @@ async function judgePattern(pattern: string, text: string, wanted: boolean): Pro
     case 'match':
       return {
         ok: wanted,
-        actual: wanted ? quote(result.groups[0] ?? '') : `it matches: ${quote(result.groups[0] ?? '')}`,
+        actual: wanted ? quote(result.groups[0] ?? '') : `a match: ${quote(result.groups[0] ?? '')}`,
       };
     case 'none':
       return { ok: !wanted, actual: quote(removeLastNewline(text)) };
     case 'timeout':
-      return fails(`the pattern /${pattern}/ took longer than one second and was given up; make it simpler`);
+      return fails(`no result (the pattern /${pattern}/ timed out after 1 second; simplify it)`);
     case 'invalid':
-      return fails(`/${pattern}/ could not be used: ${result.message}`);
+      return fails(`no result (the pattern /${pattern}/ could not be evaluated: ${result.message})`);
   }
 }
 
 /** Uses the first version in the text: `pg_restore (PostgreSQL) 15.8 (Debian …)` is 15.8.0. */
 export function judgeVersionRange(range: string, text: string): TestVerdict {
-  if (semver.validRange(range) === null) return fails(`${quote(range)} is not a version range`);
+  if (semver.validRange(range) === null) return fails(`no result (invalid version range ${quote(range)})`);
   const dotted = /\d+\.\d+(?:\.\d+)?/u.exec(text)?.[0];
   const version = semver.coerce(dotted ?? text);
   if (version === null) return fails(`no version in ${quote(text)}`);
@@ -104,7 +104,7 @@ export function removeLastNewline(text: string): string {
 }
 
 export function outputTooLarge(output: CapturedText): TestVerdict {
-  return fails(`too large: more than ${Math.floor(output.text.length / MEBIBYTE)} MiB of output`);
+  return fails(`output that is too large (more than ${Math.floor(output.text.length / MEBIBYTE)} MiB)`);
 }
 
 function inRange(test: { [B in keyof NumberRule]?: number | undefined }, value: number): boolean {
@@ -120,7 +120,7 @@ function kindOf(value: unknown): string {
   if (Array.isArray(value)) return 'list';
   switch (typeof value) {
     case 'string':
-      return 'text';
+      return 'string';
     case 'object':
       return 'mapping';
     default:

@@ -62,7 +62,7 @@ export async function judgeQueryAssertion(
   if (verdict.ok && assertion.max_age !== undefined) {
     const at = parseStoredTime(answer);
     const judged = at !== null && madeAtMs - at <= durationSeconds(assertion.max_age) * 1000 ? holds : fails;
-    verdict = judged(at === null ? 'no time' : formatUtcDateTime(new Date(at).toISOString()));
+    verdict = judged(at === null ? 'no timestamp' : formatUtcDateTime(new Date(at).toISOString()));
   }
   return resultOf(verdict, describeQuery(assertion), assertion.title, redactor);
 }
@@ -78,9 +78,9 @@ async function verdictOn(assertion: Assertion, context: AssertionContext): Promi
 
 async function judgeRun(assertion: RunAssertion, context: AssertionContext): Promise<TestVerdict> {
   const outcome = await context.run(assertion.run);
-  if (!outcome.ok) return fails(`${outcome.reason ?? 'it failed'}${lastWords(outcome)}`);
+  if (!outcome.ok) return fails(`${outcome.reason ?? 'command failed'}${lastWords(outcome)}`);
   const own = { ...context, stdout: outcome.stdout, stderr: outcome.stderr };
-  let last = holds(`${formatCommand(assertion.run.slice(0, 1))} exited with 0`);
+  let last = holds(`${formatCommand(assertion.run.slice(0, 1))} exited with code 0`);
   for (const item of assertion.expect === undefined ? [] : [assertion.expect].flat()) {
     last = await verdictOn(item, own);
     if (!last.ok) return last;

@@ -64,7 +64,7 @@ export function formatReportDateTime(instant: string | null): string | null {
 
 /** Appends the name of the user who provided the value, if any. */
 export function withAttribution(value: string | null, said: Attribution | undefined): string | null {
-  return value === null || said === undefined ? value : `${value} (said by ${said.by})`;
+  return value === null || said === undefined ? value : `${value} (reported by ${said.by})`;
 }
 
 /** Creates a block of label-value pairs. */

@@ -44,5 +44,5 @@ export function verdictLine(verdict: ReportSheet['verdict']): Element {
 }
 
 export function verdictText({ met, answer }: ReportSheet['verdict']): string {
-  return answer ?? (met === null ? 'Not judged' : met ? 'Met' : 'Not met');
+  return answer ?? (met === null ? 'Not assessed' : met ? 'Met' : 'Not met');
 }

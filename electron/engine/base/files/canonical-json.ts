@@ -9,8 +9,8 @@ const MAX_DEPTH = 64;
  */
 export function toCanonicalJson(value: unknown, depth = 0): string {
   if (depth > MAX_DEPTH)
-    throw new EngineError('refused', `The report has more than ${MAX_DEPTH} levels.`, {
-      hint: 'Check that the file is a report of Blackstart.',
+    throw new EngineError('refused', `The report is nested more than ${MAX_DEPTH} levels deep.`, {
+      hint: 'Check that the file is a Blackstart report.',
     });
   if (value === null || typeof value === 'boolean') return String(value);
   if (typeof value === 'number' && Number.isFinite(value)) return JSON.stringify(value);
@@ -19,8 +19,8 @@ export function toCanonicalJson(value: unknown, depth = 0): string {
   if (typeof value !== 'object')
     throw new EngineError(
       'refused',
-      `A report cannot contain ${typeof value === 'string' ? 'half a surrogate pair' : `a value of the kind ${typeof value}, which JSON does not have`}.`,
-      { hint: 'Check that the file is a report of Blackstart.' },
+      `A report cannot contain ${typeof value === 'string' ? 'an unpaired surrogate' : `a value of type ${typeof value}, which JSON does not support`}.`,
+      { hint: 'Check that the file is a Blackstart report.' },
     );
   const members = Object.entries(value)
     .filter(([, member]) => member !== undefined)

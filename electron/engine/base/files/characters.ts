@@ -40,12 +40,12 @@ export function describeCharacter(bad: BadCharacter): string {
   switch (bad.kind) {
     case 'control':
       return /^U\+D[89A-F]/u.test(bad.code)
-        ? `${bad.code}, which is half of a character`
+        ? `the unpaired surrogate ${bad.code}`
         : `the control character ${bad.code}`;
     case 'bidi':
-      return `${bad.code}, which reverses the direction of the text: what is shown is not what runs`;
+      return `the bidirectional control character ${bad.code}, which can make the displayed text differ from what runs`;
     case 'invisible':
-      return `${bad.code}, which cannot be seen`;
+      return `the invisible character ${bad.code}`;
   }
 }
 
@@ -54,7 +54,7 @@ export function describeForeignLetter(text: string): string | null {
   const match = /[^\0-\x7f]/u.exec(text);
   return match === null
     ? null
-    : `it contains "${match[0]}" (${formatCodePoint(match[0])}), which is not an ASCII letter`;
+    : `contains the non-ASCII character "${match[0]}" (${formatCodePoint(match[0])})`;
 }
 
 /** Returns true if a word mixes Latin letters with Cyrillic or Greek homoglyphs. */

@@ -21,13 +21,13 @@ export interface TextFault {
 
 export type DecodedText = { ok: true; text: string; encoding: TextEncoding } | { ok: false; fault: TextFault };
 
-const SAVE_AS_UTF8 = 'Save it as UTF-8 (in Notepad: Save as, Encoding: UTF-8).';
+const SAVE_AS_UTF8 = 'Save the file as UTF-8 (in Notepad: Save as, Encoding: UTF-8).';
 
 /** Decodes the content of a file. Digests must be computed over the original bytes, not the decoded text. */
 export function decodeText(bytes: Uint8Array): DecodedText {
   const foreign = detectForeignContent(bytes);
   if (foreign !== null) return refuse(`This is ${foreign.what}, not plain text.`, foreign.fix);
-  if (isUtf32(bytes)) return refuse('The file is saved as UTF-32.', SAVE_AS_UTF8);
+  if (isUtf32(bytes)) return refuse('The file is encoded as UTF-32.', SAVE_AS_UTF8);
   const wide = findUtf16(bytes);
   if (wide !== null) return decodeUtf16(bytes, wide);
   const zero = bytes.indexOf(0);
@@ -36,7 +36,7 @@ export function decodeText(bytes: Uint8Array): DecodedText {
       bytes,
       zero,
       'The file is not a text file: it contains NUL bytes',
-      'Name a text file. If this should be a text file, it is damaged: copy it again from its source.',
+      'Specify a text file. If this is meant to be one, it is corrupt: copy it again from its source.',
     );
   if (!isUtf8(bytes)) return refuseEncoding(bytes);
   return {
@@ -94,8 +94,8 @@ function isControl(byte: number): boolean {
 function decodeUtf16(bytes: Uint8Array, encoding: 'UTF-16LE' | 'UTF-16BE'): DecodedText {
   if (bytes.length % 2 !== 0)
     return refuse(
-      'The file is saved as UTF-16 and ends in the middle of a character.',
-      'The file is incomplete or mixed with another encoding. Copy it again from its source.',
+      'The file is encoded as UTF-16 and ends in the middle of a character.',
+      'The file is truncated or has mixed encodings. Copy it again from its source.',
     );
   const little = encoding === 'UTF-16LE' ? bytes : Buffer.from(bytes).swap16();
   const text = normalizeLines(new TextDecoder('utf-16le', { ignoreBOM: true }).decode(little));
@@ -104,7 +104,7 @@ function decodeUtf16(bytes: Uint8Array, encoding: 'UTF-16LE' | 'UTF-16BE'): Deco
   const before = text.slice(0, zero).split('\n');
   return refuse(
     'The file is not a text file: it contains NUL characters.',
-    'The file is damaged. Copy it again from its source.',
+    'The file is corrupt. Copy it again from its source.',
     before.length,
     (before.at(-1)?.length ?? 0) + 1,
   );
@@ -118,22 +118,22 @@ function refuseEncoding(bytes: Uint8Array): DecodedText {
       bytes,
       at,
       'The file ends in the middle of a character',
-      'The file is incomplete. Copy it again from its source.',
+      'The file is truncated. Copy it again from its source.',
     );
   const neighbour = bytes[at + 1] ?? 0;
   return neighbour < 0x80
-    ? refuseAt(bytes, at, 'The file is saved as Windows-1252 (also called ANSI or Latin-1), not as UTF-8', SAVE_AS_UTF8)
+    ? refuseAt(bytes, at, 'The file is encoded as Windows-1252 (ANSI or Latin-1) instead of UTF-8', SAVE_AS_UTF8)
     : refuseAt(
         bytes,
         at,
-        'The file is not saved as UTF-8 but in an older encoding of its language (such as Windows-1251, Shift JIS or GBK)',
+        'The file uses a legacy encoding (such as Windows-1251, Shift JIS or GBK) instead of UTF-8',
         SAVE_AS_UTF8,
       );
 }
 
 function refuseAt(bytes: Uint8Array, offset: number, message: string, fix: string): DecodedText {
   const before = new TextDecoder('utf-8').decode(bytes.subarray(0, offset)).split(/\r\n?|\n/u);
-  return refuse(`${message}: see line ${before.length}.`, fix, before.length, (before.at(-1)?.length ?? 0) + 1);
+  return refuse(`${message} (line ${before.length}).`, fix, before.length, (before.at(-1)?.length ?? 0) + 1);
 }
 
 /**

@@ -9,19 +9,19 @@ import { errorCode } from '../platform/attempt.ts';
 const ErrorWithCode = z.object({ code: z.string(), message: z.string() });
 
 const WORDS_FOR: Readonly<Record<string, [message: string, hint: string]>> = {
-  ENOSPC: ['The disk is full.', 'Free some space and try again. No recorded work is lost.'],
-  EDQUOT: ['The disk quota is used up.', 'Free some space and try again. No recorded work is lost.'],
-  EROFS: ['The disk is read-only.', 'Check the disk; it may have been remounted read-only after an error.'],
-  EIO: ['The disk reports a read or write error.', 'Copy the data folder to another disk and continue there.'],
-  EACCES: ['This account may not write to the data folder.', 'Check the owner and the permissions of the folder.'],
+  ENOSPC: ['The disk is full.', 'Free up disk space and try again. No recorded work was lost.'],
+  EDQUOT: ['The disk quota is exceeded.', 'Free up disk space and try again. No recorded work was lost.'],
+  EROFS: ['The disk is read-only.', 'Check the disk. It may have been remounted read-only after an error.'],
+  EIO: ['The disk reported an I/O error.', 'Copy the data folder to another disk and continue there.'],
+  EACCES: ['This account does not have write permission for the data folder.', 'Check the folder\'s owner and permissions.'],
 };
 
 /** These errors indicate a wrong path, not a disk problem. */
 const WRONG_PATH: Readonly<Record<string, string>> = {
-  EISDIR: 'A file is needed, but the path names a folder.',
-  ENOTDIR: 'A part of the path is a file, not a folder.',
-  EEXIST: 'A file or folder of that name is in the way.',
-  ENOENT: 'A file or folder does not exist.',
+  EISDIR: 'The path is a folder, but a file is required.',
+  ENOTDIR: 'A component of the path is a file, not a folder.',
+  EEXIST: 'A file or folder with that name already exists.',
+  ENOENT: 'A file or folder was not found.',
 };
 
 const SQLITE_CODE: readonly [RegExp, string][] = [
@@ -43,15 +43,15 @@ export function toDiskError(thrown: unknown, doing: string): unknown {
   // Node also reports ENOENT when a recursive mkdir fails on a faulty disk.
   const wrongPath = code === 'ENOENT' && message.includes(', mkdir ') ? undefined : WRONG_PATH[code];
   if (wrongPath !== undefined)
-    return new EngineError('disk', `${wrongPath} It happened while ${doing}.`, {
+    return new EngineError('disk', `Error while ${doing}. ${wrongPath}`, {
       hint: `Check the path (${message}).`,
       cause: thrown,
     });
   const [said, hint] = known ?? [
-    `The disk failed (${message}).`,
+    `A disk operation failed (${message}).`,
     'Check the disk and the permissions of the data folder.',
   ];
-  return new EngineError('disk', `${said} It happened while ${doing}.`, { hint, cause: thrown });
+  return new EngineError('disk', `Error while ${doing}. ${said}`, { hint, cause: thrown });
 }
 
 /** Runs `act` and converts disk errors to EngineError `disk`. */

@@ -32,33 +32,33 @@ function isUnclosed({ code, message }: YAMLError): boolean {
 
 function explain(error: YAMLError, document: Document, text: string): Omit<Explanation, 'at'> & { at?: number } {
   const place = placeOf(text, error.pos[0]);
-  const quoteIt = `Put the whole text in quotes: ${quotedPlace(place)}`;
+  const quoteIt = `Quote the entire value: ${quotedPlace(place)}`;
   switch (error.code) {
     case 'DUPLICATE_KEY':
       return {
         rule: 'duplicate-key',
-        message: `The field ${wordAt(text, error.pos[0])} is here twice.`,
-        fix: 'Keep one of the two.',
+        message: `Duplicate field: ${wordAt(text, error.pos[0])}.`,
+        fix: 'Remove one of the two.',
       };
     case 'MULTIPLE_DOCS':
-      return { rule: 'yaml-documents', message: 'A line --- begins a second document.', fix: 'Remove the --- line.' };
+      return { rule: 'yaml-documents', message: 'The --- line starts a second YAML document.', fix: 'Remove the --- line.' };
     case 'TAG_RESOLVE_FAILED':
       return {
         rule: 'yaml-tag',
-        message: `${wordAt(text, error.pos[0])} is read as a YAML tag.`,
-        fix: 'Remove it. If it is text, put the value in quotes.',
+        message: `${wordAt(text, error.pos[0])} is parsed as a YAML tag.`,
+        fix: 'Remove the tag, or quote the value if it is a string.',
       };
     case 'NON_STRING_KEY':
       return place.value.includes('{{')
-        ? { rule: 'quote-it', message: 'A {{name}} must be in quotes.', fix: quoteIt }
-        : { rule: 'quote-it', message: 'This name must be in quotes.', fix: 'Put the name in quotes.' };
+        ? { rule: 'quote-it', message: 'A {{name}} placeholder must be quoted.', fix: quoteIt }
+        : { rule: 'quote-it', message: 'This name must be quoted.', fix: 'Put the name in quotes.' };
     case 'TAB_AS_INDENT':
-      return { rule: 'yaml', message: 'This line is indented with a tab.', fix: 'Indent it with spaces.' };
+      return { rule: 'yaml', message: 'This line is indented with a tab.', fix: 'Use spaces for indentation.' };
     case 'BLOCK_AS_IMPLICIT_KEY':
       if (/:\s/u.test(place.value))
         return {
           rule: 'yaml',
-          message: 'The text contains ": ", so a part of it is read as another field.',
+          message: 'The value contains ": ", so part of it is parsed as another field.',
           fix: quoteIt,
         };
       return misplaced(text.indexOf('\n', error.pos[0]) + 1);
@@ -68,14 +68,14 @@ function explain(error: YAMLError, document: Document, text: string): Omit<Expla
     case 'BAD_DQ_ESCAPE':
       return {
         rule: 'yaml',
-        message: 'In double quotes, a backslash begins a special character, and this one does not exist.',
+        message: 'Invalid escape sequence: a backslash is an escape character inside double quotes.',
         fix: `Use single quotes: ${quotedPlace(place)}`,
       };
     case 'BLOCK_IN_FLOW':
       return {
         rule: 'yaml',
-        message: 'The text contains ": ", so a part of it is read as another field.',
-        fix: `${quoteIt}. Between two fields write a comma.`,
+        message: 'The value contains ": ", so part of it is parsed as another field.',
+        fix: `${quoteIt}. Separate fields with a comma.`,
       };
     case 'MULTILINE_IMPLICIT_KEY':
       return explainBareLine(text, error.pos[0]);
@@ -95,52 +95,52 @@ function explainStructure(
     return {
       rule: 'yaml',
       message: 'A closing quote is missing.',
-      fix: 'Add it. Inside single quotes, write a quote twice.',
+      fix: 'Add the closing quote. To include a single quote inside single quotes, double it.',
       at: openQuote(document, error.pos[0]) ?? error.pos[0],
     };
   if (isUnclosed(error))
     return {
       rule: 'yaml',
-      message: `This cannot be read as YAML: a ${message.startsWith('Flow map') ? '{' : '['} is never closed.`,
-      fix: 'Close it. Where " #" begins a comment inside it, put that text in quotes.',
+      message: `Invalid YAML: a ${message.startsWith('Flow map') ? '{' : '['} is never closed.`,
+      fix: 'Add the closing bracket. If a value inside it contains " #", which starts a comment, quote that value.',
     };
   if (message.startsWith('Implicit map keys')) return explainBareLine(text, error.pos[0]);
   if (/same column|without - indicator/u.test(message) || place.isLineStart) return misplaced();
   if (message.includes('on same line with key'))
-    return cannotBegin(place.value, `Put the whole text in quotes: ${quotedPlace(place)}`);
+    return cannotBegin(place.value, `Quote the entire value: ${quotedPlace(place)}`);
   if (/^(?:\*|\{\{)/u.test(place.value))
-    return cannotBegin(place.value, `Put the whole text in quotes: ${quotedPlace(place)}`);
+    return cannotBegin(place.value, `Quote the entire value: ${quotedPlace(place)}`);
   if (/^(?:run|stop)$/u.test(place.name) && place.isItem && /\s/u.test(place.value))
     return {
       rule: 'yaml',
-      message: 'The words of a command are separated by commas here.',
-      fix: `Write them like this: ${splitCommandLine(withoutQuotes(place.value))
+      message: 'Command arguments must be separated by commas.',
+      fix: `Use: ${splitCommandLine(withoutQuotes(place.value))
         .map((word) => (/^[\w./=-]+$/u.test(word) ? word : quoted(word)))
         .join(', ')}`,
     };
   if (/^["'“‘]/u.test(place.value))
     return {
       rule: 'yaml',
-      message: 'The text ends at its second quote, and more follows.',
-      fix: `Put the whole text in quotes: ${quotedPlace(place)}`,
+      message: 'Unexpected text follows the closing quote.',
+      fix: `Quote the entire value: ${quotedPlace(place)}`,
     };
   return {
     rule: 'yaml',
-    message: `This cannot be read as YAML: ${message.replace(/\.?$/u, '.')}`,
-    fix: 'Look at this line and the one above it: indent both alike, close each [ and {, and quote a text that holds ": " or " #", or begins with one of {}[]&*!|>%@`.',
+    message: `Invalid YAML: ${message.replace(/\.?$/u, '.')}`,
+    fix: 'Check this line and the previous one. Use the same indentation, close every [ and {, and quote any value that contains ": " or " #" or starts with one of {}[]&*!|>%@`.',
   };
 }
 
 function cannotBegin(value: string, fix: string): Omit<Explanation, 'at'> {
   const sign = /^(?:\{\{|- |.)/u.exec(`${value} `)?.[0] ?? '';
-  return { rule: 'yaml', message: `A text cannot begin with ${sign.trim()} unless it is in quotes.`, fix };
+  return { rule: 'yaml', message: `A value that starts with ${sign.trim()} must be quoted.`, fix };
 }
 
 function misplaced(at?: number): Omit<Explanation, 'at'> & { at?: number } {
   return {
     rule: 'yaml',
-    message: 'This line is not indented like the other fields of its group.',
-    fix: 'Begin it with the same number of spaces as the other lines of the group.',
+    message: 'This line is indented differently from the other fields at its level.',
+    fix: 'Indent it with the same number of spaces as those fields.',
     ...(at === undefined ? {} : { at }),
   };
 }
@@ -155,19 +155,19 @@ function explainBareLine(text: string, offset: number): Omit<Explanation, 'at'> 
   if (glued !== undefined)
     return {
       rule: 'yaml',
-      message: `After "${glued}:" a space is missing.`,
-      fix: `Write it like this: ${glued}: ${rest}`,
+      message: `A space is missing after "${glued}:".`,
+      fix: `Use: ${glued}: ${rest}`,
     };
   const [, name, value = ''] = /^([\w-]+)\s*=\s*(.*)$/u.exec(line) ?? [];
   if (name !== undefined)
-    return { rule: 'yaml', message: 'A field has a colon, not a "=".', fix: `Write it like this: ${name}: ${value}` };
+    return { rule: 'yaml', message: 'A field name must be followed by a colon, not "=".', fix: `Use: ${name}: ${value}` };
   const isHeading = /^[\w-]+$/u.test(line) && (/^\s*- /u.test(next) || indentOf(next) > indentOf(lineAt(text, offset)));
   if (isHeading)
-    return { rule: 'yaml', message: `After "${line}" a colon is missing.`, fix: `Write it like this: ${line}:` };
+    return { rule: 'yaml', message: `A colon is missing after "${line}".`, fix: `Use: ${line}:` };
   return {
     rule: 'yaml',
-    message: 'This line is not a field, and it is not indented like the text above it.',
-    fix: 'If it belongs to the text above, begin it with two more spaces than that field. If it is a field, write it like this: name: value',
+    message: 'This line is not a field and is not indented as a continuation of the previous value.',
+    fix: 'To continue the previous value, indent the line two spaces more than its field. For a new field, use: name: value',
   };
 }
 

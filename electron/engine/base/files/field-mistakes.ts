@@ -30,8 +30,8 @@ export function findFieldMistake(
   const above = keys[keys.indexOf(key) - 1];
   if (above === undefined || around[above] !== null || !isKnown([...path.slice(0, -1), above, key])) return null;
   return {
-    message: `${key} is not a field here, and ${above} above it has no value.`,
-    fix: `If it belongs to ${above}, begin its line with two more spaces, and the lines that belong to it too.`,
+    message: `Unknown field ${key}. The preceding field ${above} has no value.`,
+    fix: `If it belongs under ${above}, indent it and its nested lines by two more spaces.`,
   };
 }
 
@@ -39,18 +39,18 @@ export function findFieldMistake(
 function slipOfWord(key: string, around: Readonly<Record<string, unknown>>): FieldMistake | null {
   const [, name, rest = ''] = /^([\w-]+):(\S.*)$/u.exec(key) ?? [];
   if (name !== undefined)
-    return { message: `After "${name}:" a space is missing.`, fix: `Write it like this: ${name}: ${rest}` };
+    return { message: `A space is missing after "${name}:".`, fix: `Use: ${name}: ${rest}` };
   const fields = Object.entries(around);
   const [number, amount] = /^\d{3}$/u.test(key) ? (fields.find(([, value]) => typeof value === 'number') ?? []) : [];
   if (number !== undefined)
     return {
-      message: `${String(amount)},${key} is read as the number ${String(amount)} and a field ${key}.`,
-      fix: `Write the number without a comma: ${number}: ${String(amount)}${key}`,
+      message: `${String(amount)},${key} is parsed as the number ${String(amount)} followed by a field named ${key}.`,
+      fix: `Remove the comma from the number: ${number}: ${String(amount)}${key}`,
     };
   const [before, text] = fields[fields.findIndex(([name]) => name === key) - 1] ?? [];
   if (before === undefined || typeof text !== 'string') return null;
   return {
-    message: `The comma ends the text of ${before}, and "${key}" is read as a field.`,
-    fix: `Put the whole text in quotes: ${before}: ${quoted(`${text}, ${key}`)}`,
+    message: `The comma ends the value of ${before}, so "${key}" is parsed as a field.`,
+    fix: `Quote the entire value: ${before}: ${quoted(`${text}, ${key}`)}`,
   };
 }

@@ -97,7 +97,7 @@ export function awaitDigest<T>(
     worker.once('error', reject);
     worker.once('exit', () => {
       signal?.removeEventListener('abort', cancel);
-      reject(new EngineError('internal', 'Hashing a file ended without a digest.')); // No-op if already resolved.
+      reject(new EngineError('internal', 'The hash worker exited without returning a digest.')); // No-op if already resolved.
     });
   });
 }

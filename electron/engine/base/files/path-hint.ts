@@ -3,11 +3,11 @@ import { messageOf } from '../../../contract/errors.ts';
 import { errorCode } from '../platform/attempt.ts';
 
 const HINTS: Readonly<Record<string, string>> = {
-  EISDIR: 'This is a folder. Add the name of a file to the path.',
-  ENOTDIR: 'A part of the path is a file, not a folder. Correct the path.',
-  EACCES: 'This account has no permission for it. Check the owner and the permissions.',
+  EISDIR: 'The path is a folder. Add a file name to it.',
+  ENOTDIR: 'A component of the path is a file, not a folder. Correct the path.',
+  EACCES: 'Permission denied for this account. Check the owner and permissions.',
   EROFS: 'The disk is read-only. Choose another disk.',
-  ENOSPC: 'The disk is full. Free some space, or choose another disk.',
+  ENOSPC: 'The disk is full. Free up space or choose another disk.',
 };
 
 export function hintForReading(path: string, cause: unknown): string {
@@ -16,10 +16,10 @@ export function hintForReading(path: string, cause: unknown): string {
 }
 
 export function hintForWriting(cause: unknown): string {
-  if (errorCode(cause) === 'ENOENT') return 'Its folder does not exist. Create the folder, or correct the path.';
-  return HINTS[errorCode(cause)] ?? `Choose another place (${messageOf(cause)}).`;
+  if (errorCode(cause) === 'ENOENT') return 'The parent folder does not exist. Create it or correct the path.';
+  return HINTS[errorCode(cause)] ?? `Choose another location (${messageOf(cause)}).`;
 }
 
 export function hintForMissing(path: string): string {
-  return `Nothing is at ${path}. Check the path, and that its disk is mounted.`;
+  return `${path} does not exist. Check the path and that the disk is mounted.`;
 }

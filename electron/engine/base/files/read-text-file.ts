@@ -26,8 +26,8 @@ export interface TextFileLimits {
 /** Has its own class so that callers that replace other read errors with their own message can rethrow this one. */
 export class TooLargeError extends EngineError {
   constructor(name: string, largest: number) {
-    super('refused', `${name} is too large: more than ${formatSizeLimit(largest)}.`, {
-      hint: 'Check that this is the file you mean.',
+    super('refused', `${name} is too large: the limit is ${formatSizeLimit(largest)}.`, {
+      hint: 'Check that this is the correct file.',
       at: { file: name },
     });
   }
@@ -76,13 +76,13 @@ export function readBytesWithLimit(
     if (cause instanceof EngineError) throw cause;
     const code = errorCode(cause);
     if (code === 'ENOENT' || code === 'ENOTDIR')
-      throw new EngineError('not-found', `There is no file ${name}.`, {
+      throw new EngineError('not-found', `File not found: ${name}.`, {
         hint: hintForReading(path, cause),
         at: { file: name },
         cause,
       });
-    const why = code === 'EACCES' || code === 'EPERM' ? 'this account may not read it' : errorMessage(cause);
-    throw new EngineError('refused', `${name} cannot be read: ${why}.`, {
+    const why = code === 'EACCES' || code === 'EPERM' ? 'permission denied' : errorMessage(cause);
+    throw new EngineError('refused', `Cannot read ${name}: ${why}.`, {
       hint: hintForReading(path, cause),
       at: { file: name },
       cause,
@@ -101,7 +101,7 @@ export function readNamedFile(path: string, largest: number, name = path): Buffe
     return readBytesWithLimit(path, { largest, name, pipes: true });
   } catch (cause) {
     if (cause instanceof TooLargeError || !(cause instanceof EngineError)) throw cause;
-    throw new EngineError('not-found', `The file ${name} cannot be read.`, {
+    throw new EngineError('not-found', `Cannot read the file ${name}.`, {
       hint: cause.cause === undefined ? `${cause.message} ${cause.hint ?? ''}` : hintForReading(path, cause.cause),
       cause,
     });
@@ -111,12 +111,12 @@ export function readNamedFile(path: string, largest: number, name = path): Buffe
 function refuseOtherKinds(state: Stats, name: string, pipes: boolean): void {
   if (state.isDirectory())
     throw new EngineError('refused', `${name} is a folder.`, {
-      hint: 'Name a file in this folder.',
+      hint: 'Specify a file in this folder.',
       at: { file: name },
     });
   if (!state.isFile() && !pipes)
     throw new EngineError('refused', `${name} is not a regular file.`, {
-      hint: 'Name a text file.',
+      hint: 'Specify a text file.',
       at: { file: name },
     });
 }

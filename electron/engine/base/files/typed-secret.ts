@@ -16,18 +16,18 @@ import { removeFinalNewline } from './final-newline.ts';
 export function normalizePassphrase(bytes: Uint8Array, what: string): Buffer {
   const decoded = decodeText(bytes);
   if (!decoded.ok)
-    throw new EngineError('refused', `${what} cannot be typed again as it is saved. ${decoded.fault.message}`, {
+    throw new EngineError('refused', `${what} cannot be typed at a prompt in its saved form. ${decoded.fault.message}`, {
       hint: decoded.fault.fix,
     });
   const text = endless(decoded.text).toString('utf8').trimEnd(); // Trailing whitespace is invisible.
   const why = text.includes('\n')
-    ? 'it has several lines'
+    ? 'it has multiple lines'
     : findBadCharacter(text, ['control']) === null
       ? null
-      : 'it holds a control character';
+      : 'it contains a control character';
   if (why === null) return Buffer.from(text, 'utf8');
-  throw new EngineError('refused', `${what} cannot be typed again: ${why}.`, {
-    hint: 'Write it on one line, in letters, digits and signs.',
+  throw new EngineError('refused', `${what} cannot be typed at a prompt: ${why}.`, {
+    hint: 'Use a single line of letters, digits and symbols.',
   });
 }
 

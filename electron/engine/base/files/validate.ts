@@ -49,7 +49,7 @@ const OF_RUNBOOK: ReadonlySet<z.ZodType> = new Set<z.ZodType>([FrontMatter, ...O
 /** Builds the fix for an invalid value from a correction or an example. */
 function writeLike(path: FieldPath, block: Judged): string {
   const example = block.correction(path) ?? block.example(path);
-  return example === null ? 'Correct the value.' : `Write it like this: ${example}`;
+  return example === null ? 'Correct the value.' : `Example: ${example}`;
 }
 
 /**
@@ -103,7 +103,7 @@ function pathOf(issue: Issue): (string | number)[] {
 
 function findingsOf(issue: Issue, block: Judged): LintFinding[] {
   const path = pathOf(issue);
-  const name = path.length === 0 ? 'This YAML' : path.join('.');
+  const name = path.length === 0 ? 'The YAML' : path.join('.');
   switch (issue.code) {
     case 'unrecognized_keys':
       return issue.keys.slice(0, MAX_SHOWN).map((key) => unknownField([...path, key], block));
@@ -133,16 +133,16 @@ function unknownField(path: FieldPath, block: Judged, wanted: readonly string[] 
   const meant = suggestWord(key, wanted) ?? suggestWord(key, siblings) ?? suggestWord(key, block.names());
   const fix =
     foreign !== null
-      ? 'Type the name again in ASCII letters.'
+      ? 'Retype the name using ASCII letters.'
       : meant === key
-        ? 'Remove it. This field is only allowed in other blocks or in another form of this block.'
+        ? 'Remove the field. It is only allowed in other blocks or in another variant of this block.'
         : meant === null
-          ? `Remove it.${siblings.length === 0 || siblings.length > 24 ? '' : ` Possible fields: ${siblings.join(', ')}.`}`
+          ? `Remove the field.${siblings.length === 0 || siblings.length > 24 ? '' : ` Valid fields: ${siblings.join(', ')}.`}`
           : `Did you mean ${meant}?`;
   return errorAt(
     block.locate(path, 'key'),
     'unknown-field',
-    `${key} is not a field here${foreign === null ? '' : `: ${foreign}`}.`,
+    `Unknown field ${key}${foreign === null ? '' : `: ${foreign}`}.`,
     fix,
   );
 }
@@ -158,8 +158,8 @@ function missing(path: FieldPath, name: string, block: Judged): LintFinding {
   return errorAt(
     block.locate(around),
     'missing-field',
-    `${name} is missing.`,
-    `Add this: ${block.example(path) ?? String(path.at(-1) ?? 'the fields')}`,
+    `${name} is required.`,
+    `Add: ${block.example(path) ?? String(path.at(-1) ?? 'the required fields')}`,
   );
 }
 
@@ -189,8 +189,8 @@ function wrongType(path: FieldPath, name: string, expected: string, block: Judge
     return errorAt(
       block.locate(path),
       'wrong-type',
-      `${name} must be true or false; "${value}" is text.`,
-      `Write ${String(OLD_BOOLEANS.get(value.toLowerCase()))}.`,
+      `${name} must be true or false, but "${value}" is a string.`,
+      `Use ${String(OLD_BOOLEANS.get(value.toLowerCase()))}.`,
     );
   }
   const shown =
@@ -198,7 +198,7 @@ function wrongType(path: FieldPath, name: string, expected: string, block: Judge
       ? kindOf(value)
       : Number.isFinite(value)
         ? `the number ${value}`
-        : 'a number beyond all bounds';
+        : 'a non-finite number';
   return errorAt(
     block.locate(path),
     'wrong-type',
@@ -220,7 +220,7 @@ function withoutValue(path: FieldPath, name: string, block: Judged): LintFinding
     block.locate(path),
     'wrong-type',
     `${name} has no value.`,
-    example === null ? 'Write its value, or remove the line.' : `Write it like this: ${example}, or remove the line.`,
+    example === null ? 'Add a value or remove the line.' : `Add a value or remove the line. Example: ${example}`,
   );
 }
 
@@ -231,8 +231,8 @@ function unquotedText(path: FieldPath, name: string, value: unknown, block: Judg
     return errorAt(
       block.locate(path),
       'quote-it',
-      `${name} must be text, and ${source} is read as ${kindOf(value)}.`,
-      block.correction(path) === null ? `Quote it: "${source}".` : writeLike(path, block),
+      `${name} must be a string, but ${source} is parsed as ${kindOf(value)}.`,
+      block.correction(path) === null ? `Quote the value: "${source}".` : writeLike(path, block),
     );
   }
   const [[key, rest] = [], ...others] = isRecord(value) ? Object.entries(value) : [];
@@ -240,18 +240,18 @@ function unquotedText(path: FieldPath, name: string, value: unknown, block: Judg
   return errorAt(
     block.locate(path),
     'quote-it',
-    `${name} must be text; the ": " in it makes it a field of its own.`,
-    `Quote it: "${key}: ${rest === null ? '' : typeof rest === 'string' ? rest : JSON.stringify(rest)}".`,
+    `${name} must be a string, but it contains ": " and is parsed as a mapping.`,
+    `Quote the value: "${key}: ${rest === null ? '' : typeof rest === 'string' ? rest : JSON.stringify(rest)}".`,
   );
 }
 
 const TYPE_WORDS: Readonly<Record<string, string>> = {
   string: 'text',
   array: 'a list',
-  object: 'made of fields',
-  record: 'made of fields',
+  object: 'a mapping',
+  record: 'a mapping',
   number: 'a number',
-  int: 'a whole number',
+  int: 'an integer',
   boolean: 'true or false',
 };
 
@@ -269,7 +269,7 @@ function kindOf(value: unknown): string {
   if (Array.isArray(value)) return 'a list';
   if (typeof value === 'object') return 'fields';
   if (typeof value === 'string') return 'text';
-  return typeof value === 'boolean' ? 'true or false' : 'a number';
+  return typeof value === 'boolean' ? 'a boolean' : 'a number';
 }
 
 const SUBJECTS = ['stdout', 'stderr', 'json', 'number', 'file', 'run'] as const;
@@ -290,11 +290,11 @@ function wrongAlternative(
     return errorAt(
       at,
       'wrong-value',
-      `${issue.discriminator} ${JSON.stringify(kind)} does not exist${options.length > 0 ? `; there are ${options.map(String).join(', ')}` : ''}.`,
+      `Unknown ${issue.discriminator} ${JSON.stringify(kind)}${options.length > 0 ? `; expected one of ${options.map(String).join(', ')}` : ''}.`,
       guess(kind, options),
     );
   }
-  return errorAt(block.locate(path), 'wrong-form', `${name} has an invalid form.`, writeLike(path, block));
+  return errorAt(block.locate(path), 'wrong-form', `${name} has an invalid format.`, writeLike(path, block));
 }
 
 function wrongKey(path: FieldPath, issue: z.core.$ZodIssueInvalidKey, block: Judged): LintFinding {
@@ -304,8 +304,8 @@ function wrongKey(path: FieldPath, issue: z.core.$ZodIssueInvalidKey, block: Jud
   return errorAt(
     block.locate(path, 'key'),
     'wrong-form',
-    `${key}: ${describeForeignLetter(key) ?? why?.message ?? 'not a name'}.`,
-    meant === null ? 'Choose another name.' : `Write it like this: ${meant}:`,
+    `${key}: ${describeForeignLetter(key) ?? why?.message ?? 'invalid name'}.`,
+    meant === null ? 'Choose another name.' : `Use: ${meant}:`,
   );
 }
 
@@ -314,14 +314,14 @@ function wrongForm(path: FieldPath, name: string, issue: Issue, block: Judged): 
   const foreign = issue.code === 'invalid_format' && typeof value === 'string' ? describeForeignLetter(value) : null;
   const template = typeof value === 'string' && value.includes('{{');
   const fix = template
-    ? 'Write the value itself: templates do not work here.'
+    ? 'Use a literal value. Templates are not supported in this field.'
     : foreign === null || block.correction(path) !== null
       ? writeLike(path, block)
-      : 'Type it again in ASCII letters.';
+      : 'Retype the value using ASCII letters.';
   return errorAt(
     block.locate(path),
     template ? 'template-place' : 'wrong-form',
-    `${name}: ${foreign ?? (issue.message === 'Invalid input' ? 'it has an invalid form' : issue.message)}.`,
+    `${name}: ${foreign ?? (issue.message === 'Invalid input' ? 'invalid format' : issue.message)}.`,
     fix,
   );
 }
@@ -339,8 +339,8 @@ function oneOf(values: readonly unknown[]): string {
 function guess(value: unknown, values: readonly unknown[]): string {
   const meant = typeof value === 'string' ? suggestWord(value, values.map(String)) : null;
   if (meant !== null && meant !== value) return `Did you mean ${meant}?`;
-  if (values.length > 1) return 'Choose one of them.';
-  return `Write ${String(values[0])}${meant === value && meant !== null ? ', without quotes' : ''}.`;
+  if (values.length > 1) return 'Use one of these values.';
+  return `Use ${String(values[0])}${meant === value && meant !== null ? ', without quotes' : ''}.`;
 }
 
 let known: ReadonlySet<string> | undefined;

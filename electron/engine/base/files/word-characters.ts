@@ -35,15 +35,15 @@ export function findWordProcessorCharacter(text: string, printed: boolean): Word
     return report(
       text,
       option.index + option[0].length - (option[1]?.length ?? 0),
-      'a long dash where an option begins',
+      'a typographic dash at the start of an option',
       true,
     );
   const judged = printed ? text.replace(GNU_QUOTES, (quoted) => 'x'.repeat(quoted.length)) : text;
   const [at, what] = (
     [
       [judged.search(SPACES), 'a no-break space'],
-      [judged.search(DOUBLE_QUOTE), 'a curved quote'],
-      [judged.search(SINGLE_QUOTE), 'a curved quote'],
+      [judged.search(DOUBLE_QUOTE), 'a curly quote'],
+      [judged.search(SINGLE_QUOTE), 'a curly quote'],
     ] as const
   ).find(([index]) => index >= 0) ?? [-1, ''];
   return at < 0 ? null : report(text, at, what, false);

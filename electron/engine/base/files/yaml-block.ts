@@ -219,7 +219,7 @@ function directives(text: string, spot: (offset: number) => TextPosition): LintF
       spot(directive.index),
       'yaml-directive',
       `The YAML directive ${directive[0]} is not allowed.`,
-      'Remove it.',
+      'Remove the directive.',
     ),
   ];
 }
@@ -281,7 +281,7 @@ function judgeNode(node: Node, spot: (offset: number) => TextPosition): LintFind
         spot(node.range?.[0] ?? 0),
         'yaml-alias',
         `The alias *${node.source} is not allowed.`,
-        `Write the value out. If it is a text, put it in quotes: ${quoted(`*${node.source}`)}`,
+        `Replace the alias with its value. If it is a string, quote it: ${quoted(`*${node.source}`)}`,
       ),
     ];
   if (node.tag === undefined && !('anchor' in node && node.anchor !== undefined)) return [];
@@ -293,7 +293,7 @@ function judgeNode(node: Node, spot: (offset: number) => TextPosition): LintFind
         at,
         'yaml-anchor',
         `The anchor &${node.anchor} is not allowed.`,
-        'Remove it and write the value out where it is needed.',
+        'Remove the anchor and repeat the value wherever it is needed.',
       ),
     );
   if (node.tag !== undefined)
@@ -302,7 +302,7 @@ function judgeNode(node: Node, spot: (offset: number) => TextPosition): LintFind
         at,
         'yaml-tag',
         `The tag ${node.tag} is not allowed.`,
-        'Remove the tag; quote the value when it must be text.',
+        'Remove the tag. Quote the value if it must be a string.',
       ),
     );
   return findings;
@@ -312,8 +312,8 @@ function judgeKey(node: Scalar, spot: (offset: number) => TextPosition): LintFin
   const key = String(node.value);
   if (key !== '<<' && !FORBIDDEN_KEYS.has(key)) return [];
   const at = spot(node.range?.[0] ?? 0);
-  if (key === '<<') return [errorAt(at, 'yaml-merge', 'Merge keys are not allowed.', 'Write the fields out.')];
-  return [errorAt(at, 'forbidden-key', `The key ${key} is not allowed.`, 'Remove it.')];
+  if (key === '<<') return [errorAt(at, 'yaml-merge', 'Merge keys are not allowed.', 'List the fields explicitly.')];
+  return [errorAt(at, 'forbidden-key', `The key ${key} is not allowed.`, 'Remove the key.')];
 }
 
 function judgeScalar(node: Scalar, use: Use, spot: (offset: number) => TextPosition): LintFinding[] {
@@ -322,17 +322,17 @@ function judgeScalar(node: Scalar, use: Use, spot: (offset: number) => TextPosit
   const at = spot(node.range?.[0] ?? 0);
   if (use === 'argv' && OLD_BOOLEAN.test(source))
     return [
-      errorAt(at, 'quote-it', `${source} can be read as true or false instead of text.`, `Quote it: "${source}".`),
+      errorAt(at, 'quote-it', `${source} may be parsed as a boolean instead of a string.`, `Quote the value: "${source}".`),
     ];
   if (typeof node.value !== 'number' || !ODD_NUMBER.test(source)) return [];
   return [
     warningAt(
       at,
       'number-form',
-      `${source} is read as the number ${node.value}.`,
+      `${source} is parsed as the number ${node.value}.`,
       /^[1-9]/u.test(source)
-        ? `Write ${source.replace('.', '')} when the point separates thousands, else ${node.value}.`
-        : `Quote it when it is a text: "${source}". Write ${node.value} when it is the number.`,
+        ? `Use ${source.replace('.', '')} if the dot is a thousands separator. Otherwise use ${node.value}.`
+        : `For a string, quote it: "${source}". For a number, use ${node.value}.`,
     ),
   ];
 }
@@ -358,8 +358,8 @@ function judgeComment(
     (refuse || isEmpty ? errorAt : warningAt)(
       spot(end + cut.indexOf('#')),
       'cut-by-comment',
-      `"${cut.trim()}" is read as a comment and ignored.`,
-      `Put the whole text in quotes: ${quoted(whole)}. Write a comment as "# " with a space.`,
+      `"${cut.trim()}" is parsed as a comment and ignored.`,
+      `Quote the entire value: ${quoted(whole)}. For a comment, add a space after "#".`,
     ),
   ];
 }
@@ -379,7 +379,7 @@ function judgeBackslash(
     (refuse ? errorAt : warningAt)(
       spot(start),
       'backslash',
-      'In double quotes, a backslash begins a special character, so this path is read wrongly.',
+      'This path is parsed incorrectly, because a backslash is an escape character inside double quotes.',
       `Use single quotes: ${quoted(written)}`,
     ),
   ];
@@ -404,7 +404,7 @@ function judgeCharacters(node: Scalar, use: Use, spot: (offset: number) => TextP
         at,
         bad.kind === 'control' ? 'control-character' : bad.kind === 'bidi' ? 'bidi' : 'invisible-character',
         `The value contains ${describeCharacter(bad)}.`,
-        'Delete the character.',
+        'Remove the character.',
       ),
     ];
   const word =
@@ -414,8 +414,8 @@ function judgeCharacters(node: Scalar, use: Use, spot: (offset: number) => TextP
       (word.certain ? errorAt : warningAt)(
         at,
         'word-character',
-        `The value holds ${word.what}, as word processors write it; programs know only the plain one.`,
-        `Type it again: ${shortened(word.meant)}`,
+        `The value contains ${word.what}, probably from a word processor. Programs only recognise the ASCII character.`,
+        `Use: ${shortened(word.meant)}`,
       ),
     ];
   return mixesScripts(String(node.value))
@@ -423,8 +423,8 @@ function judgeCharacters(node: Scalar, use: Use, spot: (offset: number) => TextP
         warningAt(
           at,
           'mixed-script',
-          'A word contains letters of another alphabet that look like Latin letters.',
-          'Type the word again.',
+          'A word contains letters from another alphabet that look like Latin letters.',
+          'Retype the word.',
         ),
       ]
     : [];

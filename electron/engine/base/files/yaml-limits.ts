@@ -20,8 +20,8 @@ export function checkBlockLimits(text: string, largest: number = SIZE_LIMITS.blo
     return {
       rule: 'limit-block',
       offset: 0,
-      message: `The block has ${size} bytes; a block has at most ${largest}.`,
-      fix: 'Split it, or move long texts into separate files.',
+      message: `The block is too large: ${size} bytes (limit ${largest}).`,
+      fix: 'Split the block, or move long values to separate files.',
     };
   const compact = /^[ \t]*(?:[-?:][ \t]+){33}/mu.exec(text);
   if (compact !== null) return depthFault(compact.index);
@@ -41,8 +41,8 @@ function scanTokens(text: string): BlockFault | null {
       return {
         rule: 'limit-scalar',
         offset,
-        message: `A value has ${Buffer.byteLength(token)} bytes; a value has at most ${SIZE_LIMITS.value}.`,
-        fix: 'Move it into a separate file.',
+        message: `A value is too large: ${Buffer.byteLength(token)} bytes (limit ${SIZE_LIMITS.value}).`,
+        fix: 'Move the value to a separate file.',
       };
     }
     // The lexer's three marker tokens (document, flow end, scalar) do not appear in the source text.
@@ -55,7 +55,7 @@ export function depthFault(offset: number): BlockFault {
   return {
     rule: 'limit-depth',
     offset,
-    message: `This YAML is nested more than ${DEPTH_LIMITS.written} levels deep.`,
-    fix: 'Make it simpler: use fewer levels.',
+    message: `The YAML is nested more than ${DEPTH_LIMITS.written} levels deep.`,
+    fix: 'Reduce the nesting.',
   };
 }

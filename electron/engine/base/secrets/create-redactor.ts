@@ -42,8 +42,8 @@ export function refuseShortSecret(name: string, length: number): void {
   if (length >= MIN_SECRET_BYTES) return;
   throw new EngineError(
     'refused',
-    `The secret ${name} is ${length} bytes long; under ${MIN_SECRET_BYTES} bytes a secret cannot be masked in what tools print.`,
-    { hint: 'Use a longer secret, or check whether the right one was given.' },
+    `The secret ${name} is only ${length} bytes long. At least ${MIN_SECRET_BYTES} bytes are required to mask it in tool output.`,
+    { hint: 'Use a longer secret, or check that you provided the correct one.' },
   );
 }
 

@@ -28,9 +28,9 @@ export function requireFingerprint(secret: SecretHandle, expected: string): void
   if (matchesFingerprint(secret, expected)) return;
   throw new EngineError(
     'bad',
-    `The secret ${secret.name} from ${secret.source} is not the one that the runbook means: its SHA-256 is another.`,
+    `The secret ${secret.name} from ${secret.source} does not match the SHA-256 fingerprint in the runbook.`,
     {
-      hint: 'Take the key from another source, or find out whether it was rotated since the runbook was written.',
+      hint: 'Use another source for the key, or check whether it was rotated after the runbook was written.',
     },
   );
 }

@@ -74,7 +74,7 @@ export function createSystemKeychain(
         if (value === null) return { kind: 'absent' };
         const bytes = Uint8Array.from(value);
         value.fill(0);
-        return { kind: 'found', bytes, where: 'the system’s keyring' };
+        return { kind: 'found', bytes, where: 'the system keyring' };
       }),
     write: async (service, account, bytes) =>
       ask(service, account, async (entry, signal): Promise<KeychainChangeResult> => {
@@ -124,7 +124,7 @@ export function createKeytarKeychain(load: () => Promise<unknown> = loadKeytar, 
         const value = await keytar.getPassword(service, account);
         return value === null
           ? { kind: 'absent-or-locked' }
-          : { kind: 'found', bytes: Uint8Array.from(Buffer.from(value)), where: 'the system’s keyring, by keytar' };
+          : { kind: 'found', bytes: Uint8Array.from(Buffer.from(value)), where: 'the system keyring (via keytar)' };
       }),
     write: async (service, account, bytes) =>
       ask(async (keytar): Promise<KeychainChangeResult> => {
@@ -133,10 +133,10 @@ export function createKeytarKeychain(load: () => Promise<unknown> = loadKeytar, 
         try {
           value = text.decode(bytes);
         } catch {
-          return { kind: 'unavailable', why: 'keytar keeps text only, and these bytes are none' };
+          return { kind: 'unavailable', why: 'keytar cannot store binary data' };
         }
         if (value.includes('\0'))
-          return { kind: 'unavailable', why: 'keytar keeps text only, and these bytes are none' };
+          return { kind: 'unavailable', why: 'keytar cannot store binary data' };
         await keytar.setPassword(service, account, value);
         return { kind: 'done' };
       }),
@@ -228,7 +228,7 @@ async function keyringState({
   if (byKeytar.kind === 'locked') return byKeytar;
   return {
     kind: 'unavailable',
-    why: 'why' in written && written.why !== undefined ? written.why : 'it gave no reason',
+    why: 'why' in written && written.why !== undefined ? written.why : 'no reason given',
   };
 }
 
@@ -241,7 +241,7 @@ async function loaded(name: string, load: () => Promise<unknown>): Promise<unkno
   try {
     return await load();
   } catch (cause) {
-    throw new Error(`the library ${name} is not installed or cannot be loaded`, { cause });
+    throw new Error(`the ${name} library is not installed or failed to load`, { cause });
   }
 }
 
@@ -251,7 +251,7 @@ async function within<T>(limitMs: number, question: Promise<T>): Promise<T> {
   return Promise.race([
     question,
     new Promise<never>((_, reject) =>
-      signal.addEventListener('abort', () => reject(new Error('it timed out')), { once: true }),
+      signal.addEventListener('abort', () => reject(new Error('the request timed out')), { once: true }),
     ),
   ]);
 }
@@ -265,7 +265,7 @@ function failure(error: unknown): { kind: 'locked'; why?: string } | { kind: 'un
   ) {
     return {
       kind: 'locked',
-      why: 'it did not answer in time; it may be waiting for its password in a window of its own',
+      why: 'the request timed out; the keyring may be showing a password prompt in a separate window',
     };
   }
   if (/locked|prompt.*dismissed/iu.test(message)) return { kind: 'locked' };

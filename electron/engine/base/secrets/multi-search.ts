@@ -44,7 +44,7 @@ export class MultiPatternSearch {
     this.#patterns = patterns;
     this.#window = Math.min(LONGEST_WINDOW, ...patterns.map((pattern) => pattern.bytes.length));
     this.#longest = Math.max(...patterns.map((pattern) => pattern.bytes.length * (pattern.folds ? 3 : 1)));
-    if (this.#window < SAMPLE_BYTES) throw new RangeError(`a pattern is at least ${SAMPLE_BYTES} bytes long`);
+    if (this.#window < SAMPLE_BYTES) throw new RangeError(`a pattern must be at least ${SAMPLE_BYTES} bytes long`);
     for (const index of longestFirst(patterns)) this.#learn(index);
   }
 

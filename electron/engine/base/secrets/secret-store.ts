@@ -44,7 +44,7 @@ function holdSecret(name: string, given: Uint8Array, source: string, mayUseEnv: 
     bytes() {
       if (forgotten)
         throw new EngineError('not-found', `The secret ${name} is no longer in memory.`, {
-          hint: 'Give the secret again.',
+          hint: 'Provide the secret again.',
         });
       return held;
     },

@@ -70,7 +70,7 @@ interface SignatureLine {
   signature: Uint8Array;
 }
 
-function refuse(message: string, hint = 'Get an unchanged copy of the file.'): never {
+function refuse(message: string, hint = 'Get an unmodified copy of the file.'): never {
   throw new EngineError('refused', message, { hint });
 }
 
@@ -82,7 +82,7 @@ export function isKeyName(name: string): boolean {
 function requireKeyName(name: string): void {
   if (!isKeyName(name))
     refuse(
-      `"${JSON.stringify(name).slice(1, -1)}" cannot name a key.`,
+      `"${JSON.stringify(name).slice(1, -1)}" is not a valid key name.`,
       'Use a name without spaces, + or invisible characters, for example person/amara.',
     );
 }
@@ -122,7 +122,7 @@ export function generateSeed(): Uint8Array {
 /** @param seed the 32-byte private key, as defined in RFC 8032 */
 export function signerFromSeed(name: string, seed: Uint8Array): Signer {
   requireKeyName(name);
-  if (seed.length !== 32) refuse('A signing key holds 32 bytes.');
+  if (seed.length !== 32) refuse('A signing key must be 32 bytes long.');
   const privateKey = createPrivateKey({ key: Buffer.concat([PKCS8_PREFIX, seed]), format: 'der', type: 'pkcs8' });
   const publicKey = createPublicKey(privateKey).export({ format: 'der', type: 'spki' }).subarray(SPKI_PREFIX.length);
   return {
@@ -153,10 +153,10 @@ export function parseSigningKey(text: string): Signer {
   const [, name, keyId, encoded] = match ?? [];
   const bytes = encoded === undefined ? null : decodeBase64(encoded);
   if (name === undefined || bytes?.length !== 33 || bytes[0] !== TYPE_BYTE.ed25519) {
-    refuse('This is not a signing key.', 'A signing key is one line: PRIVATE+KEY+name+keyid+base64.');
+    refuse('The signing key is invalid.', 'Provide a single line in the form PRIVATE+KEY+name+keyid+base64.');
   }
   const signer = signerFromSeed(name, bytes.subarray(1));
-  if (signer.keyId !== keyId) refuse('The signing key is damaged: its key id does not match its bytes.');
+  if (signer.keyId !== keyId) refuse('The signing key is corrupt: its key ID does not match the key data.');
   return signer;
 }
 
@@ -170,8 +170,8 @@ export function parseVerifier(vkey: string): Verifier {
   const bytes = encoded === undefined ? null : decodeBase64(encoded);
   if (name === undefined || keyId === undefined || bytes?.length !== 33)
     refuse(
-      'This is not a public key of Blackstart, or a file that holds one.',
-      'Such a key is one line: name+keyid+base64. A laptop has its own in keys/device.vkey in its data folder.',
+      'This is not a Blackstart public key or public key file.',
+      'Provide a single line in the form name+keyid+base64. The device key of a laptop is in keys/device.vkey in its data folder.',
     );
   requireKeyName(name);
   const type =
@@ -179,10 +179,10 @@ export function parseVerifier(vkey: string): Verifier {
       ? 'ed25519'
       : bytes[0] === TYPE_BYTE['cosignature/v1']
         ? 'cosignature/v1'
-        : refuse(`The key of ${name} has an unknown type.`);
+        : refuse(`The key for ${name} has an unknown type.`);
   const publicKey = bytes.subarray(1);
   if (keyIdOf(name, type, publicKey) !== keyId)
-    refuse(`The verifier key of ${name} is damaged: its key id does not match its bytes.`);
+    refuse(`The verifier key for ${name} is corrupt: its key ID does not match the key data.`);
   const key = createPublicKey({ key: Buffer.concat([SPKI_PREFIX, publicKey]), format: 'der', type: 'spki' });
   const verify = type === 'ed25519' ? verifyPlain : verifyTimed;
   return {
@@ -212,9 +212,9 @@ function cosignedMessage(text: string, seconds: bigint): Buffer {
 }
 
 function requireText(text: string): void {
-  if (!text.endsWith('\n')) refuse('The text of a note must end with a newline.');
+  if (!text.endsWith('\n')) refuse('The note text must end with a newline.');
   // Newline is the only control character that a note may contain.
-  if (/[^\P{Cc}\n]|\p{Cs}/u.test(text)) refuse('The text of a note contains control characters.');
+  if (/[^\P{Cc}\n]|\p{Cs}/u.test(text)) refuse('The note text contains control characters.');
 }
 
 function signatureLine(name: string, keyId: string, signature: Uint8Array): string {
@@ -227,7 +227,7 @@ function signatureLine(name: string, keyId: string, signature: Uint8Array): stri
  */
 export function signNote(text: string, signers: readonly Signer[]): string {
   requireText(text);
-  if (signers.length === 0) refuse('A note needs at least one signature.');
+  if (signers.length === 0) refuse('A note requires at least one signature.');
   const message = Buffer.from(text);
   return `${text}\n${signers.map((signer) => signatureLine(signer.name, signer.keyId, signer.sign(message))).join('')}`;
 }
@@ -249,7 +249,7 @@ function parseLine(line: string): SignatureLine {
   const [, name, encoded] = match ?? [];
   const bytes = encoded === undefined ? null : decodeBase64(encoded);
   if (name === undefined || !isKeyName(name) || bytes === null || bytes.length < 5) {
-    refuse('The note is damaged: something other than a signature follows its text.');
+    refuse('The note is corrupt: it has an invalid signature line.');
   }
   return { name, keyId: bytes.toString('hex', 0, 4), signature: bytes.subarray(4) };
 }
@@ -261,13 +261,13 @@ function parseLine(line: string): SignatureLine {
 export function splitNote(note: string): { text: string; lines: SignatureLine[] } {
   if (note.length > MAX_NOTE_BYTES) refuse('The note is too large.');
   const split = note.lastIndexOf('\n\n');
-  if (split < 0) refuse('No signature was found: no empty line divides the text from its signatures.');
+  if (split < 0) refuse('No signature was found: the empty line between the text and its signatures is missing.');
   const text = note.slice(0, split + 1);
   const block = note.slice(split + 2);
   requireText(text);
-  if (block === '' || !block.endsWith('\n')) refuse('The note is damaged: it does not end with a signature line.');
+  if (block === '' || !block.endsWith('\n')) refuse('The note is corrupt: it does not end with a signature line.');
   const lines = block.slice(0, -1).split('\n');
-  if (lines.length > MAX_SIGNATURES) refuse(`The note carries more than ${MAX_SIGNATURES} signatures.`);
+  if (lines.length > MAX_SIGNATURES) refuse(`The note has more than ${MAX_SIGNATURES} signatures.`);
   return { text, lines: lines.map(parseLine) };
 }
 
@@ -278,8 +278,8 @@ function indexVerifiers(verifiers: readonly Verifier[]): Map<string, Verifier> {
     const other = known.get(key);
     if (other !== undefined && (other.publicKey !== verifier.publicKey || other.type !== verifier.type)) {
       refuse(
-        `Two different keys carry the name ${verifier.name} and the id ${verifier.keyId}.`,
-        'Remove the one that you do not know from the trusted keys.',
+        `Two different keys have the name ${verifier.name} and the ID ${verifier.keyId}.`,
+        'Remove the key that you do not recognise from the trusted keys.',
       );
     }
     known.set(key, verifier);
@@ -307,7 +307,7 @@ export function openNote(
     if (verifier === undefined) continue;
     const held = verifier.verify(text, signature);
     if (held === null)
-      refuse(`The signature of ${name} does not match the text: it was changed, or another key signed it.`);
+      refuse(`The signature by ${name} is invalid: the text was modified or was signed with a different key.`);
     const { publicKey } = verifier;
     if (!signedBy.has(`${name}+${keyId}`))
       signedBy.set(`${name}+${keyId}`, { name, keyId, publicKey, time: held.time });
@@ -322,12 +322,12 @@ function requireSigners(signedBy: readonly NoteSignature[], needed: number, line
   if (keys === 0)
     throw new EngineError(
       'refused',
-      `No known key signed this. It is signed as ${lines.map((line) => line.name).join(', ')}, with a key that this laptop does not know.`,
-      { reason: 'unknown-signer', hint: 'Add the signer to the trusted keys if you trust it.' },
+      `No signature is from a known key. The signer is given as ${lines.map((line) => line.name).join(', ')}, but the key is unknown on this laptop.`,
+      { reason: 'unknown-signer', hint: 'If you trust the signer, add their key to the trusted keys.' },
     );
   refuse(
-    `${needed} trusted signatures are needed, and there are ${keys}.`,
-    'Let more people sign, or name more keys that you trust.',
+    `Not enough trusted signatures: ${needed} required, ${keys} found.`,
+    'Collect more signatures, or specify more trusted keys.',
   );
 }
 

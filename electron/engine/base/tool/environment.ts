@@ -57,8 +57,8 @@ export function toolEnvironment(
     if (canInjectCode(name)) {
       throw new EngineError(
         'refused',
-        `The variable ${name} must not be passed to tools, because it can make them run other code.`,
-        { hint: `Remove ${name} from the field env_pass.` },
+        `The variable ${name} cannot be passed to tools, because it can be used to inject code.`,
+        { hint: `Remove ${name} from the env_pass field.` },
       );
     }
   }

@@ -19,14 +19,14 @@ export function findProgram(
   cwd: string,
   platform: NodeJS.Platform = process.platform,
 ): FoundProgram {
-  if (name === '') return { problem: 'The name of the program is empty.' };
-  if (name.includes('\0')) return { problem: 'The name of the program contains a NUL byte.' };
+  if (name === '') return { problem: 'The program name is empty.' };
+  if (name.includes('\0')) return { problem: 'The program name contains a NUL byte.' };
   if (platform === 'win32' && /\.(?:cmd|bat)$/iu.test(name)) return { problem: batchFile(name) };
   if (name.includes('/') || (platform === 'win32' && name.includes('\\'))) {
     const path = isAbsolute(name) ? name : resolve(cwd, name);
     const [found] = endingsOf(name, platform).flatMap((ending) => judge(path + ending) ?? []);
     if (found !== undefined) return found;
-    return { problem: isReachableFile(path) ? noWindowsProgram(name) : `There is no program at ${name}.` };
+    return { problem: isReachableFile(path) ? noWindowsProgram(name) : `The program ${name} was not found.` };
   }
   return onPath(name, env, cwd, platform);
 }
@@ -50,8 +50,8 @@ function onPath(
   }
   if (problem !== null) return problem;
   const searched = [...new Set(folders)];
-  const where = folders.length === 0 ? 'the PATH is empty' : `looked in ${searched.join(', ')}`;
-  return { problem: `${name} was not found: ${where}. Install it, or write its whole path.`, searched };
+  const where = folders.length === 0 ? 'PATH is empty' : `searched ${searched.join(', ')}`;
+  return { problem: `${name} was not found (${where}). Install it, or specify its full path.`, searched };
 }
 
 /** Windows can execute only these file types directly. Anything else would go through a shell. */
@@ -60,7 +60,7 @@ function endingsOf(name: string, platform: NodeJS.Platform): string[] {
 }
 
 function noWindowsProgram(name: string): string {
-  return `${name} is not a Windows program (.exe). If it is a script, write its interpreter before it, such as bash or python.`;
+  return `${name} is not a Windows executable (.exe). If it is a script, run it with its interpreter, such as bash or python.`;
 }
 
 /** Returns null if `path` is not a file, and a problem if the file is not executable. */
@@ -71,13 +71,13 @@ function judge(path: string): FoundProgram | null {
     return { path };
   } catch {
     return {
-      problem: `${path} is not executable. Set its x bit (chmod +x), or check whether its disk is mounted noexec.`,
+      problem: `${path} is not executable. Run chmod +x on it, or check whether the file system is mounted noexec.`,
     };
   }
 }
 
 function batchFile(name: string): string {
-  return `${name} is a batch file (.cmd or .bat), and those are not run: Windows hands their arguments to a shell. Call the program that it starts.`;
+  return `${name} is a batch file (.cmd or .bat). Batch files are not supported, because Windows passes their arguments to a shell. Run the underlying program directly.`;
 }
 
 /**

@@ -71,7 +71,7 @@ class ToolRun {
 
   constructor(request: ToolRequest, { graceMs = 5_000, drainMs = 1_000, node }: RunToolOptions) {
     if (request.tty !== undefined && (request.stages.length !== 1 || request.stdin !== undefined))
-      throw new Error('a tool on a terminal has one stage and no stdin');
+      throw new Error('a tool on a terminal must have one stage and no stdin');
     this.#request = request;
     this.#graceMs = graceMs;
     this.#drainMs = drainMs;
@@ -95,9 +95,9 @@ class ToolRun {
 
   async #start(): Promise<StartedTool> {
     const request = this.#request;
-    if (request.signal?.aborted === true) throw new StartFailure('It was stopped before it began.', []);
+    if (request.signal?.aborted === true) throw new StartFailure('The command was stopped before it started.', []);
     if (!(statSync(request.cwd, { throwIfNoEntry: false })?.isDirectory() ?? false))
-      throw new StartFailure(`The folder ${request.cwd}, in which it should run, does not exist.`, []);
+      throw new StartFailure(`The working directory ${request.cwd} does not exist.`, []);
     const stages = request.stages.map((argv) => this.#locate(argv));
     const options: StartOptions = {
       cwd: request.cwd,
@@ -114,7 +114,7 @@ class ToolRun {
   #locate(argv: readonly string[]): PipelineStage {
     const [name = '', ...rest] = argv;
     if (rest.some((argument) => argument.includes('\0')))
-      throw new StartFailure(`An argument of ${name} contains a NUL byte, which no program can take.`, []);
+      throw new StartFailure(`An argument to ${name} contains a NUL byte, which is not allowed.`, []);
     const found = findProgram(name, this.#request.env, this.#request.cwd);
     if ('problem' in found) throw new StartFailure(found.problem, []);
     return { program: found.path, arguments: rest };
@@ -260,10 +260,10 @@ class ToolRun {
     const left =
       survivors.length === 0
         ? ''
-        : ` ${survivors.length} of its processes could not be ended (pid ${survivors.join(', ')}).`;
+        : ` ${survivors.length} of its processes could not be killed (PID ${survivors.join(', ')}).`;
     switch (how) {
       case 'timed-out':
-        return `${names} took longer than ${spoken(this.#request.timeoutMs ?? 0)} and was stopped.${left}`;
+        return `${names} timed out after ${spoken(this.#request.timeoutMs ?? 0)} and was stopped.${left}`;
       case 'killed':
         return `${names} was stopped.${left}`;
       case 'exited':
@@ -309,8 +309,8 @@ async function stagesRunningAfter(stages: readonly StartedStage[], ms: number): 
 }
 
 function ended(stage: StageOutcome, name = stage.program === null ? 'a stage' : basename(stage.program)): string {
-  if (stage.signal !== null) return `${name} was ended by ${stage.signal} (exit code ${stage.exitCode ?? 'unknown'})`;
-  return `${name} ended with exit code ${stage.exitCode ?? 'unknown'}`;
+  if (stage.signal !== null) return `${name} was terminated by ${stage.signal} (exit code ${stage.exitCode ?? 'unknown'})`;
+  return `${name} exited with code ${stage.exitCode ?? 'unknown'}`;
 }
 
 /** Formats a duration, such as "1m30s" for 90000. */

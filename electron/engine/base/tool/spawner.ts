@@ -87,7 +87,7 @@ export class Spawner {
 
   #started({ started, pid, startTime }: { started: number; pid: number; startTime: string | null }): void {
     const order = this.#orders.get(started);
-    if (order === undefined) throw new Error(`the spawner started ${started}, which nobody asked for`);
+    if (order === undefined) throw new Error(`the spawner reported a start for unknown request ${started}`);
     const ended = new Promise<ProcessEnd>((resolve) => {
       order.process = { pid, startTime, ended: resolve };
     });

@@ -71,7 +71,7 @@ export async function startStages(stages: readonly PipelineStage[], options: Sta
   const bytes = options.stdin !== undefined && 'bytes' in options.stdin ? options.stdin.bytes : null;
   const spawner = options.spawner?.() ?? null;
   const pipes = await openPipes(stages.length + 1 + (bytes === null ? 0 : 1), spawner).catch((error: unknown) => {
-    throw new StartFailure(`Blackstart could not create a pipe on this laptop: ${errorMessage(error)}`, []);
+    throw new StartFailure(`Blackstart could not create a local pipe: ${errorMessage(error)}`, []);
   });
   if (pipes === null) return startOverSockets(stages, options, input?.descriptor ?? null, bytes);
   return startOverPipes(stages, options, spawner, input, bytes, pipes);
@@ -89,7 +89,7 @@ async function startOverPipes(
   const inputs = pipes.slice(2);
   const feed = bytes === null ? null : (others.pop() ?? null);
   if (stdout === undefined || stderr === undefined || others.length !== stages.length - 1)
-    throw new Error('the number of pipes does not fit the number of stages');
+    throw new Error('the number of pipes does not match the number of stages');
   const ours = feed === null ? null : new Socket({ fd: feed.writeEnd, readable: false, writable: true });
   const started: StartedStage[] = [];
   const childEnds = [
@@ -169,7 +169,7 @@ async function startElsewhere(
   });
   if (spawned === 'lost')
     throw new StartFailure(
-      `${program} could not be started: the process that starts programs has ended.`,
+      `${program} could not be started: the spawner process exited.`,
       before,
       true,
     );
@@ -303,14 +303,14 @@ function whyNotStarted(stage: PipelineStage, code: string | undefined): string {
     case 'E2BIG':
       return tooLong(stage);
     case 'ENOENT':
-      return `${stage.program} could not be started: the program, or the interpreter that its first line names, is not there.`;
+      return `${stage.program} could not be started: the program or the interpreter in its shebang line was not found.`;
     case 'EACCES':
-      return `${stage.program} could not be started: permission denied. Set its x bit, or check whether its disk is mounted noexec.`;
+      return `${stage.program} could not be started: permission denied. Run chmod +x on it, or check whether the file system is mounted noexec.`;
     case 'EAGAIN':
     case 'ENOMEM':
     case 'EMFILE':
     case 'ENFILE':
-      return `${stage.program} could not be started: the system has no process, memory or open file left for it (${code}).`;
+      return `${stage.program} could not be started: the system is out of processes, memory or file descriptors (${code}).`;
     default:
       return `${stage.program} could not be started (${code ?? 'no reason given'}).`;
   }
@@ -318,7 +318,7 @@ function whyNotStarted(stage: PipelineStage, code: string | undefined): string {
 
 function tooLong(stage: PipelineStage): string {
   const bytes = stage.arguments.reduce((sum, argument) => sum + Buffer.byteLength(argument) + 1, 0);
-  return `${stage.program} could not be started: its arguments are ${bytes} bytes long, more than this system takes. Put the long value into a file, or give it on stdin.`;
+  return `${stage.program} could not be started: the argument list is too long (${bytes} bytes). Pass the long value in a file or on stdin.`;
 }
 
 function openInput(file: string): End {
@@ -327,9 +327,9 @@ function openInput(file: string): End {
     if (!fstatSync(descriptor).isDirectory()) return { descriptor, path: nameOf(file, descriptor) };
     closeSync(descriptor);
   } catch (error) {
-    throw new StartFailure(`Its input ${file} cannot be read: ${errorMessage(error)}`, []);
+    throw new StartFailure(`Cannot read the input file ${file}: ${errorMessage(error)}`, []);
   }
-  throw new StartFailure(`Its input ${file} is a folder.`, []);
+  throw new StartFailure(`The input ${file} is a folder.`, []);
 }
 
 /**

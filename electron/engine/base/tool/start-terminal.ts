@@ -95,7 +95,7 @@ function refuseLongArguments(stage: PipelineStage): void {
   const all = sizes.reduce((sum, size) => sum + size, 0);
   if (Math.max(0, ...sizes) <= LONGEST_ARGUMENT && all <= ALL_ARGUMENTS) return;
   throw new StartFailure(
-    `${stage.program} could not be started: its arguments are ${all} bytes long, more than this system takes. Put the long value into a file.`,
+    `${stage.program} could not be started: the argument list is too long (${all} bytes). Pass the long value in a file.`,
     [],
   );
 }

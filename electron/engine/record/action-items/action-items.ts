@@ -85,7 +85,7 @@ export function findActionItem(
   const found = all.filter(({ id, runbook }) => id === wanted || `${runbook}/${id}` === wanted);
   const [only] = found;
   if (only === undefined)
-    throw new EngineError('not-found', `There is no action item ${wanted}.`, {
+    throw new EngineError('not-found', `Action item ${wanted} was not found.`, {
       hint: suggestion(
         wanted,
         all.map(({ id }) => id),
@@ -94,8 +94,8 @@ export function findActionItem(
   if (found.length > 1)
     throw new EngineError(
       'usage',
-      `${wanted} is an action item of ${found.map(({ runbook }) => runbook).join(' and of ')}.`,
-      { hint: `Write it as ${only.runbook}/${only.id}.` },
+      `Action item ${wanted} exists in more than one runbook: ${found.map(({ runbook }) => runbook).join(', ')}.`,
+      { hint: `Include the runbook, for example ${only.runbook}/${only.id}.` },
     );
   return only;
 }
@@ -135,7 +135,7 @@ export class ActionItems {
    */
   recordHotWash(run: string, by: string, said: HotWash): RecordedHotWash {
     const { journal } = this.#host;
-    const view = this.#overRun(run, 'A debrief is recorded when the run has ended');
+    const view = this.#overRun(run, 'A debrief can only be recorded after the run has finished');
     const words = HotWash.parse(said);
     if (Object.values(words).every((part) => part === undefined))
       throw new EngineError('refused', 'The debrief is empty.', { hint: 'Answer at least one question.' });
@@ -174,15 +174,15 @@ export class ActionItems {
     const view = run === undefined ? null : this.#host.run(run);
     const runbook = view?.runbook.id ?? this.#runbook(named).front.id;
     if (named !== undefined && view !== null && named !== view.runbook.id)
-      throw new EngineError('refused', `Run ${view.id} belongs to the runbook ${view.runbook.id}, not to ${named}.`, {
-        hint: 'Name that runbook, or leave the runbook out.',
+      throw new EngineError('refused', `Run ${view.id} belongs to the runbook ${view.runbook.id}, not ${named}.`, {
+        hint: 'Specify that runbook, or omit the runbook.',
       });
     const taken = new Set(
       [...this.plan().findings, ...unrecorded].filter((one) => one.runbook === runbook).map((one) => one.id),
     );
     if (id !== undefined && taken.has(id))
-      throw new EngineError('refused', `${runbook} already has an action item ${id}.`, {
-        hint: 'Change that item, or choose another id.',
+      throw new EngineError('refused', `Action item ${id} already exists in ${runbook}.`, {
+        hint: 'Edit the existing item, or choose another ID.',
       });
     this.#refuseDrill(runbook, said.retest_drill);
     const made = id ?? freeId(said.title, taken);
@@ -204,14 +204,14 @@ export class ActionItems {
   change({ id, by, reason, set, without_retest }: ActionItemCorrection): ActionItem {
     const finding = this.#find(id);
     if (reason.trim() === '')
-      throw new EngineError('usage', 'The reason for the change is missing.', {
-        hint: 'Give a reason. The record keeps it.',
+      throw new EngineError('usage', 'A reason for the change is required.', {
+        hint: 'Provide a reason. It is recorded in the audit log.',
       });
     const patch = ActionItemPatch.parse(set);
     const names = ACTION_ITEM_FIELDS.filter((name) => patch[name] !== undefined && patch[name] !== finding[name]);
     if (names.length === 0)
-      throw new EngineError('refused', 'This does not change the action item.', {
-        hint: 'Give at least one new value, such as the status, severity, owner or due date.',
+      throw new EngineError('refused', 'No changes were specified for the action item.', {
+        hint: 'Provide at least one new value, such as the status, severity, owner or due date.',
       });
     this.#refuseDrill(finding.runbook, patch.retest_drill);
     const retest =
@@ -270,7 +270,7 @@ export class ActionItems {
 
   #who(by: string): { name: string; actor: string } {
     if (by.trim() === '')
-      throw new EngineError('usage', 'Your name is missing.', { hint: 'Give your name. The record keeps it.' });
+      throw new EngineError('usage', 'Your name is required.', { hint: 'Provide your name. It is recorded in the audit log.' });
     const id = this.#host.people.idOf(by);
     const person = this.#host.people.find(id);
     const refusal = revokedRefusal(person);
@@ -284,13 +284,13 @@ export class ActionItems {
 
   #runbook(named: string | undefined): Runbook {
     if (named === undefined)
-      throw new EngineError('usage', 'Name the run or the runbook that the action item belongs to.', {
+      throw new EngineError('usage', 'A run or runbook is required for the action item.', {
         hint: 'Add --run RUN or --runbook ID.',
       });
     const all = withParts(this.#host.runbooks());
     const found = all.find(({ front }) => front.id === named);
     if (found === undefined)
-      throw new EngineError('not-found', `There is no runbook ${named}.`, {
+      throw new EngineError('not-found', `Runbook ${named} was not found.`, {
         hint: suggestion(
           named,
           all.map(({ front }) => front.id),
@@ -302,8 +302,8 @@ export class ActionItems {
   #overRun(name: string, what: string): RunView {
     const view = this.#host.run(name);
     if (view.finished_at === null)
-      throw new EngineError('refused', `${what}; ${view.id} is ${view.state}.`, {
-        hint: 'End the run first. Until then, you can add notes to it.',
+      throw new EngineError('refused', `${what}. The status of ${view.id} is ${view.state}.`, {
+        hint: 'Finish the run first. Until then, you can add notes to it.',
       });
     return view;
   }
@@ -315,26 +315,26 @@ export class ActionItems {
       ({ title }) => title,
     );
     if (!drills.includes(drill))
-      throw new EngineError('not-found', `${runbook} has no drill “${drill}”.`, {
+      throw new EngineError('not-found', `Exercise “${drill}” was not found in ${runbook}.`, {
         hint:
           drills.length === 0
-            ? 'This runbook has no drills. Leave the drill out.'
-            : `Use one of its drills: ${drills.join(', ')}.`,
+            ? 'This runbook defines no exercises. Omit the exercise.'
+            : `Use one of these exercises: ${drills.join(', ')}.`,
       });
   }
 
   /** A retest must be a successful run other than the one that raised the item. */
   #retest({ run: origin }: ActionItem, name: string): string {
-    const view = this.#overRun(name, 'Only a run that has ended can be a retest');
+    const view = this.#overRun(name, 'Only a finished run can be used as a retest');
     if (view.id === origin)
       throw new EngineError(
         'refused',
-        `${view.id} is the run in which this was found. Name a later run that retested it.`,
-        { hint: 'To see all runs, run: blackstart runs' },
+        `The action item was raised in run ${view.id}. Specify a later run that retested it.`,
+        { hint: 'To list all runs, run: blackstart runs' },
       );
     if (view.state !== 'succeeded')
-      throw new EngineError('refused', `${view.id} was ${view.state}, so it is not a retest.`, {
-        hint: 'Name a run that was completed.',
+      throw new EngineError('refused', `Run ${view.id} cannot be used as a retest, because its status is ${view.state}.`, {
+        hint: 'Specify a run that completed successfully.',
       });
     return view.id;
   }
@@ -342,7 +342,7 @@ export class ActionItems {
 
 function suggestion(typed: string, known: readonly string[]): string {
   const meant = closestWord(typed, known);
-  return meant === null ? 'To see all action items, run: blackstart finding list --all' : `Did you mean ${meant}?`;
+  return meant === null ? 'To list all action items, run: blackstart finding list --all' : `Did you mean ${meant}?`;
 }
 
 /** Closing a severe item without a retest requires a separate reason. */
@@ -361,9 +361,9 @@ function refuseUntested(
   if (!closes || !isSevere || next.retest_run !== null || (without ?? '').trim() !== '') return;
   throw new EngineError(
     'refused',
-    `An action item of severity ${next.severity ?? 'high'} needs a retest before it is closed.`,
+    `An action item of severity ${next.severity ?? 'high'} requires a retest before it can be closed.`,
     {
-      hint: 'Name the run that retested it, or give a reason for closing it without a retest. On the command line, use --retest or --without-retest.',
+      hint: 'Specify the run that retested it, or provide a reason for closing it without a retest. On the command line, use --retest or --without-retest.',
     },
   );
 }

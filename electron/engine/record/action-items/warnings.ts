@@ -20,12 +20,12 @@ export function actionItemWarnings(findings: readonly ActionItem[]): string[] {
     ...(gaps.length === 0
       ? []
       : [
-          `${pluralize(gaps.length, 'known problem of this runbook is', 'known problems of this runbook are')} not solved yet: ${gaps
+          `${pluralize(gaps.length, 'known issue in this runbook is', 'known issues in this runbook are')} unresolved: ${gaps
             .slice(0, SHOWN)
             .map(({ title }) => `“${title}”`)
             .join(
               '; ',
-            )}${gaps.length > SHOWN ? `; and ${gaps.length - SHOWN} more, under “Known problems” in the runbook` : ''}.`,
+            )}${gaps.length > SHOWN ? `; and ${gaps.length - SHOWN} more, under “Known issues” in the runbook` : ''}.`,
         ]),
   ];
 }

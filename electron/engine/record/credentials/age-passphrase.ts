@@ -40,7 +40,7 @@ export function passphraseIdentity(passphrase: Uint8Array): Identity {
     async unwrapFileKey(stanzas) {
       const [stanza] = stanzas;
       if (stanza === undefined || stanzas.length !== 1 || stanza.args[0] !== 'scrypt')
-        throw new Error('it is not encrypted to a passphrase alone');
+        throw new Error('it is not encrypted with only a passphrase');
       const [, encodedSalt = '', factor = ''] = stanza.args;
       const salt = Buffer.from(encodedSalt, 'base64');
       const wellFormed =
@@ -49,9 +49,9 @@ export function passphraseIdentity(passphrase: Uint8Array): Identity {
         unpadded(salt) === encodedSalt &&
         /^[1-9]\d?$/u.test(factor) &&
         stanza.body.length === FILE_KEY_BYTES + 16;
-      if (!wellFormed) throw new Error('its header is damaged');
+      if (!wellFormed) throw new Error('its header is corrupt');
       if (Number(factor) > HIGHEST_WORK_FACTOR)
-        throw new Error(`its work factor is ${factor}, more than ${HIGHEST_WORK_FACTOR}`);
+        throw new Error(`its work factor (${factor}) exceeds the limit of ${HIGHEST_WORK_FACTOR}`);
       const key = await derive(passphrase, salt, Number(factor));
       try {
         return chacha20poly1305(key, NONCE).decrypt(stanza.body);

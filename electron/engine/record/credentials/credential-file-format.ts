@@ -72,7 +72,7 @@ export async function readCredentialFile(path: string, passphrase: Uint8Array): 
     if (thrown instanceof OtherPassphrase) return null;
     throw damaged(
       path,
-      isOpen ? 'its content was altered or cut' : thrown instanceof Error ? thrown.message : 'it cannot be read',
+      isOpen ? 'its content was modified or truncated' : thrown instanceof Error ? thrown.message : 'it cannot be read',
     );
   }
   try {
@@ -95,7 +95,7 @@ export async function writeCredentialFile(
 ): Promise<void> {
   if (entries.size > MOST_ENTRIES)
     throw new EngineError('refused', `The credential file can store at most ${MOST_ENTRIES} credentials.`, {
-      hint: 'Remove credentials that you do not need.',
+      hint: 'Remove credentials that you no longer need.',
     });
   const { Encrypter, passphraseRecipient } = await loadAge();
   const encrypter = new Encrypter();
@@ -106,9 +106,9 @@ export async function writeCredentialFile(
     if (sealed.length > LARGEST_FILE)
       throw new EngineError(
         'refused',
-        `The credential file would be too large: ${sealed.length} bytes, and ${LARGEST_FILE} are allowed.`,
+        `The credential file would be too large: ${sealed.length} bytes (limit ${LARGEST_FILE}).`,
         {
-          hint: 'Remove credentials that you do not need.',
+          hint: 'Remove credentials that you no longer need.',
         },
       );
     withDiskErrors('writing the credential file', () => {
@@ -130,9 +130,9 @@ function readSealed(path: string): Uint8Array {
   const bytes = withDiskErrors(`reading the credential file ${path}`, () =>
     withFile(openSync(path, 'r'), (file) => {
       const state = fstatSync(file);
-      if (!state.isFile()) throw damaged(path, 'it is not a file');
+      if (!state.isFile()) throw damaged(path, 'it is not a regular file');
       if (state.size > LARGEST_FILE)
-        throw damaged(path, `it has ${state.size} bytes, more than a credential file can have`);
+        throw damaged(path, `it is too large for a credential file (${state.size} bytes)`);
       return readFileSync(file);
     }),
   );
@@ -141,15 +141,15 @@ function readSealed(path: string): Uint8Array {
 }
 
 function damaged(path: string, why: string): EngineError {
-  return new EngineError('refused', `The credential file ${path} cannot be used: ${why}.`, {
-    hint: 'Restore the file from a copy. The copy has the passphrase that was valid when it was made.',
+  return new EngineError('refused', `The credential file ${path} is invalid: ${why}.`, {
+    hint: 'Restore the file from a backup. Use the passphrase that was set when the backup was made.',
   });
 }
 
 function parseEntries(text: Uint8Array, path: string): CredentialEntries {
   const parsed = attempt(() => parseJson(new TextDecoder('utf-8', { fatal: true }).decode(text)));
   const vault = VaultText.safeParse(parsed);
-  if (!vault.success) throw damaged(path, 'it contains something other than credentials');
+  if (!vault.success) throw damaged(path, 'its content is not in the expected format');
   return new Map(
     Object.entries(vault.data.entries).map(([name, entry]) => [
       name,

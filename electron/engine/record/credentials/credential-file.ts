@@ -104,7 +104,7 @@ export class CredentialFile implements WritableKeychain {
     const bytes = this.#entries.get(`${service}/${account}`);
     return bytes === undefined
       ? { kind: 'absent' }
-      : { kind: 'found', bytes: Uint8Array.from(bytes), where: `the vault ${this.path}` };
+      : { kind: 'found', bytes: Uint8Array.from(bytes), where: `the credential file ${this.path}` };
   }
 
   async write(service: string, account: string, bytes: Uint8Array): Promise<KeychainChangeResult> {
@@ -155,7 +155,7 @@ export class CredentialFile implements WritableKeychain {
       const isNew = credentialFileVersion(this.path) === null;
       return {
         kind: 'locked',
-        why: isNew ? 'it does not exist yet, so you must choose a passphrase for it' : 'the vault is locked',
+        why: isNew ? 'it does not exist yet, so a new passphrase is required' : 'the credential file is locked',
       };
     } catch (thrown) {
       return { kind: 'unavailable', why: describeError(thrown) };
@@ -228,15 +228,15 @@ function requireLong(passphrase: Uint8Array): void {
   if (passphrase.length >= SHORTEST_PASSPHRASE) return;
   throw new EngineError(
     'refused',
-    `The passphrase of the credential file needs at least ${SHORTEST_PASSPHRASE} characters.`,
+    `The credential file passphrase must have at least ${SHORTEST_PASSPHRASE} characters.`,
     {
-      hint: 'Use four unrelated words: they are easy to type and hard to guess.',
+      hint: 'Use four unrelated words, which are easy to type and hard to guess.',
     },
   );
 }
 
 function otherPassphrase(path: string): EngineError {
-  return new EngineError('refused', `That is not the passphrase of the credential file ${path}.`, {
+  return new EngineError('refused', `Incorrect passphrase for the credential file ${path}.`, {
     hint: 'Check Caps Lock and the keyboard layout, then try again.',
   });
 }
@@ -247,7 +247,7 @@ function otherPassphrase(path: string): EngineError {
  */
 function newPassphrase(passphrase: Uint8Array): Buffer {
   try {
-    const typed = normalizePassphrase(passphrase, 'The passphrase of the credential file');
+    const typed = normalizePassphrase(passphrase, 'The credential file passphrase');
     const [given = typed] = passphraseSpellings(typed, 'NFC');
     requireLong(given);
     return given;

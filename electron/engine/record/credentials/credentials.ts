@@ -141,8 +141,8 @@ export class Credentials implements Keychain {
       removed += 1;
     }
     if (removed === 0)
-      throw new EngineError('not-found', `There is no credential ${name} in the keyring or the credential file.`, {
-        hint: 'To see the stored credentials, run: blackstart vault list',
+      throw new EngineError('not-found', `Credential ${name} was not found in the keyring or the credential file.`, {
+        hint: 'To list the stored credentials, run: blackstart vault list',
       });
   }
 
@@ -187,7 +187,7 @@ export class Credentials implements Keychain {
     const { place, why } = await this.view();
     if (place === null)
       throw new EngineError('waiting', why, {
-        hint: 'Unlock the keyring, or store it in the credential file with --in vault.',
+        hint: 'Unlock the keyring, or use --in vault to store the credential in the credential file.',
       });
     return place;
   }
@@ -220,7 +220,7 @@ export class Credentials implements Keychain {
 
   #writer(): Pick<Journal, 'append'> {
     const { append } = this.#journal;
-    if (append === undefined) throw new Error('credentials are changed by the holder of the data folder alone');
+    if (append === undefined) throw new Error('changing credentials requires write access to the journal');
     return { append: append.bind(this.#journal) };
   }
 }
@@ -228,20 +228,20 @@ export class Credentials implements Keychain {
 function requireKeepable(name: string, bytes: Uint8Array): void {
   const parsed = CredentialName.safeParse(name);
   if (!parsed.success)
-    throw new EngineError('refused', 'The name of the credential is invalid.', {
-      hint: 'Write SERVICE/ACCOUNT, for example blackstart-s3/default.',
+    throw new EngineError('refused', 'The credential name is invalid.', {
+      hint: 'Use the format SERVICE/ACCOUNT, for example blackstart-s3/default.',
     });
   if (bytes.length > MAX_CREDENTIAL_BYTES)
     throw new EngineError(
       'refused',
-      `A credential has at most ${MAX_CREDENTIAL_BYTES} bytes; this one has ${bytes.length}.`,
-      { hint: 'Keys and passwords are small. Check that you named the right file.' },
+      `The credential is too large: ${bytes.length} bytes (limit ${MAX_CREDENTIAL_BYTES}).`,
+      { hint: 'Check that you specified the correct file. Keys and passwords are much smaller.' },
     );
   if (bytes.length < MIN_SECRET_BYTES)
     throw new EngineError(
       'refused',
-      `This credential is ${bytes.length} bytes long; at least ${MIN_SECRET_BYTES} bytes are needed to hide it in the output of tools.`,
-      { hint: 'Check that you gave the right value.' },
+      `The credential is only ${bytes.length} bytes long. At least ${MIN_SECRET_BYTES} bytes are required to mask it in tool output.`,
+      { hint: 'Check that you entered the correct value.' },
     );
 }
 
@@ -251,7 +251,7 @@ function partsOf(name: string): [service: string, account: string] {
 }
 
 function placeFor(setting: CredentialStoreSetting, keyring: KeyringState): Pick<CredentialsView, 'place' | 'why'> {
-  if (setting !== 'auto') return { place: setting, why: `${PLACES[setting]} was chosen.` };
+  if (setting !== 'auto') return { place: setting, why: `${PLACES[setting]} is selected.` };
   const because = 'why' in keyring && keyring.why !== undefined ? ` (${keyring.why})` : '';
   switch (keyring.kind) {
     case 'open':
@@ -259,35 +259,35 @@ function placeFor(setting: CredentialStoreSetting, keyring: KeyringState): Pick<
         place: keyring.by,
         why:
           keyring.by === 'keyring'
-            ? 'The keyring of this system is available.'
-            : 'The keyring of this system is available (through keytar).',
+            ? 'The system keyring is available.'
+            : 'The system keyring is available (via keytar).',
       };
     case 'locked':
-      return { place: null, why: `This system’s keyring is locked${because}, so nothing can be stored in it.` };
+      return { place: null, why: `The system keyring is locked${because}, so credentials cannot be stored in it.` };
     case 'unavailable':
-      return { place: 'vault', why: `This system has no usable keyring${because}, so the credential file is used.` };
+      return { place: 'vault', why: `The system keyring is not available${because}, so the credential file is used.` };
   }
 }
 
 const PLACES: Readonly<Record<CredentialStore, string>> = {
-  keyring: 'The system’s keyring',
-  keytar: 'The system’s keyring by keytar',
+  keyring: 'The system keyring',
+  keytar: 'The system keyring (via keytar)',
   vault: 'The credential file',
 };
 
 function refusal(place: CredentialStore, kind: KeychainChangeResult['kind'], why: string): EngineError {
-  const said = `${PLACES[place]} could not be changed: ${why}.`.replace(/\.\.$/u, '.');
+  const said = `${PLACES[place]} could not be updated: ${why}.`.replace(/\.\.$/u, '.');
   if (kind === 'locked')
     return new EngineError('waiting', said, {
       hint:
         place === 'vault'
-          ? 'Give its passphrase with --vault-passphrase-env or --vault-passphrase-file; for a new file, choose one. In the window, enter it under This laptop.'
-          : 'Unlock it, or store the credential in the credential file with --in vault.',
+          ? 'Provide its passphrase with --vault-passphrase-env or --vault-passphrase-file. For a new file, choose a passphrase. In the window, enter it under Settings.'
+          : 'Unlock the keyring, or use --in vault to store the credential in the credential file.',
     });
   return new EngineError('not-found', said, {
     hint:
       place === 'vault'
-        ? 'To see the state of the file, run: blackstart vault status'
-        : 'Store the credential in the credential file with --in vault.',
+        ? 'To check the status of the file, run: blackstart vault status'
+        : 'Use --in vault to store the credential in the credential file.',
   });
 }

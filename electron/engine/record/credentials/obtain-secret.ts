@@ -74,11 +74,11 @@ async function ask(
 ): Promise<SecretSourceResult> {
   const down = (source.needs_alive ?? []).find((needed) => context.dead.includes(needed));
   if (down !== undefined)
-    return { kind: 'absent', source: Object.keys(source)[0] ?? 'source', why: `it needs ${down}, which is down` };
+    return { kind: 'absent', source: Object.keys(source)[0] ?? 'source', why: `it depends on ${down}, which is down` };
   if ('escrow' in source) {
     const { escrow } = context;
     return escrow === undefined
-      ? { kind: 'absent', source: `escrow ${source.escrow}`, why: 'no escrow can be asked here' }
+      ? { kind: 'absent', source: `escrow ${source.escrow}`, why: 'key escrow is not available here' }
       : escrow.access.obtain(source.escrow, { ...escrow.wish, secret: name });
   }
   return readSecretSource(source, context);

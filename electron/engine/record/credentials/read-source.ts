@@ -44,15 +44,15 @@ async function fromFile(path: string): Promise<SecretSourceResult> {
     const file = await open(path, 'r');
     try {
       const state = await file.stat();
-      if (!state.isFile()) return absent('it is not a file');
-      if (state.size > SIZE_LIMITS.secret) return absent(`it has ${state.size} bytes, too many for a secret`);
+      if (!state.isFile()) return absent('not a regular file');
+      if (state.size > SIZE_LIMITS.secret) return absent(`the file is too large for a secret (${state.size} bytes)`);
       return { kind: 'found', source, bytes: await file.readFile() };
     } finally {
       await file.close();
     }
   } catch (error) {
     const missing = errorCode(error) === 'ENOENT';
-    return absent(missing ? 'there is no such file' : `it cannot be read: ${errorMessage(error)}`);
+    return absent(missing ? 'file not found' : `cannot read the file: ${errorMessage(error)}`);
   }
 }
 
@@ -62,7 +62,7 @@ function withVariable(file: SecretSourceResult, name: string | undefined): Secre
   const value = parseEnvFile(file.bytes).get(name) ?? '';
   file.bytes.fill(0);
   return value === ''
-    ? { kind: 'absent', source, why: `the file gives ${name} no value` }
+    ? { kind: 'absent', source, why: `${name} is not set in the file` }
     : { kind: 'found', source, bytes: Buffer.from(value) };
 }
 
@@ -78,8 +78,8 @@ function fromEnvironment(name: string, env: SecretSourceContext['processEnv']): 
 async function fromKeychain(entry: string, keychain: Keychain): Promise<SecretSourceResult> {
   const [, service, account] = /^([^/]+)\/(.+)$/u.exec(entry) ?? [];
   if (service === undefined || account === undefined) {
-    throw new EngineError('refused', `"${entry}" names no keychain entry.`, {
-      hint: 'Write keychain: SERVICE/ACCOUNT, for example blackstart/ampora-pg.',
+    throw new EngineError('refused', `"${entry}" is not a valid keychain entry.`, {
+      hint: 'Use the format keychain: SERVICE/ACCOUNT, for example blackstart/ampora-pg.',
     });
   }
   const source = `keychain ${entry}`;
@@ -92,16 +92,16 @@ async function fromKeychain(entry: string, keychain: Keychain): Promise<SecretSo
         bytes: answer.bytes,
       };
     case 'absent':
-      return { kind: 'absent', source, why: 'the keychain has no such entry' };
+      return { kind: 'absent', source, why: 'entry not found in the keychain' };
     case 'locked':
       return { kind: 'absent', source, why: `${answer.why ?? 'the keychain is locked'}; unlock it and try again` };
     case 'absent-or-locked':
       return {
         kind: 'absent',
         source,
-        why: 'the entry is absent, or the keychain is locked; the keychain does not tell which',
+        why: 'the entry is missing or the keychain is locked (the keychain does not report which)',
       };
     case 'unavailable':
-      return { kind: 'absent', source, why: `the keychain cannot be asked: ${answer.why}` };
+      return { kind: 'absent', source, why: `the keychain is not available: ${answer.why}` };
   }
 }

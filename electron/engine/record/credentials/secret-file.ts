@@ -111,15 +111,15 @@ export function secretForEnvironment(secret: SecretHandle): string {
   if (!secret.mayUseEnv) {
     throw new EngineError(
       'refused',
-      `The secret ${secret.name} is an escrowed key and may not be put into a tool's environment, where every process of the same user can read it.`,
-      { hint: `Hand it over as {{secret_file:${secret.name}}} or on stdin.` },
+      `The secret ${secret.name} is an escrowed key and cannot be passed in an environment variable, where any process of the same user could read it.`,
+      { hint: `Pass it as {{secret_file:${secret.name}}} or on stdin.` },
     );
   }
   const bytes = Buffer.from(secret.bytes());
   const text = bytes.toString('utf8');
   if (bytes.includes(0) || !Buffer.from(text).equals(bytes)) {
-    throw new EngineError('refused', `The secret ${secret.name} holds bytes that no environment variable can.`, {
-      hint: `Hand it over as {{secret_file:${secret.name}}} or on stdin.`,
+    throw new EngineError('refused', `The secret ${secret.name} contains bytes that are not valid in an environment variable.`, {
+      hint: `Pass it as {{secret_file:${secret.name}}} or on stdin.`,
     });
   }
   return text;

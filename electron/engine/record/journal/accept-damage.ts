@@ -23,7 +23,7 @@ export interface DamageAcceptance {
  */
 export function acceptDamage({ dataDir, clock, actor, reason, openedKey }: DamageAcceptance): string {
   if (reason.trim() === '')
-    throw new EngineError('refused', 'The reason is missing. The record keeps it.', { hint: 'Give a reason.' });
+    throw new EngineError('refused', 'A reason is required.', { hint: 'Provide a reason. It is recorded in the audit log.' });
   requireDamage(dataDir, clock);
   const journal = openJournal({ dataDir, clock, openedKey, acceptDamage: { actor, reason: reason.trim() } });
   try {
@@ -41,7 +41,7 @@ function requireDamage(dataDir: string, clock: Clock): void {
     if (thrown instanceof EngineError && thrown.code === 'bad') return;
     throw thrown;
   }
-  throw new EngineError('refused', 'There is no damage to accept: the end of the record is as it was signed.', {
-    hint: 'You can continue to use the record. To see other problems, run: blackstart record verify',
+  throw new EngineError('refused', 'There is nothing to accept: the end of the audit log matches what was signed.', {
+    hint: 'You can continue to use the audit log. To check for other problems, run: blackstart record verify',
   });
 }

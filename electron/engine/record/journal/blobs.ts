@@ -65,7 +65,7 @@ export function openBlobReader(folder: string): Pick<BlobStore, 'read' | 'size' 
 function blobPath(folder: string, sha256: string): string {
   if (!/^[0-9a-f]{64}$/u.test(sha256))
     throw new EngineError('usage', `"${sha256.slice(0, 80)}" is not a SHA-256 digest.`, {
-      hint: 'A digest has 64 hex digits.',
+      hint: 'Provide a digest of 64 hex digits.',
     });
   return join(folder, sha256.slice(0, 2), sha256);
 }
@@ -75,8 +75,8 @@ function onBlob<T>(sha256: string, act: () => T): T {
     return act();
   } catch (thrown) {
     if (errorCode(thrown) === 'ENOENT') {
-      throw new EngineError('not-found', `The stored output ${sha256} is missing.`, {
-        hint: 'Run "blackstart record verify".',
+      throw new EngineError('not-found', `The stored output ${sha256} was not found.`, {
+        hint: 'To check the audit log, run: blackstart record verify',
         cause: thrown,
       });
     }

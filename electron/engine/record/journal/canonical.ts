@@ -9,7 +9,7 @@ const MAX_DEPTH = 32;
 
 /** Throws a plain Error for unsupported values, because they indicate a bug in the caller, not a user error. */
 export function canonicalJson(value: EventValue, depth = 0): string {
-  if (depth > MAX_DEPTH) throw new Error(`An event nests deeper than ${MAX_DEPTH} levels.`);
+  if (depth > MAX_DEPTH) throw new Error(`An event is nested more than ${MAX_DEPTH} levels deep.`);
   if (value === null || typeof value === 'boolean') return String(value);
   if (typeof value === 'number') return canonicalInteger(value);
   if (typeof value === 'string') return canonicalString(value);
@@ -19,12 +19,12 @@ export function canonicalJson(value: EventValue, depth = 0): string {
 
 function canonicalInteger(value: number): string {
   if (!Number.isSafeInteger(value))
-    throw new Error(`An event holds the number ${value}; only integers up to 2^53 have one spelling.`);
+    throw new Error(`An event contains the number ${value}, but only integers up to 2^53 have a canonical form.`);
   return String(value === 0 ? 0 : value);
 }
 
 function canonicalString(value: string): string {
-  if (/\p{Cs}/u.test(value)) throw new Error('An event holds half a surrogate pair, which has no UTF-8.');
+  if (/\p{Cs}/u.test(value)) throw new Error('An event contains an unpaired surrogate, which cannot be encoded as UTF-8.');
   return JSON.stringify(value);
 }
 
@@ -33,9 +33,9 @@ function canonicalObject(value: { [key: string]: EventValue }, depth: number): s
     .sort()
     .map((key) => {
       const member = value[key];
-      if (member === undefined) throw new Error(`The field ${key} of an event is undefined.`);
+      if (member === undefined) throw new Error(`The event field ${key} is undefined.`);
       if (!/^[\x20-\x7e]+$/u.test(key))
-        throw new Error(`The field name ${JSON.stringify(key)} of an event is not ASCII.`);
+        throw new Error(`The event field name ${JSON.stringify(key)} is not ASCII.`);
       return `${JSON.stringify(key)}:${canonicalJson(member, depth + 1)}`;
     });
   return `{${members.join(',')}}`;
@@ -47,8 +47,8 @@ export function canonicalBytes(value: EventValue): Buffer {
   if (bytes.length <= MAX_ENTRY_BYTES) return bytes;
   throw new EngineError(
     'refused',
-    `The text is too long for one entry of the record: ${bytes.length} bytes, and ${MAX_ENTRY_BYTES} are allowed.`,
-    { hint: 'Attach the long text as a file.' },
+    `The text is too long for an audit log entry: ${bytes.length} bytes (limit ${MAX_ENTRY_BYTES}).`,
+    { hint: 'Attach the text as a file instead.' },
   );
 }
 

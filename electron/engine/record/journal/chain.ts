@@ -75,13 +75,13 @@ function readRows(table: EntryTable, folder: CheckpointFolder, chain: JournalCha
     const beyond = seq > (signed?.size ?? 0);
     const event = beyond || seq === signed?.size ? parseEntry(bytes) : null;
     if (beyond && (event?.prev !== chain.position.leaf || event.seq !== seq || seq !== chain.position.seq + 1)) {
-      chain.damage ??= `entry ${seq} does not follow the one before it`;
+      chain.damage ??= `the hash chain is broken at entry ${seq}`;
     }
     chain.position = { seq, leaf: leafHash(bytes) };
     chain.frontier.append(chain.position.leaf);
     chain.last = event ?? chain.last;
     if (seq === signed?.size && chain.frontier.root() !== signed.hash)
-      chain.damage ??= `the first ${seq} entries are not those that were signed`;
+      chain.damage ??= `the first ${seq} entries do not match the signed checkpoint`;
     if (beyond && event?.type === 'record.checkpoint' && !folder.has(seq))
       chain.unsigned.push({ size: seq, hash: chain.frontier.root() });
   }
@@ -89,8 +89,8 @@ function readRows(table: EntryTable, folder: CheckpointFolder, chain: JournalCha
 
 function headDamage({ position }: JournalChain, signed: TreeHead | null, head: ChainPosition | null): string | null {
   const expected = Math.max(signed?.size ?? 0, head?.seq ?? 0);
-  if (position.seq < expected) return `the journal held ${expected} entries and now holds ${position.seq}`;
+  if (position.seq < expected) return `expected ${expected} entries but found ${position.seq}`;
   if (head !== null && head.seq === position.seq && head.leaf !== position.leaf)
-    return `the last entry, ${position.seq}, is not the one that was written`;
+    return `the last entry (${position.seq}) differs from the one that was written`;
   return null;
 }

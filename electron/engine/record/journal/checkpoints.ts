@@ -57,8 +57,8 @@ export class CheckpointFolder {
         !existsSync(join(this.#folder, candidate)) || readFileSync(join(this.#folder, candidate), 'utf8') === note,
     );
     if (name === undefined)
-      throw new EngineError('refused', `There are too many different checkpoints of ${size} entries.`, {
-        hint: 'The record of that laptop was rewritten many times. Somebody must investigate.',
+      throw new EngineError('refused', `There are too many conflicting checkpoints for ${size} entries.`, {
+        hint: 'The audit log on that laptop was rewritten repeatedly. Investigate the cause.',
       });
     writeFileDurably(join(this.#folder, name), note, 0o644);
   }
@@ -70,7 +70,7 @@ export class CheckpointFolder {
     for (const size of sizes.map(Number).sort((left, right) => right - left)) {
       const head = this.#open(readFileSync(join(this.#folder, `${size}.note`)), device);
       if (head?.size === size) return { head, damage };
-      damage ??= `checkpoints/${size}.note is not a checkpoint of this device's record`;
+      damage ??= `checkpoints/${size}.note is not a valid checkpoint for this device`;
     }
     return { head: null, damage };
   }

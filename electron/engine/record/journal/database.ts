@@ -67,7 +67,7 @@ export class EntryTable {
   /** Inserts all rows in one transaction, which is durable on return. */
   insertAll(entries: readonly { event: { seq: number }; bytes: Uint8Array }[]): void {
     const insert = this.#insert;
-    if (insert === null) throw new Error('This journal was opened for reading.');
+    if (insert === null) throw new Error('The journal is open read-only.');
     this.#db.transaction(() => {
       for (const { event, bytes } of entries) insert.run(event.seq, bytes);
     })();
@@ -132,8 +132,8 @@ function readSchema(db: Database.Database, path: string): z.infer<typeof SchemaR
     return z.array(SchemaRow).parse(db.prepare('SELECT type, name, sql FROM sqlite_schema').all());
   } catch (cause) {
     if (cause instanceof Database.SqliteError && /^SQLITE_(?:NOTADB|CORRUPT|ERROR)/u.test(cause.code)) {
-      throw new EngineError('refused', `${path} is not a journal: it cannot be read as a database.`, {
-        hint: 'Run "blackstart record verify". Do not change the folder: it is evidence.',
+      throw new EngineError('refused', `${path} is not a valid audit log: it cannot be read as a database.`, {
+        hint: 'Run "blackstart record verify". Do not modify the data folder, because it is evidence.',
         cause,
       });
     }
@@ -150,9 +150,9 @@ function requireOurTable(db: Database.Database, path: string): void {
   const names = foreign.map((row) => `${row.type} ${row.name}`).join(', ');
   throw new EngineError(
     'refused',
-    `${path} was changed by another program: ${names === '' ? 'the journal table is missing' : `it contains ${names}`}. Blackstart does not use it.`,
+    `${path} was modified by another program: ${names === '' ? 'the audit log table is missing' : `it contains ${names}`}. Blackstart will not use this file.`,
     {
-      hint: 'Run "blackstart record verify". Do not change the folder: it is evidence.',
+      hint: 'Run "blackstart record verify". Do not modify the data folder, because it is evidence.',
     },
   );
 }

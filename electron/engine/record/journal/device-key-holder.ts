@@ -30,8 +30,8 @@ export class DeviceKeyHolder {
   /** @throws EngineError `waiting` if the key is locked */
   requireSigner(): Signer {
     if (this.#key.signer !== null) return this.#key.signer;
-    throw new EngineError('waiting', `The key of this laptop is locked, so nothing can be signed: ${this.#why}.`, {
-      hint: 'Unlock it in the window under This laptop, or give its passphrase with --device-passphrase-env. Entries are still recorded.',
+    throw new EngineError('waiting', `Cannot sign, because the device key is locked: ${this.#why}.`, {
+      hint: 'Unlock it in the window under Settings, or provide its passphrase with --device-passphrase-env. Audit log entries are still recorded.',
     });
   }
 
@@ -46,8 +46,8 @@ export class DeviceKeyHolder {
       return false;
     }
     if (opened.signer.vkey !== this.#key.identity.vkey)
-      throw new EngineError('refused', 'That is not the key of this laptop.', {
-        hint: 'Check that the data folder is the right one.',
+      throw new EngineError('refused', 'The key does not match this laptop\'s device key.', {
+        hint: 'Check that you are using the correct data folder.',
       });
     this.#key = { ...this.#key, signer: opened.signer };
     return true;
@@ -57,8 +57,8 @@ export class DeviceKeyHolder {
   reload(): void {
     const read = readDeviceKey(this.#folder);
     if (read.identity.vkey !== this.#key.identity.vkey)
-      throw new EngineError('refused', 'The device key was replaced by another key.', {
-        hint: 'Check that the data folder is the right one, then open Blackstart again.',
+      throw new EngineError('refused', 'The device key was replaced with a different key.', {
+        hint: 'Check that you are using the correct data folder, then restart Blackstart.',
       });
     this.#key = { ...read, signer: read.signer ?? this.#key.signer };
   }

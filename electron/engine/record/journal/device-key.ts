@@ -63,16 +63,16 @@ export interface DeviceKey {
 export function loadDeviceKey(folder: string): DeviceKey {
   const [sealed, vkey] = [deviceKeyPath(folder), join(folder, 'device.vkey')];
   if (!existsSync(sealed) && existsSync(vkey)) {
-    throw new EngineError('refused', `The device key ${sealed} is missing, but its public half ${vkey} exists.`, {
-      hint: 'Restore the key file from a copy, or start with a new data folder.',
+    throw new EngineError('refused', `The device key ${sealed} is missing, but its public key ${vkey} exists.`, {
+      hint: 'Restore the key file from a backup, or use a new data folder.',
     });
   }
   if (!existsSync(sealed)) makeDeviceKey(folder, sealed);
   const key = readDeviceKey(folder);
   if (!existsSync(vkey)) writeFileDurably(vkey, `${key.identity.vkey}\n`, 0o644);
   if (readFileSync(vkey, 'utf8').trim() !== key.identity.vkey) {
-    throw new EngineError('refused', `${vkey} does not belong to ${sealed}.`, {
-      hint: 'One of the two files was replaced. Do not change the folder: it is evidence.',
+    throw new EngineError('refused', `The public key ${vkey} does not match ${sealed}.`, {
+      hint: 'One of the two files was replaced. Do not modify the data folder, because it is evidence.',
     });
   }
   return key;
@@ -91,8 +91,8 @@ export function readDeviceKey(folder: string): DeviceKey {
   }
   const wrapped = header === `${HEADER} wrapped` ? parseWrapped(body) : null;
   if (wrapped === null)
-    throw new EngineError('refused', `${path} is not a device key that this version can open.`, {
-      hint: 'Restore the key file from a copy, or start with a new data folder.',
+    throw new EngineError('refused', `${path} is not a device key in a format that this version supports.`, {
+      hint: 'Restore the key file from a backup, or use a new data folder.',
     });
   return {
     identity: identityOf(
@@ -124,7 +124,7 @@ export function readUnwrappedSeed(folder: string): Uint8Array | null {
   const { name, vkey } = parseSigningKey(body);
   // The format is PRIVATE+KEY+NAME+ID+BASE64, and the base64 part can itself contain a +.
   const seed = Uint8Array.from(Buffer.from(body.split('+').slice(4).join('+'), 'base64').subarray(1));
-  if (signerFromSeed(name, seed).vkey !== vkey) throw new Error('the device key was read wrongly');
+  if (signerFromSeed(name, seed).vkey !== vkey) throw new Error('the parsed seed does not match the device key');
   return seed;
 }
 
@@ -145,8 +145,8 @@ function parseWrapped(body: string): WrappedDeviceKey | null {
 function readSmall(path: string): string {
   return withFile(openSync(path, 'r'), (file) => {
     if (fstatSync(file).size > LARGEST)
-      throw new EngineError('refused', `${path} is not a device key that this version can open.`, {
-        hint: 'Use the newest version of Blackstart, or restore the file from a copy of the data folder.',
+      throw new EngineError('refused', `${path} is not a device key in a format that this version supports.`, {
+        hint: 'Upgrade to the latest version of Blackstart, or restore the file from a backup of the data folder.',
       });
     return readFileSync(file, 'utf8');
   });

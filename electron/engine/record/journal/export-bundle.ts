@@ -62,8 +62,8 @@ export async function exportBundle(
 ): Promise<{ path: string; sha256: string }> {
   requireReports(reports);
   if (journal.events({ run }).next().done === true)
-    throw new EngineError('not-found', `The journal holds no run ${run}.`, {
-      hint: 'To see all runs, run: blackstart runs',
+    throw new EngineError('not-found', `Run ${run} was not found in the audit log.`, {
+      hint: 'To list all runs, run: blackstart runs',
     });
   journal.checkIndex();
   const { note, size } = journal.checkpoint(`evidence of run ${run}`);
@@ -83,10 +83,10 @@ function withoutOtherRuns(note: string, run: string): string {
 
 function requireReports(reports: BundleRequest['reports']): void {
   if (reports.length === 0)
-    throw new EngineError('usage', 'A bundle needs a report.', { hint: 'Add the report of the run.' });
+    throw new EngineError('usage', 'An evidence bundle requires a report.', { hint: 'Add the run\'s report.' });
   const odd = reports.find(({ name }) => !REPORT_NAME.test(name));
   if (odd !== undefined)
-    throw new EngineError('usage', `A report of a bundle cannot be named ${odd.name}.`, {
+    throw new EngineError('usage', `${odd.name} is not a valid report file name for a bundle.`, {
       hint: 'Choose another file name.',
     });
 }

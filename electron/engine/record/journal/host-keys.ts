@@ -27,8 +27,8 @@ export function createHostKeyReader(journal: Pick<JournalReader, 'events' | 'hea
 export function acceptHostKey(journal: Journal, key: HostKey, said: { by: string; unattended: boolean }): void {
   const by = said.by.trim();
   if (by === '')
-    throw new EngineError('usage', 'The name of the person who accepts the host key is missing.', {
-      hint: 'Give your name. The record keeps it.',
+    throw new EngineError('usage', 'A name is required to accept the host key.', {
+      hint: 'Provide your name. It is recorded in the audit log.',
     });
   const actor = said.unattended ? 'unattended' : `person/${by}`;
   journal.append({ type: ACCEPTED, run: null, actor, data: { ...key, by, unattended: said.unattended } });

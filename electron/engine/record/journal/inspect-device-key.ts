@@ -45,17 +45,17 @@ export async function inspectDeviceKey(
 
 /** Describes the device key's protection for display. */
 export function toDeviceKeyView({ name, vkey, guards, locked }: Omit<DeviceIdentity, 'protection'>): DeviceKeyView {
-  const state = locked === null ? '' : ` It is locked now, so nothing is signed until it is unlocked: ${locked}.`;
+  const state = locked === null ? '' : ` The key is locked: ${locked}. Nothing is signed until it is unlocked.`;
   return { name, vkey, guards: [...guards], locked, words: `${guardedBy(guards)}${state}` };
 }
 
 function guardedBy(guards: readonly DeviceKeyGuard[]): string {
   const [keyring, passphrase] = [guards.includes('keyring'), guards.includes('passphrase')];
   if (keyring && passphrase)
-    return 'Protected by the keyring of this system and by a passphrase: either one unlocks it.';
-  if (keyring) return 'Protected by the keyring of this system. If the keyring is lost, the key is lost too.';
+    return 'Protected by the system keyring and a passphrase. Either one unlocks the key.';
+  if (keyring) return 'Protected by the system keyring. If the keyring is lost, the key is lost too.';
   if (passphrase) return 'Protected by a passphrase.';
-  return 'Not protected: anybody who can read the files of this account can copy it.';
+  return 'Not protected. Anyone who can read this account\'s files can copy the key.';
 }
 
 /**
@@ -79,13 +79,13 @@ export function describeDeviceKeyForReport(
 function lockWords(from: JournalEvent, to: JournalEvent | null): string {
   const why = typeof from.data['why'] === 'string' && from.data['why'] !== '' ? ` (${from.data['why']})` : '';
   if (to === null)
-    return `It has been locked since ${formatUtcDateTime(from.wall)}${why}. Later entries are recorded, but not signed yet.`;
-  return `It was locked from ${formatUtcDateTime(from.wall)} to ${formatUtcDateTime(to.wall)}${why}. The entries of that time were signed only afterwards.`;
+    return `The key has been locked since ${formatUtcDateTime(from.wall)}${why}. Later entries are recorded but not yet signed.`;
+  return `The key was locked from ${formatUtcDateTime(from.wall)} to ${formatUtcDateTime(to.wall)}${why}. Entries from that period were signed afterwards.`;
 }
 
 function guardsIn(folder: string): string {
   try {
-    return existsSync(deviceKeyPath(folder)) ? guardedBy(readDeviceKey(folder).identity.guards) : 'Not in this folder.';
+    return existsSync(deviceKeyPath(folder)) ? guardedBy(readDeviceKey(folder).identity.guards) : 'Not found in this data folder.';
   } catch (thrown) {
     if (thrown instanceof EngineError) return thrown.message;
     throw thrown;

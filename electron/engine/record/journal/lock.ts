@@ -55,8 +55,8 @@ export class FolderLock {
     if (!this.#turn.open) throw new Error('The journal is closed.');
     if (this.#turn.inTransaction) return work();
     if (!this.#begin(this.#turn))
-      throw new EngineError('disk', 'Another Blackstart has stopped in the middle of writing to the journal.', {
-        hint: 'Let that process continue, or end it.',
+      throw new EngineError('disk', 'Another Blackstart process has stalled while writing to the audit log.', {
+        hint: 'Resume or terminate that process.',
       });
     try {
       return work();
@@ -128,7 +128,7 @@ export class FolderLock {
   }
 
   #open(name: string, timeout: number): Database.Database {
-    return withDiskErrors('taking the lock on the data folder', () => {
+    return withDiskErrors('locking the data folder', () => {
       const file = new Database(join(this.#dir, name), { timeout });
       this.#files.push(file);
       accessSync(file.name, constants.W_OK); // SQLite would fall back to read-only mode and not lock anything.
@@ -138,7 +138,7 @@ export class FolderLock {
 
   /** Returns false if another process holds the lock. */
   #begin(file: Database.Database, statement = 'PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE'): boolean {
-    return withDiskErrors('taking the lock on the data folder', () => {
+    return withDiskErrors('locking the data folder', () => {
       try {
         file.exec(statement);
         return true;
@@ -146,8 +146,8 @@ export class FolderLock {
         const code = cause instanceof Database.SqliteError ? cause.code : '';
         if (code.startsWith('SQLITE_BUSY')) return false;
         if (code !== 'SQLITE_NOTADB') throw cause;
-        throw new EngineError('refused', `The lock file ${file.name} is damaged.`, {
-          hint: 'Delete it. It contains no data.',
+        throw new EngineError('refused', `The lock file ${file.name} is corrupt.`, {
+          hint: 'Delete the file. It contains no data.',
           cause,
         });
       }
@@ -170,14 +170,14 @@ export class FolderLock {
   #readHolder(): { isBrief: boolean; refusal: EngineError } {
     const note = tryReadText(join(this.#dir, 'lock.pid')) ?? '';
     const [, pid, verb = '', purpose] = /^(\d+)(?:\n([a-z-]*))?(?:\n([a-z]+))?/u.exec(note) ?? [];
-    const who = pid === undefined ? '' : ` (${verb === '' ? 'the window' : `"blackstart ${verb}"`}, process ${pid})`;
+    const who = pid === undefined ? '' : ` (${verb === '' ? 'the window' : `"blackstart ${verb}"`}, PID ${pid})`;
     const hint =
       verb !== ''
-        ? 'Wait until it has ended, or stop it with Ctrl C. You can resume a run that you stop.'
+        ? 'Wait for it to finish, or stop it with Ctrl C. A stopped run can be resumed.'
         : purpose === 'run'
-          ? 'A run is under way there. Finish or abort it in the window, then try again.'
-          : 'Wait until it has finished its work, then try again.';
-    const message = `Another Blackstart${who} holds the data folder ${this.#dir}.`;
+          ? 'A run is in progress. Finish or abort it in the window, then try again.'
+          : 'Wait for it to finish, then try again.';
+    const message = `The data folder ${this.#dir} is locked by another Blackstart process${who}.`;
     return { isBrief: purpose === 'moment', refusal: new EngineError('locked', message, { hint }) };
   }
 }

@@ -22,7 +22,7 @@ export class MerkleFrontier {
 
   constructor(size = 0, subtrees: readonly string[] = []) {
     if (subtrees.length !== setBits(size))
-      throw new Error(`A tree of ${size} leaves does not have ${subtrees.length} subtrees.`);
+      throw new Error(`A tree with ${size} leaves cannot have ${subtrees.length} subtrees.`);
     this.#size = size;
     this.#subtrees = [...subtrees];
   }

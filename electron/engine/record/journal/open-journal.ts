@@ -50,7 +50,7 @@ export function openJournal(options: OpenJournalOptions): Journal {
   const lock = new FolderLock(options.dataDir);
   try {
     if (options.isShared !== true) lock.hold('command');
-    return withDiskErrors('opening the journal', () => lock.inTurn(() => new RecordJournal(options, lock)));
+    return withDiskErrors('opening the audit log', () => lock.inTurn(() => new RecordJournal(options, lock)));
   } catch (thrown) {
     lock.close();
     throw thrown;
@@ -113,7 +113,7 @@ class RecordJournal implements Journal {
 
   append(event: NewEvent): JournalEvent {
     const [written] = this.appendAll([event]);
-    if (written === undefined) throw new Error('An append came back without its event.');
+    if (written === undefined) throw new Error('The append did not return an event.');
     return written;
   }
 
@@ -266,8 +266,8 @@ class RecordJournal implements Journal {
     if (damage === null) return;
     this.#chain.unsigned = [];
     if (accepted === undefined) {
-      throw new EngineError('bad', `The record is damaged: ${damage}.`, {
-        hint: 'Run "blackstart record verify" and keep a copy of the folder as evidence. You can use a new data folder now.',
+      throw new EngineError('bad', `The audit log failed its integrity check: ${damage}.`, {
+        hint: 'Run "blackstart record verify" and keep a copy of the data folder as evidence. To continue now, use a new data folder.',
       });
     }
     this.#key.requireSigner(); // The accepted state must be signed immediately.
@@ -275,7 +275,7 @@ class RecordJournal implements Journal {
     this.#commit([
       { type: 'record.damaged', run: null, actor: accepted.actor, data: { found: damage, reason: accepted.reason } },
     ]);
-    this.checkpoint('a person goes on with a damaged record');
+    this.checkpoint('a user accepted a failed integrity check');
   }
 
   /** Writes the first entry of a new journal, and any checkpoint notes that a crash prevented. */
@@ -355,7 +355,7 @@ class RecordJournal implements Journal {
    */
   #recoverFailedCommit(failed: EntryTable, entries: readonly JournalEntry[], thrown: unknown): void {
     this.#abandon(failed);
-    const reason = toDiskError(thrown, 'writing to the journal');
+    const reason = toDiskError(thrown, 'writing to the audit log');
     let table: EntryTable;
     try {
       table = openTable(this.#path);
@@ -395,13 +395,13 @@ class RecordJournal implements Journal {
   #usableTable(): EntryTable {
     if (this.#isClosed) throw new Error('The journal is closed.');
     if (this.#table !== null) return this.#table;
-    return withDiskErrors('opening the journal again after a failure', () => {
+    return withDiskErrors('reopening the audit log after a failure', () => {
       const table = openTable(this.#path);
       try {
         const found = this.#unseenEntries(table);
         if (!table.rewriteDurably())
-          throw new EngineError('disk', 'The journal cannot be written safely yet.', {
-            hint: 'Close other programs that read the journal, then try again.',
+          throw new EngineError('disk', 'The audit log cannot be written to safely yet.', {
+            hint: 'Close other programs that are reading the audit log, then try again.',
           });
         this.#table = table;
         this.#advance(found);
@@ -419,8 +419,8 @@ class RecordJournal implements Journal {
     return [...table.rows(before.seq)].map(({ seq, bytes }) => {
       const event = parseEntry(bytes);
       if (event?.seq !== seq || seq !== before.seq + 1 || event.prev !== before.leaf)
-        throw new EngineError('bad', `Entry ${seq} of the journal does not follow the one before it.`, {
-          hint: 'Run "blackstart record verify".',
+        throw new EngineError('bad', `The audit log hash chain is broken at entry ${seq}.`, {
+          hint: 'To check the audit log, run: blackstart record verify',
         });
       before = { seq, leaf: leafHash(bytes) };
       return { event, bytes, leaf: before.leaf };

@@ -73,8 +73,8 @@ async function protect(request: ProtectKeyRequest): Promise<void> {
   if (byPassphrase !== undefined && byPassphrase.length < SHORTEST_PASSPHRASE) {
     throw new EngineError(
       'refused',
-      `A passphrase of the device key needs at least ${SHORTEST_PASSPHRASE} characters.`,
-      { hint: 'Use four unrelated words: they are easy to type and hard to guess.' },
+      `The device key passphrase must have at least ${SHORTEST_PASSPHRASE} characters.`,
+      { hint: 'Use four unrelated words, which are easy to type and hard to guess.' },
     );
   }
   const seed = await openForChange(request);
@@ -106,7 +106,7 @@ async function protect(request: ProtectKeyRequest): Promise<void> {
  */
 export function recoverKeyChange(journal: Journal, dataDir: string): void {
   const folder = keysOf(dataDir);
-  withDiskErrors('clearing up beside the device key', () => {
+  withDiskErrors('cleaning up temporary device key files', () => {
     for (const name of readdirSync(folder)) if (/^\..*\.tmp$/u.test(name)) wipeFile(join(folder, name));
   });
   const open = openIntent(journal);
@@ -114,7 +114,7 @@ export function recoverKeyChange(journal: Journal, dataDir: string): void {
   const { id, guards } = open;
   const end: Pick<NewEvent, 'type' | 'data'> = holdsIntent(folder, open)
     ? { type: PROTECTED, data: { id, guards, after_crash: true } }
-    : { type: PROTECT_FAILED, data: { id, why: 'It was cut off; the key has the guards that it had.' } };
+    : { type: PROTECT_FAILED, data: { id, why: 'The change was interrupted. The key protection is unchanged.' } };
   journal.append({ ...end, run: null, actor: 'engine' });
 }
 
@@ -127,14 +127,14 @@ async function openForChange({ dataDir, journal, keyring, current }: ProtectKeyR
   const unwrapped = readUnwrappedSeed(keysOf(dataDir));
   if (unwrapped !== null) return unwrapped;
   const { wrapped } = readDeviceKey(keysOf(dataDir));
-  if (wrapped === null) throw new Error('the device key changed while it was read');
+  if (wrapped === null) throw new Error('the device key changed while it was being read');
   const openers = { keyring, passphrase: current };
   const seed = await openWrappedSeed(wrapped, openers);
   if ('why' in seed)
     throw new EngineError(
       'waiting',
-      `The protection cannot be changed, because the key of this laptop is locked: ${seed.why}.`,
-      { hint: 'Give the current passphrase, or unlock the keyring.' },
+      `Cannot change the protection, because the device key is locked: ${seed.why}.`,
+      { hint: 'Provide the current passphrase, or unlock the keyring.' },
     );
   if (journal.device.locked !== null) journal.unlockDeviceKey(await openWrappedKey(wrapped, openers));
   return seed.bytes;
@@ -163,8 +163,8 @@ async function makeText(
     if (opened.kind === 'locked')
       throw new EngineError(
         'refused',
-        `The protection was not changed: a test showed that it could not unlock the key (${opened.why}).`,
-        { hint: 'Try again, or choose another protection.' },
+        `The protection was not changed, because a test unlock with the new protection failed (${opened.why}).`,
+        { hint: 'Try again, or choose a different type of protection.' },
       );
   }
   return formatWrappedKey(wrapped);
@@ -183,8 +183,8 @@ async function newKeyringKey(keyring: WritableKeychain, account: string): Promis
     throw new EngineError('waiting', `The keyring is locked${why}. The device key was not changed.`, {
       hint: 'Unlock the keyring, or protect the key with a passphrase.',
     });
-  throw new EngineError('not-found', `This laptop has no usable keyring${why}. The device key was not changed.`, {
-    hint: 'Protect the key with a passphrase.',
+  throw new EngineError('not-found', `No keyring is available on this laptop${why}. The device key was not changed.`, {
+    hint: 'Protect the key with a passphrase instead.',
   });
 }
 

@@ -20,11 +20,11 @@ import { selectEvents } from './select-events.ts';
 export function openJournalReader(dataDir: string): JournalReader {
   const path = join(dataDir, 'journal.sqlite');
   if (!existsSync(path))
-    throw new EngineError('not-found', `There is no Blackstart data in ${dataDir}.`, {
-      hint: 'Name the right data folder with --data-dir.',
+    throw new EngineError('not-found', `No Blackstart data was found in ${dataDir}.`, {
+      hint: 'Specify the correct data folder with --data-dir.',
     });
   const { table, release } = withDiskErrors(
-    'opening the journal for reading',
+    'opening the audit log for reading',
     () => openDirectly(path) ?? openCopy(path),
   );
   const index = new EntryIndex(dataDir, () => table);

@@ -26,8 +26,8 @@ export function* selectEvents(
 export function requireEvent({ seq, bytes }: EntryRow): JournalEvent {
   const event = parseEntry(bytes);
   if (event === null)
-    throw new EngineError('bad', `Entry ${seq} of the journal cannot be read.`, {
-      hint: 'Run "blackstart record verify".',
+    throw new EngineError('bad', `Audit log entry ${seq} cannot be read.`, {
+      hint: 'To check the audit log, run: blackstart record verify',
     });
   return event;
 }

@@ -1,9 +1,9 @@
 /** The `verify.py` script that is included in every bundle. It is a string constant, so no build step can omit it. */
 export const VERIFY_SCRIPT = String.raw`#!/usr/bin/env python3
-"""Checks a Blackstart evidence bundle without Blackstart: python3 verify.py [BUNDLE.zip | FOLDER] [DEVICE.vkey]
+"""Verifies a Blackstart evidence bundle without Blackstart: python3 verify.py [BUNDLE.zip | FOLDER] [DEVICE.vkey]
 
-Without a key of your own the bundle's device.vkey is used: then the answer says only that the bundle agrees with itself.
-Compare the key it prints with one that you got elsewhere. Needs nothing but Python 3.8; openssl 3 gives a second opinion."""
+If no key is given, the bundle's own device.vkey is used, and the result shows only that the bundle is self-consistent.
+Compare the printed key with one from a trusted source. Requires only Python 3.8; OpenSSL 3, if installed, cross-checks signatures."""
 import base64, hashlib, json, os, pathlib, re, shutil, subprocess, sys, tempfile, zipfile
 
 P, L = 2 ** 255 - 19, 2 ** 252 + 27742317777372353535851937790883648493
@@ -11,7 +11,7 @@ D = -121665 * pow(121666, P - 2, P) % P
 PROBLEMS = []
 bad, sha = PROBLEMS.append, lambda data: hashlib.sha256(data).digest()
 
-# --- Ed25519, RFC 8032, straight from its section 6
+# --- Ed25519, following RFC 8032, section 6
 def add(p, q):
     a, b = (p[1] - p[0]) * (q[1] - q[0]) % P, (p[1] + p[0]) * (q[1] + q[0]) % P
     c, d = 2 * p[3] * q[3] * D % P, 2 * p[2] * q[2] % P
@@ -42,7 +42,7 @@ def ed25519(key, message, signature):
     left, right = times(s, base), add(r, times(h % L, a))
     return all((left[i] * right[2] - right[i] * left[2]) % P == 0 for i in (0, 1))
 
-def openssl(key, message, signature):  # None where there is no openssl 3
+def openssl(key, message, signature):  # Returns None if OpenSSL 3 is not installed.
     tool = shutil.which("openssl")
     if not tool or not subprocess.run([tool, "version"], capture_output=True).stdout.startswith(b"OpenSSL 3"):
         return None
@@ -66,22 +66,22 @@ def open_note(what, data, key):
         match = re.fullmatch("\u2014 (\\S+) (\\S+)", line)
         raw = base64.b64decode(match[2], validate=True) if match else b""
         if not match or base64.b64encode(raw).decode() != match[2]:
-            bad(what + " holds a line that is no signature")
+            bad(what + " contains an invalid signature line")
         elif match[1] == key[0] and raw[:4].hex() == key[1]:
             found = True
             if False in [check(key[2], text.encode() + b"\n", raw[4:]) for check in (ed25519, openssl)]:
-                bad("the signature of %s on %s does not hold" % (key[0], what))
+                bad("the signature by %s on %s is invalid" % (key[0], what))
     if not found or not signatures.endswith("\n"):
         bad("%s is not signed by %s" % (what, key[0]))
     return text.split("\n")
 
-# --- the journal: RFC 6962 tree over canonical JSON, one entry (or the leaf hash of a hidden one) a line
-def join(stack, leaf, count):  # merges equal subtrees, or with no count all that are left
+# --- the journal: RFC 6962 tree over canonical JSON, one entry (or the leaf hash of a redacted one) per line
+def join(stack, leaf, count):  # Merges subtrees of equal size, or all remaining ones if count is None.
     while stack and count in (None, stack[-1][0]):
         leaf, count = sha(b"\1" + stack.pop()[1] + leaf), count and count * 2
     return count, leaf
 
-def approval(event, earlier, read):  # signed with the key that its person had then; only a tabletop's need not be
+def approval(event, earlier, read):  # Must be signed with the approver's key at the time, except in a tabletop exercise.
     data, what = event["data"], "the approval in entry %d" % event["seq"]
     of_type = lambda *types: [one for one in earlier if one["type"] in types]
     if not data["signature"] and of_type("run.created")[0]["data"]["mode"] == "tabletop":
@@ -89,39 +89,39 @@ def approval(event, earlier, read):  # signed with the key that its person had t
     person = ([{}] + [one["data"] for one in of_type("person.enrolled", "person.revoked") if one["data"]["id"] == data["by"]])[-1]
     used = [None] + [one["data"]["signature"] for one in of_type("step.approved")]
     if data["signature"] in used or person.get("name") != data["name"] or data["role"] not in person["roles"]:
-        return bad(what + " has no signature of its own by somebody who was enrolled in that role")
+        return bad(what + " has no unique signature by a person enrolled in that role")
     seen = data["statement"]["sha256"].replace(sha(b"[]").hex(), "-")
     said = ["blackstart/approval/v1", "run " + event["run"], "step " + data["step"], "person " + data["by"], "role " + data["role"], "shown " + seen]
     if open_note(what, read("outputs/" + data["signature"]["sha256"]), read_key(person["vkey"]))[:-1] != said:
-        bad(what + " has a signature for something else")
+        bad(what + " has a signature for a different statement")
 
-def operator_of(events):  # yields each entry with who operated the run at that time
+def operator_of(events):  # Yields each entry with the run's operator at that time.
     operator = None
     for event in events:
         field = {"run.created": "operator", "run.resumed": "operator", "run.handed-over": "to"}.get(event["type"])
         operator = (event["data"].get(field) or {}).get("id", operator)
         yield event, operator
 
-def commands(events):  # unplanned commands and terminals: only by the operator of a live run, and a kept output is their own
-    created, outputs = next((one["data"] for one in events if one["type"] == "run.created"), {}), {}  # None while it runs
+def commands(events):  # Only the operator of a live recovery can start ad-hoc commands or terminals, and saved output must match.
+    created, outputs = next((one["data"] for one in events if one["type"] == "run.created"), {}), {}  # None while running.
     for event, operator in operator_of(events):
         kind, data, what = event["type"], event["data"], "entry %d " % event["seq"]
         if kind == "command.started":
             if created.get("mode") != "live" or event["actor"] != "person/%s" % operator:
-                bad(what + "starts an unplanned command, but not for the operator of a live run")
+                bad(what + "starts an ad-hoc command, but the actor is not the operator of a live recovery")
             if "terminal" in data and (data["text"] != "" or data["with_password"] is not False):
-                bad(what + "opens a terminal with a text or a password, which a terminal never has")
+                bad(what + "opens a terminal with command text or a password, which is not valid for a terminal")
             outputs[data["number"]] = None
         elif kind == "command.ended":
             if outputs.get(data["number"], "never started") is not None:
-                bad(what + "ends an unplanned command that is not running")
+                bad(what + "ends an ad-hoc command that is not running")
             outputs[data["number"]] = data["output_sha256"]
         elif kind == "command.kept" and (data["number"] in outputs or "taken_over" not in created):
             if data["output"]["sha256"] != outputs.get(data["number"]):
-                bad(what + "keeps an output that is not the one of its command")
+                bad(what + "saves output that does not belong to its command")
 
-def changed_values(events):  # a step whose approval a changed value took back starts only after a new one
-    awaiting, approved = {}, set()  # by step: the step whose approval it needs once more
+def changed_values(events):  # If a parameter change revokes an approval, the step requires a new one.
+    awaiting, approved = {}, set()  # Maps each step to the step whose approval must be renewed.
     for event in events:
         kind, data, step = event["type"], event["data"], event["data"].get("step")
         if kind == "step.reconsidered" and (data["approval_of"] is not None or step in approved):
@@ -130,7 +130,7 @@ def changed_values(events):  # a step whose approval a changed value took back s
             approved.add(step)
             awaiting = {other: origin for other, origin in awaiting.items() if origin != awaiting.get(step)}
         elif kind == "step.intent" and data.get("purpose") == "work" and step in awaiting:
-            bad("entry %d starts step %s with a changed value, and nobody has approved it again" % (event["seq"], step))
+            bad("entry %d starts step %s with a changed parameter and without a new approval" % (event["seq"], step))
 
 def journal(read, run):
     stack, before, shown = [], "0" * 64, []
@@ -138,11 +138,11 @@ def journal(read, run):
         if re.fullmatch(b"[0-9a-f]{64}", line):
             leaf = bytes.fromhex(line.decode())
         else:
-            leaf, event = sha(b"\0" + line), json.loads(line.decode(), parse_float=int, parse_constant=int)  # int refuses both
+            leaf, event = sha(b"\0" + line), json.loads(line.decode(), parse_float=int, parse_constant=int)  # int rejects both.
             if json.dumps(event, sort_keys=True, separators=(",", ":"), ensure_ascii=False).encode() != line or len(line) > 16384:
-                bad("entry %d is not in its one spelling" % number)
+                bad("entry %d is not in canonical form" % number)
             if event["seq"] != number or event["prev"] != before:
-                bad("entry %d does not follow the one before it" % number)
+                bad("the hash chain is broken at entry %d" % number)
             if event["run"] not in (None, run):
                 bad("entry %d belongs to another run" % number)
             if event["type"] == "step.approved":
@@ -162,23 +162,23 @@ def main(source, key_file):
     key = read_key(open(key_file).read() if key_file else read("device.vkey").decode())
     manifest = open_note("MANIFEST", read("MANIFEST"), key)
     if manifest[0] != "blackstart/evidence/v1" or not manifest[1].startswith("run "):
-        bad("MANIFEST is not that of an evidence bundle")
+        bad("MANIFEST is not a valid evidence manifest")
     listed = dict((path, (digest, int(size))) for digest, size, path in (line.split(" ", 2) for line in manifest[2:]))
     if sorted(listed) != sorted(set(names) - {"MANIFEST"}) or len(names) != len(set(names)) or len(listed) != len(manifest) - 2:
-        bad("the files are not those that MANIFEST lists")
+        bad("the files do not match the list in MANIFEST")
     for path in set(listed) & set(names):
         digest = hashlib.sha256()
         with opener(path) as stream:
             for block in iter(lambda: stream.read(1 << 20), b""):
                 digest.update(block)
             if (digest.hexdigest(), stream.tell()) != listed[path]:
-                bad("%s is not the file that was signed" % path)
+                bad("%s does not match the signed digest or size" % path)
     head = open_note("checkpoint", read("checkpoint"), key)
     number, shown, root = journal(read, manifest[1][4:])
     for rules in (commands, changed_values):
         rules([event for event in shown if event["run"] is not None])
     if head[:3] != [key[0], str(number), base64.b64encode(root).decode()]:
-        bad("the journal is not the one that the checkpoint signs")
+        bad("the audit log does not match the checkpoint")
     print("run %s: %d files, %d of %d entries shown, root %s" % (manifest[1][4:], len(listed), len(shown), number, root.hex()))
     print("signed by %s+%s+%s" % (key[0], key[1], base64.b64encode(b"\x01" + key[2]).decode()))
 

@@ -27,7 +27,7 @@ export async function openWrappedKey(wrapped: WrappedDeviceKey, openers: KeyOpen
     const signer = signerFromSeed(parseVerifier(wrapped.vkey).name, seed.bytes);
     return signer.vkey === wrapped.vkey
       ? { kind: 'open', signer, by: seed.by }
-      : { kind: 'locked', why: 'what is sealed is another key' };
+      : { kind: 'locked', why: 'the decrypted key does not match the public key' };
   } finally {
     seed.bytes.fill(0);
   }
@@ -63,12 +63,12 @@ async function byPassphrase(
   vkey: string,
   passphrase: Uint8Array | undefined,
 ): Promise<Uint8Array | string> {
-  if (passphrase === undefined) return 'its passphrase was not given';
-  return (await openWithPassphrase(wrap, passphrase, vkey)) ?? 'that is not its passphrase';
+  if (passphrase === undefined) return 'no passphrase was provided';
+  return (await openWithPassphrase(wrap, passphrase, vkey)) ?? 'incorrect passphrase';
 }
 
 async function byKeyring(wrap: KeyringWrap, vkey: string, keyring: Keychain | undefined): Promise<Uint8Array | string> {
-  if (keyring === undefined) return 'the keyring was not asked';
+  if (keyring === undefined) return 'the keyring was not checked';
   const answer = await keyring.read(wrap.service, wrap.account);
   switch (answer.kind) {
     case 'found': {
@@ -76,16 +76,16 @@ async function byKeyring(wrap: KeyringWrap, vkey: string, keyring: Keychain | un
       answer.bytes.fill(0);
       const seed = key === null ? null : openWithKey(wrap, key, vkey);
       key?.fill(0);
-      return seed ?? 'the keyring’s key for it does not fit';
+      return seed ?? 'the keyring entry does not decrypt it';
     }
     case 'absent':
-      return 'the keyring has lost the key that opens it';
+      return 'the keyring entry that unlocks it is missing';
     case 'locked':
       return answer.why === undefined ? 'the keyring is locked' : `the keyring is locked: ${answer.why}`;
     case 'absent-or-locked':
-      return 'the keyring is locked, or has lost the key that opens it';
+      return 'the keyring is locked, or the entry that unlocks it is missing';
     case 'unavailable':
-      return `no keyring can be asked here (${answer.why})`;
+      return `no keyring is available (${answer.why})`;
   }
 }
 

@@ -51,8 +51,8 @@ function audiencesOn({ audiences }: Runbook, on: string): Dependent[] {
           {
             kind: 'audience',
             id,
-            title: `Telling ${title}`,
-            otherwise: other === undefined ? null : `by ${other}`,
+            title: `Notification to ${title}`,
+            otherwise: other === undefined ? null : `via ${other}`,
             vital: false,
           },
         ]
@@ -108,7 +108,7 @@ function secretsOn({ front }: Runbook, on: string): Dependent[] {
       {
         kind: 'secret',
         id: name,
-        title: `The secret ${name}`,
+        title: `Secret ${name}`,
         otherwise: other === undefined ? null : sourceWords(other),
         vital: true,
       },
@@ -117,8 +117,8 @@ function secretsOn({ front }: Runbook, on: string): Dependent[] {
 }
 
 function sourceWords(source: SecretSource): string {
-  if (source === 'prompt') return 'typed by a person';
-  if ('escrow' in source) return `from the escrow ${source.escrow}`;
+  if (source === 'prompt') return 'entered manually';
+  if ('escrow' in source) return `from key escrow ${source.escrow}`;
   if ('file' in source) return `from the file ${source.file}`;
-  return 'env' in source ? `from the variable ${source.env}` : `from the keyring, ${source.keychain}`;
+  return 'env' in source ? `from the environment variable ${source.env}` : `from the keyring entry ${source.keychain}`;
 }

@@ -51,8 +51,8 @@ export function saveOutageStatus(
 ): void {
   const name = by.trim();
   if (name === '')
-    throw new EngineError('usage', 'Your name is missing.', { hint: 'Give your name. The record keeps it.' });
-  requireKnownDependencies(runbooks, down, ['No runbook here depends on', 'They depend on']);
+    throw new EngineError('usage', 'Your name is required.', { hint: 'Provide your name. It is recorded in the audit log.' });
+  requireKnownDependencies(runbooks, down, ['No runbook depends on', 'Use one of the known services']);
   journal.append({
     type: OUTAGE_EVENT_TYPE,
     run: null,
@@ -96,12 +96,12 @@ export function findDownAtStart(
     if (said.length > 0)
       throw new EngineError(
         'usage',
-        '--dead only works in a drill. A live run uses the services that are marked as down on this laptop.',
+        '--dead is only supported in an exercise. A live recovery uses the services that are marked as down on this laptop.',
         { hint: 'To mark services as down, run: blackstart outage mark SERVICE… --by NAME' },
       );
     return [...marked()];
   }
-  requireKnownDependencies(runbooks, said, ['This drill does not depend on', 'It depends on']);
+  requireKnownDependencies(runbooks, said, ['This exercise does not depend on', 'Use one of its dependencies']);
   return [...new Set(said)].sort();
 }
 

@@ -18,9 +18,9 @@ export function attestationRefusal(
   const isHere = person?.revoked_at === null;
   const roles = [...(isHere ? person.roles : []), ...also];
   if (wanted.some((one) => roles.includes(one) || (isHere && (one === person.id || one === person.name)))) return null;
-  const asked = `This may be attested by ${wanted.join(' or ')}`;
-  if (person === undefined) return `${asked}; ${who} is not enrolled on this laptop.`;
+  const asked = `Only ${wanted.join(' or ')} can attest this check`;
+  if (person === undefined) return `${asked}. ${who} is not enrolled on this laptop.`;
   return isHere
-    ? `${asked}; ${person.name} is ${person.roles.join(', ')}.`
-    : `${asked}; the enrolment of ${person.name} was revoked.`;
+    ? `${asked}. ${person.name} is enrolled as ${person.roles.join(', ')}.`
+    : `${asked}. The enrollment of ${person.name} was revoked.`;
 }

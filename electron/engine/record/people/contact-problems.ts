@@ -22,7 +22,7 @@ export function findPhoneProblem(written: string): string | null {
 }
 
 function faultOfOne(written: string): string | null {
-  if (MASKED.test(written)) return 'a part of it is missing';
+  if (MASKED.test(written)) return 'it is incomplete';
   const number = written
     .replace(EXTENSION, '')
     .replace(/\((?:home|work|mobile|office|private|direct|day|night|0)\)/giu, '')
@@ -30,18 +30,18 @@ function faultOfOne(written: string): string | null {
   const letter = /\p{L}/u.exec(number)?.[0];
   if (letter !== undefined)
     return /\d/u.test(number)
-      ? `it contains the letter ${letter}${/[oO]/u.test(letter) ? ', where a zero is meant' : ''}`
-      : 'it has no digits';
+      ? `it contains the letter ${letter}${/[oO]/u.test(letter) ? ' instead of a zero' : ''}`
+      : 'it contains no digits';
   const other = /[^\d\s()+./\u2010-\u2015\u2212-]/u.exec(number)?.[0];
   if (other !== undefined) return `it contains "${other}"`;
   const digits = number.replace(/\D/gu, '');
-  if (/.\+/u.test(number.replace(/^\(/u, ''))) return 'there is a "+" in the middle';
-  if (digits.length < 3) return digits === '' ? 'it has no digits' : 'it is too short';
-  if (digits.length > MOST_DIGITS) return `it has ${digits.length} digits, more than any number`;
+  if (/.\+/u.test(number.replace(/^\(/u, ''))) return 'it has a "+" in the middle';
+  if (digits.length < 3) return digits === '' ? 'it contains no digits' : 'it is too short';
+  if (digits.length > MOST_DIGITS) return `it is too long (${digits.length} digits)`;
   if (digits.length > 4 && new Set(digits).size === 1) return 'it is a placeholder';
   if (!/^\(?\+/u.test(number)) return null;
-  if (digits.startsWith('0')) return 'no country code begins with 0';
-  return digits.length < 7 ? 'it is too short for a number with a country code' : null;
+  if (digits.startsWith('0')) return 'a country code cannot start with 0';
+  return digits.length < 7 ? 'it is too short for an international number' : null;
 }
 
 /** Returns why the address is invalid, or null if it is valid. A display name is allowed: `Ann <ann@example.org>`. */
@@ -58,13 +58,13 @@ export function findEmailProblem(written: string): string | null {
 
 function faultOfOneAddress(written: string): string | null {
   const address = /<([^<>]*)>$/u.exec(written)?.[1] ?? written;
-  if (MASKED.test(address)) return 'a part of it is missing';
+  if (MASKED.test(address)) return 'it is incomplete';
   const parts = address.split('@');
   if (parts.length !== 2) return parts.length < 2 ? 'it has no @' : 'it has more than one @';
   const [person = '', host = ''] = parts;
   if (/\s/u.test(address)) return 'it contains a space';
-  if (person === '' || host === '') return 'a part of it is missing';
-  if (/^\.|\.\.|\.$|["'<>()[\]:]/u.test(person)) return `"${person}" is not a mailbox name`;
+  if (person === '' || host === '') return 'it is incomplete';
+  if (/^\.|\.\.|\.$|["'<>()[\]:]/u.test(person)) return `"${person}" is not a valid mailbox name`;
   const isHost = /^(?:[\p{L}\p{N}](?:[\p{L}\p{N}-]*[\p{L}\p{N}])?\.)+(?:\p{L}{2,}|xn--[a-z0-9-]+)$/u.test(host);
-  return isHost ? null : `"${host}" is not the name of a mail server`;
+  return isHost ? null : `"${host}" is not a valid domain`;
 }

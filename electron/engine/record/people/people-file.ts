@@ -32,8 +32,8 @@ export function formatPeopleFile(people: readonly EnrolledPerson[]): string {
 export function importPeople(journal: Journal, text: string, kit: string): PeopleImport {
   const file = PeopleFile.safeParse(parseJson(text));
   if (!file.success)
-    throw new EngineError('refused', `${PEOPLE_FILE} of the kit is not a list of people.`, {
-      hint: 'To write it again on the laptop that made the kit, run: blackstart kit pack FOLDER',
+    throw new EngineError('refused', `The kit's ${PEOPLE_FILE} is not a valid list of people.`, {
+      hint: 'To rebuild the kit on the laptop that created it, run: blackstart kit pack FOLDER',
     });
   const known = readPeople(journal);
   const done: PeopleImport = { enrolled: [], revoked: [], different: [] };

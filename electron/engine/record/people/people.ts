@@ -157,15 +157,15 @@ export class People {
     const id = this.idOf(name);
     checkRoles(roles);
     if (this.find(id)?.revoked_at === null)
-      throw new EngineError('refused', `${name} is already enrolled, as ${id}.`, {
-        hint: 'Revoke that enrolment first, or make the name different, for example with a middle name.',
+      throw new EngineError('refused', `${name} is already enrolled as ${id}.`, {
+        hint: 'Revoke that enrollment first, or use a different name, for example with a middle name.',
       });
     const typed = normalizePassphrase(Buffer.from(passphrase), 'The passphrase').toString('utf8');
     if (typed.length < SHORTEST_PASSPHRASE)
       throw new EngineError(
         'refused',
-        `A passphrase needs at least ${SHORTEST_PASSPHRASE} characters; this one has ${typed.length}.`,
-        { hint: 'Use four unrelated words: they are easy to type and hard to guess.' },
+        `The passphrase must have at least ${SHORTEST_PASSPHRASE} characters, but has ${typed.length}.`,
+        { hint: 'Use four unrelated words, which are easy to type and hard to guess.' },
       );
     const seed = generateSeed();
     const signer = signerFromSeed(`person/${id}`, seed);
@@ -199,7 +199,7 @@ export class People {
     const person = this.require(id);
     const seed = await openWithPassphrase(person.seal, Buffer.from(passphrase), id);
     if (seed === null)
-      throw new EngineError('refused', `That is not the passphrase of ${person.name}.`, {
+      throw new EngineError('refused', `Incorrect passphrase for ${person.name}.`, {
         hint: 'Check Caps Lock and the keyboard layout, then try again.',
       });
     return signerFromSeed(`person/${id}`, seed);
@@ -210,7 +210,7 @@ export class People {
     const person = this.require(id);
     if (id === by)
       throw new EngineError('refused', 'You cannot confirm your own identity.', {
-        hint: 'Ask somebody who was enrolled before the outage.',
+        hint: 'Ask someone who was enrolled before the incident started.',
       });
     const signer = await this.unlock(by, passphrase);
     const note = signNote(endorsementText(person), [signer]);
@@ -221,8 +221,8 @@ export class People {
   require(id: string): EnrolledPerson {
     const person = this.find(id);
     if (person === null)
-      throw new EngineError('not-found', `Nobody is enrolled as "${id}".`, {
-        hint: 'To see who is enrolled, run: blackstart people list',
+      throw new EngineError('not-found', `"${id}" is not enrolled.`, {
+        hint: 'To list enrolled people, run: blackstart people list',
       });
     const refusal = revokedRefusal(person);
     if (refusal !== null) throw refusal;
@@ -234,8 +234,8 @@ export class People {
 export function revokedRefusal(person: EnrolledPerson | null): EngineError | null {
   return person === null || person.revoked_at === null
     ? null
-    : new EngineError('refused', `The enrolment of ${person.name} was revoked at ${person.revoked_at}.`, {
-        hint: 'Name somebody else, or enrol this person again.',
+    : new EngineError('refused', `The enrollment of ${person.name} was revoked at ${person.revoked_at}.`, {
+        hint: 'Specify another person, or enroll this person again.',
       });
 }
 
@@ -247,11 +247,11 @@ export function toActorId(name: string | undefined): string {
 function checkRoles(roles: readonly string[]): void {
   const bad = roles.find((role) => !ROLE.test(role));
   if (bad !== undefined)
-    throw new EngineError('refused', `"${bad}" is not a role.`, {
+    throw new EngineError('refused', `"${bad}" is not a valid role name.`, {
       hint: 'Use only a-z, 0-9 and "-", for example vp-engineering.',
     });
   if (roles.length === 0)
-    throw new EngineError('refused', 'The person has no role. At least one role is needed.', {
+    throw new EngineError('refused', 'At least one role is required.', {
       hint: 'Add a role, for example operator.',
     });
 }

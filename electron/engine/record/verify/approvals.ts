@@ -59,7 +59,7 @@ export class ApprovalReader {
       problems.add(
         'approval.signature',
         seq,
-        `Entry ${seq} says that ${person} approved step ${step}, but it has no valid signature of that person for this step and run.`,
+        `Entry ${seq} records that ${person} approved step ${step}, but has no valid signature by that person for this step and run.`,
       );
     }
   }

@@ -41,7 +41,7 @@ export class BundleFiles {
   /** Returns null if the file is rejected outright, and adds the reason to `problems`. */
   static async open(path: string, limits: BundleLimits, problems: Problems): Promise<BundleFiles | null> {
     if (!beginsAsZip(path)) {
-      problems.add('bundle.other', null, 'The file is not an evidence bundle: it is not a zip file.');
+      problems.add('bundle.other', null, 'The file is not an evidence bundle: it is not a ZIP file.');
       return null;
     }
     let zip: ZipFile | null = null;
@@ -59,7 +59,7 @@ export class BundleFiles {
       problems.add(
         'bundle.unreadable',
         null,
-        `The bundle cannot be read as a zip: ${thrown instanceof Error ? thrown.message.replace(/\.+$/u, '') : String(thrown)}.`,
+        `The bundle cannot be read as a ZIP file: ${thrown instanceof Error ? thrown.message.replace(/\.+$/u, '') : String(thrown)}.`,
       );
     }
     zip?.close();
@@ -112,7 +112,7 @@ async function judgeSeal(path: string, zip: ZipFile, problems: Problems): Promis
   }))
     if (Buffer.isBuffer(chunk)) digest.update(chunk);
   if (digest.digest('hex') !== comment)
-    problems.add('bundle.seal', null, 'The zip file was changed after it was exported.');
+    problems.add('bundle.seal', null, 'The ZIP file was modified after export.');
 }
 
 async function listEntries(zip: ZipFile, limits: BundleLimits, problems: Problems): Promise<Map<string, Entry> | null> {
@@ -120,19 +120,19 @@ async function listEntries(zip: ZipFile, limits: BundleLimits, problems: Problem
   const spans: { from: number; to: number }[] = [];
   let bytes = 0;
   if (zip.entryCount > limits.files)
-    problems.add('bundle.limit', null, `The bundle holds ${zip.entryCount} files; ${limits.files} are allowed.`);
+    problems.add('bundle.limit', null, `The bundle contains too many files: ${zip.entryCount} (limit ${limits.files}).`);
   for await (const entry of zip.eachEntry()) {
     bytes += entry.uncompressedSize;
     if (bytes > limits.bytes)
-      problems.add('bundle.limit', null, `The bundle unpacks to more than ${limits.bytes} bytes.`);
+      problems.add('bundle.limit', null, `The bundle's uncompressed size exceeds ${limits.bytes} bytes.`);
     if (problems.list.some(({ kind }) => kind === 'bundle.limit')) return null;
-    if (entries.has(entry.fileName)) problems.add('file.duplicate', null, `The bundle holds ${entry.fileName} twice.`);
+    if (entries.has(entry.fileName)) problems.add('file.duplicate', null, `The bundle contains ${entry.fileName} twice.`);
     spans.push(await judgeEntry(zip, entry, problems));
     entries.set(entry.fileName, entry);
   }
   spans.sort((left, right) => left.from - right.from);
   const overlaps = spans.some(({ to }, index) => to > (spans[index + 1]?.from ?? Infinity));
-  if (overlaps) problems.add('file.header', null, 'Files of the bundle share bytes: it was not packed by Blackstart.');
+  if (overlaps) problems.add('file.header', null, 'Files in the bundle overlap. It was not created by Blackstart.');
   return overlaps ? null : entries;
 }
 
@@ -144,15 +144,15 @@ async function judgeEntry(zip: ZipFile, entry: Entry, problems: Problems): Promi
   const { fileName } = entry;
   const kind = (entry.externalFileAttributes >>> 16) & FILE_KIND;
   if (!FILE_NAME.test(fileName))
-    problems.add('file.name', null, `A bundle has no file named ${JSON.stringify(fileName.slice(0, 120))}.`);
+    problems.add('file.name', null, `The bundle contains an unexpected file: ${JSON.stringify(fileName.slice(0, 120))}.`);
   if ((kind !== 0 && kind !== REGULAR_FILE) || entry.isEncrypted())
-    problems.add('file.kind', null, `${fileName} is not a plain file.`);
+    problems.add('file.kind', null, `${fileName} is not a regular, unencrypted file.`);
   const local = await zip.readLocalFileHeaderPromise(entry);
   if (!local.fileName.equals(entry.fileNameRaw) || local.compressionMethod !== entry.compressionMethod) {
     problems.add(
       'file.header',
       null,
-      `${fileName} has another name or packing in front of its bytes than in the zip's directory.`,
+      `The name or compression settings of ${fileName} differ between its local header and the ZIP central directory.`,
     );
   }
   return { from: entry.relativeOffsetOfLocalHeader, to: local.fileDataStart + entry.compressedSize };

@@ -30,7 +30,7 @@ export function readCheckpoints(folder: string, problems: Problems): CheckpointS
   return names.flatMap((name) => {
     const statement = readStatement(join(folder, name), `checkpoints/${name}`, 'checkpoint');
     if (statement === null) {
-      problems.add('checkpoint.unreadable', null, `checkpoints/${name} is not a checkpoint.`);
+      problems.add('checkpoint.unreadable', null, `checkpoints/${name} is not a valid checkpoint.`);
       return [];
     }
     const named = /^(\d+)(?:\.\d+)?\.note$/u.exec(name)?.[1];
@@ -38,7 +38,7 @@ export function readCheckpoints(folder: string, problems: Problems): CheckpointS
       problems.add(
         'checkpoint.replayed',
         statement.size,
-        `checkpoints/${name} is a checkpoint of ${statement.size} entries under another name.`,
+        `checkpoints/${name} is misnamed: it is a checkpoint for ${statement.size} entries.`,
       );
     return [statement];
   });
@@ -51,7 +51,7 @@ export function readAnchors(paths: readonly string[], problems: Problems): Check
       problems.add(
         'anchor.unreadable',
         null,
-        `${basename(path)} is not a checkpoint. Give a saved checkpoint file, or a file with the number of entries and the twelve words.`,
+        `${basename(path)} is not a valid checkpoint. Provide a saved checkpoint file, or a file with the entry count and the twelve words.`,
       );
     return statement ?? [];
   });
@@ -126,13 +126,13 @@ export function checkStatement(statement: CheckpointStatement, found: RecordCont
     problems.add(
       `${statement.source}.ahead`,
       null,
-      `${statement.label} has ${statement.size} entries, and the journal has only ${found.size}: the newest entries were removed, or an older copy of the record was restored.`,
+      `${statement.label} covers ${statement.size} entries, but the audit log has only ${found.size}. The latest entries were removed, or an older copy of the audit log was restored.`,
     );
   } else if (!agrees(statement, found.roots.get(statement.size) ?? '')) {
     problems.add(
       `${statement.source}.root`,
       statement.size,
-      `The first ${statement.size} entries are not the ones that ${statement.label} signs: old entries were changed.`,
+      `The first ${statement.size} entries do not match ${statement.label}. Earlier entries were modified.`,
     );
   }
   return problems.list.length === count;
@@ -154,25 +154,25 @@ function judgeSigners(
     problems.add(
       `${source}.foreign`,
       null,
-      `${label} is about the record of ${origin ?? 'another device'}, not signed by ${found.device.name}.`,
+      `${label} is for the audit log of ${origin ?? 'another device'} and is not signed by ${found.device.name}.`,
     );
   if (byDevice === 'wrong')
-    problems.add(`${source}.signature`, null, `The device's signature on ${label} is not valid.`);
+    problems.add(`${source}.signature`, null, `The device signature on ${label} is invalid.`);
   for (const witness of found.witnesses) {
     if (checkSignature(signed, witness) === 'wrong')
-      problems.add(`${source}.signature`, null, `The signature of ${witness.name} on ${label} is not valid.`);
+      problems.add(`${source}.signature`, null, `The signature by ${witness.name} on ${label} is invalid.`);
   }
   // If entries are missing, the one that certifies the key may be among them. The truncation is already reported.
   if (size > found.size) return;
   for (const { name, id } of signed.signatures.filter((signature) => signature.name.startsWith('run/'))) {
     const span = found.runKeys.find(({ key }) => key.name === name && key.id === id);
     if (span === undefined)
-      problems.add('key.uncertified', null, `${label} is signed by ${name} with a key that no entry certifies.`);
+      problems.add('key.uncertified', null, `${label} is signed by ${name} with a key that is not certified by any entry.`);
     else if (checkSignature(signed, span.key) === 'wrong')
-      problems.add(`${source}.signature`, null, `The signature of ${name} on ${label} is not valid.`);
+      problems.add(`${source}.signature`, null, `The signature by ${name} on ${label} is invalid.`);
     else if (size < span.from)
-      problems.add('key.before-start', size, `${label} is signed by ${name}, whose key begins at entry ${span.from}.`);
+      problems.add('key.before-start', size, `${label} is signed by ${name}, whose key is not valid before entry ${span.from}.`);
     else if (size >= span.to)
-      problems.add('key.after-end', size, `${label} is signed by ${name}, whose key ended at entry ${span.to}.`);
+      problems.add('key.after-end', size, `${label} is signed by ${name}, whose key expired at entry ${span.to}.`);
   }
 }

@@ -33,7 +33,7 @@ export async function copyDatabase(path: string): Promise<DatabaseCopy> {
       copyFileSync(path, join(folder, 'journal.sqlite'));
       if (fingerprint(path) === before) return copy;
       if (attempt === ATTEMPTS)
-        throw new EngineError('locked', 'The journal is being written too fast to take a copy.', {
+        throw new EngineError('locked', 'The audit log is changing too quickly to take a consistent copy.', {
           hint: 'Try again in a moment.',
         });
       await pause(10 * attempt);
@@ -86,8 +86,8 @@ export function readRows(
     }
   } catch (thrown) {
     if (!(thrown instanceof Database.SqliteError) && !(thrown instanceof z.ZodError)) throw thrown;
-    const reason = thrown instanceof z.ZodError ? 'a row is not of the right kind' : thrown.message;
-    problems.add('database.unreadable', null, `The database cannot be read to its end: ${reason}.`);
+    const reason = thrown instanceof z.ZodError ? 'a row has an unexpected type' : thrown.message;
+    problems.add('database.unreadable', null, `The database cannot be read completely: ${reason}.`);
   } finally {
     db?.close();
   }
@@ -104,12 +104,12 @@ function hasOurSchema(db: Database.Database, problems: Problems): boolean {
     problems.add(
       'database.schema',
       null,
-      `The database holds a ${row.type} named ${row.name} that Blackstart never made.`,
+      `The database contains the ${row.type} ${row.name}, which Blackstart did not create.`,
     );
   const encoding = db.pragma('encoding', { simple: true });
   if (encoding !== 'UTF-8')
-    problems.add('database.schema', null, `The database is in ${String(encoding)}; Blackstart writes UTF-8.`);
+    problems.add('database.schema', null, `The database encoding is ${String(encoding)}; expected UTF-8.`);
   const isThere = schema.length > foreign.length && encoding === 'UTF-8';
-  if (!isThere) problems.add('database.schema', null, "The database does not hold the journal's table.");
+  if (!isThere) problems.add('database.schema', null, "The database does not contain the audit log table.");
   return isThere;
 }

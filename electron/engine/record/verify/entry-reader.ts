@@ -95,15 +95,15 @@ export class EntryReader {
 
   #parse(seq: number, entry: string | Buffer): { event: ReadEvent; text: string } | null {
     if (entry.length > MAX_BYTES)
-      this.#problems.add('entry.too-long', seq, `Entry ${seq} has ${entry.length} bytes; ${MAX_BYTES} are allowed.`);
+      this.#problems.add('entry.too-long', seq, `Entry ${seq} is too large: ${entry.length} bytes (limit ${MAX_BYTES}).`);
     const read = readStrictJson(entry);
     if ('fault' in read) {
-      const said = read.fault === 'unreadable' ? 'is not JSON' : 'is not written in the canonical form';
+      const said = read.fault === 'unreadable' ? 'is not valid JSON' : 'is not in canonical form';
       this.#problems.add(`entry.${read.fault}`, seq, `Entry ${seq} ${said}.`);
       return null;
     }
     const event = asEvent(read.value);
-    if (event === null) this.#problems.add('entry.shape', seq, `Entry ${seq} does not have the fields of an event.`);
+    if (event === null) this.#problems.add('entry.shape', seq, `Entry ${seq} does not have the expected event fields.`);
     return event === null ? null : { event, text: read.text };
   }
 
@@ -112,13 +112,13 @@ export class EntryReader {
       this.#problems.add(
         'entry.seq',
         seq,
-        `Entry ${seq} has the number ${event.seq}: entries were removed, added or moved.`,
+        `Entry ${seq} has sequence number ${event.seq}. Entries were removed, added or reordered.`,
       );
     if (event.prev !== this.#leaf)
       this.#problems.add(
         'chain.broken',
         seq,
-        `Entry ${seq} does not match the entry before it: one of the two was changed.`,
+        `The hash chain is broken at entry ${seq}. This entry or the previous one was modified.`,
       );
     if (this.#before !== null) this.#judgeClocks(this.#before, event);
     this.#collect(seq, event);
@@ -133,7 +133,7 @@ export class EntryReader {
         this.#problems.add(
           'clock.unexplained',
           event.seq,
-          `Entry ${event.seq} lies ${-wall} ms before the one of the earlier boot, and no clock.rollback says why.`,
+          `Entry ${event.seq} is dated ${-wall} ms before the last entry of the previous boot, but no clock.rollback event was recorded.`,
         );
       return;
     }
@@ -142,7 +142,7 @@ export class EntryReader {
       this.#problems.add(
         'clock.unexplained',
         event.seq,
-        `The wall clock moved by ${wall} ms between entries ${before.seq} and ${event.seq}, the time since boot by ${event.up - before.up} ms, and no clock.jump says why.`,
+        `Between entries ${before.seq} and ${event.seq}, the wall clock changed by ${wall} ms and the uptime by ${event.up - before.up} ms, but no clock.jump event was recorded.`,
       );
     }
   }
@@ -155,7 +155,7 @@ export class EntryReader {
       this.#problems.add(
         'record.damaged',
         seq,
-        `At entry ${seq}, a person accepted that the record did not match its checkpoint.`,
+        `At entry ${seq}, a user accepted that the audit log did not match its checkpoint.`,
       );
     if (type === 'run.key' && typeof vkey === 'string') this.#beginRunKey(seq, run ?? '', vkey, certificate);
     if (type === 'run.key-ended')

@@ -36,8 +36,8 @@ export async function matchRecord(
   const path = join(dataDir, 'journal.sqlite');
   const paper = parsePrintedCheckpoint(text);
   if (!existsSync(path))
-    throw new EngineError('not-found', `There is no record in ${dataDir}.`, {
-      hint: 'Give the data folder with --data-dir.',
+    throw new EngineError('not-found', `No audit log was found in ${dataDir}.`, {
+      hint: 'Specify the data folder with --data-dir.',
     });
   const found = await findRoot(path, paper);
   const device = readPublicKey(readText(join(dataDir, 'keys', 'device.vkey')));
@@ -71,8 +71,8 @@ export function parsePrintedCheckpoint(text: string): Paper {
       signed,
     };
   if (signed !== null || text.includes('\u2014 '))
-    throw new EngineError('refused', 'This file is signed, but it is not a checkpoint.', {
-      hint: 'Use the file that "blackstart record checkpoint" prints.',
+    throw new EngineError('refused', 'The file is signed, but it is not a checkpoint.', {
+      hint: 'Use the output of "blackstart record checkpoint".',
     });
   return readWords(text);
 }
@@ -88,9 +88,9 @@ function readWords(text: string): Paper {
   if (given.length !== WORDS)
     throw new EngineError(
       'refused',
-      `This is not a checkpoint: a checkpoint has ${WORDS} words after the number of entries, and this has ${given.length}.`,
+      `Invalid checkpoint: expected ${WORDS} words after the entry count, but found ${given.length}.`,
       {
-        hint: 'Use the file of "blackstart record checkpoint", or the whole line from the paper, for example: 83 wreck romance can forward …',
+        hint: 'Use the output of "blackstart record checkpoint", or the complete line from the printout, for example: 83 wreck romance can forward …',
       },
     );
   const words = given.map((word) => {
@@ -98,7 +98,7 @@ function readWords(text: string): Paper {
       wordlist.find((one) => one === word) ??
       (word.length >= TELLING ? wordlist.find((one) => one.slice(0, TELLING) === word.slice(0, TELLING)) : undefined);
     if (known === undefined)
-      throw new EngineError('refused', `"${word.slice(0, 30)}" is not a checkpoint word.`, { hint: nearest(word) });
+      throw new EngineError('refused', `"${word.slice(0, 30)}" is not a valid checkpoint word.`, { hint: nearest(word) });
     return known;
   });
   return { kind: 'words', size, hash: null, words: words.join(' '), origin: null, signed: null };
@@ -111,8 +111,8 @@ function nearest(word: string): string {
       .map((letters) => wordlist.filter((one) => one.startsWith(word.slice(0, letters))))
       .find((some) => some.length > 0) ?? [];
   return close.length === 0
-    ? 'Compare it with the paper.'
-    : `Compare it with the paper. Did you mean ${close.slice(0, 8).join(', ')}?`;
+    ? 'Check the spelling against the printout.'
+    : `Check the spelling against the printout. Did you mean ${close.slice(0, 8).join(', ')}?`;
 }
 
 interface Found {
@@ -140,7 +140,7 @@ async function findRoot(path: string, { size, words }: Paper): Promise<Found> {
   const [unreadable] = problems.list;
   if (unreadable !== undefined)
     throw new EngineError('bad', unreadable.message, {
-      hint: 'To see what is wrong, run: blackstart record verify',
+      hint: 'For details, run: blackstart record verify',
     });
   return { ...found, entries: tree.size };
 }
@@ -154,39 +154,39 @@ function judge(
   if (origin !== null && device !== null && origin !== device.name)
     return {
       answer: 'other-record',
-      message: `This is a checkpoint of ${origin}; the record here is that of ${device.name}.`,
+      message: `The checkpoint is for ${origin}, but this audit log belongs to ${device.name}.`,
     };
   const wrong = signatures.find(({ holds }) => holds === false);
   if (wrong !== undefined)
     return {
       answer: 'differs',
-      message: `The signature of ${wrong.name} is not valid: the checkpoint was changed, or somebody else signed it.`,
+      message: `The signature by ${wrong.name} is invalid: the checkpoint was modified or was signed by someone else.`,
     };
   if (size === null) {
     if (found.at !== null)
       return {
         answer: 'matches',
-        message: `It matches: these words belong to the first ${found.at} of ${found.entries} entries.`,
+        message: `The checkpoint matches the first ${found.at} of ${found.entries} entries.`,
       };
     return {
       answer: 'differs',
-      message: `It does not match this record (${found.entries} entries). A word is wrong, the paper is newer than this record, or the record was changed.`,
+      message: `The checkpoint does not match this audit log (${found.entries} entries). A word is wrong, the checkpoint is newer than the audit log, or the audit log was modified.`,
     };
   }
   if (found.root === null)
     return {
       answer: 'newer',
-      message: `It is newer than this record: it was made with ${size} entries, and there are only ${found.entries}. The newest entries were removed, or an older copy of the record was restored.`,
+      message: `The checkpoint is newer than this audit log: it covers ${size} entries, but only ${found.entries} exist. The latest entries were removed, or an older copy of the audit log was restored.`,
     };
   const fits = hash === null ? hashToWords(found.root) === words : found.root === hash;
   if (!fits)
     return {
       answer: 'differs',
-      message: `It does not match: the first ${size} entries of this record are different. Old entries were changed, or the paper belongs to another record.`,
+      message: `The checkpoint does not match the first ${size} entries of this audit log. Earlier entries were modified, or the checkpoint belongs to another audit log.`,
     };
   return {
     answer: 'matches',
-    message: `It matches: the first ${size} entries are unchanged. ${found.entries === size ? 'There are no newer entries.' : `${found.entries - size} newer entries were added since.`}`,
+    message: `The checkpoint matches: the first ${size} entries are unchanged. ${found.entries === size ? 'There are no newer entries.' : `${found.entries - size} entries have been added since.`}`,
   };
 }
 

@@ -63,6 +63,6 @@ export class Problems {
   add(kind: ProblemKind, seq: number | null, message: string): void {
     if (this.list.length < LIMIT) this.list.push({ seq, kind, message });
     else if (this.list.length === LIMIT)
-      this.list.push({ seq: null, kind, message: `There are more problems; the first ${LIMIT} are listed.` });
+      this.list.push({ seq: null, kind, message: `More problems were found. Only the first ${LIMIT} are listed.` });
   }
 }

@@ -58,18 +58,18 @@ export class UnplannedReader {
     const complain = (what: string): void => this.#problems.add('command.unfounded', seq, `Entry ${seq} ${what}.`);
     if (type === 'command.started') {
       if (!isLive || actor !== `person/${String(operator)}`)
-        complain('starts an unplanned command, but not for the operator of a live run');
+        complain('starts an ad-hoc command, but the actor is not the operator of a live recovery');
       if ('terminal' in data && (data['text'] !== '' || data['with_password'] !== false))
-        complain('opens a terminal with a text or a password, which a terminal never has');
+        complain('opens a terminal with command text or a password, which is not valid for a terminal');
       outputs.set(number, null);
     } else if (type === 'command.ended') {
-      if (outputs.get(number) !== null) complain('ends an unplanned command that is not running');
+      if (outputs.get(number) !== null) complain('ends an ad-hoc command that is not running');
       outputs.set(number, data['output_sha256']);
     } else if (
       !isRecord(output) ||
       (output['sha256'] !== outputs.get(number) && !(isTakenOver && !outputs.has(number)))
     )
-      complain('keeps an output that is not the one of its command');
+      complain('saves output that does not belong to its command');
   }
 
   #takeStep({ awaiting, approved }: RunSoFar, { seq, type, data }: Entry): void {
@@ -84,7 +84,7 @@ export class UnplannedReader {
       this.#problems.add(
         'approval.outdated',
         seq,
-        `Entry ${seq} starts step ${String(step)} with a changed value, and nobody has approved it again.`,
+        `Entry ${seq} starts step ${String(step)} with a changed parameter and without a new approval.`,
       );
   }
 }

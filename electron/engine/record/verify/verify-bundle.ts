@@ -31,8 +31,8 @@ export async function verifyBundle(
   { trusted = [], limits = DEFAULT_LIMITS }: VerifyBundleOptions = {},
 ): Promise<BundleVerification> {
   if (!existsSync(file))
-    throw new EngineError('not-found', `There is no bundle at ${file}.`, {
-      hint: 'Check the path, and that the stick is connected.',
+    throw new EngineError('not-found', `Bundle not found: ${file}.`, {
+      hint: 'Check the path and that the USB drive is connected.',
     });
   const problems = new Problems();
   const files = await BundleFiles.open(file, limits, problems);
@@ -108,7 +108,7 @@ function readManifest(bytes: Buffer | null, device: PublicKey | null, problems: 
     problems.add(
       'bundle.manifest',
       null,
-      'MANIFEST does not have the form of an evidence manifest, or lists a file twice.',
+      'MANIFEST is not a valid evidence manifest, or lists a file twice.',
     );
   return manifest;
 }
@@ -130,12 +130,12 @@ function parseManifest(text: string): Manifest | null {
 function judgeListing(files: BundleFiles, manifest: Manifest, problems: Problems): void {
   for (const name of files.names)
     if (name !== 'MANIFEST' && !manifest.files.has(name))
-      problems.add('file.unlisted', null, `${name} was added to the bundle: it is not in the MANIFEST.`);
+      problems.add('file.unlisted', null, `${name} was added to the bundle: it is not listed in MANIFEST.`);
   for (const [name, { size }] of manifest.files) {
     const declared = files.size(name);
     if (declared === null) problems.add('file.missing', null, `${name} is missing from the bundle.`);
     else if (declared !== size)
-      problems.add('file.size', null, `${name} has ${declared} bytes; MANIFEST says ${size}.`);
+      problems.add('file.size', null, `${name} is ${declared} bytes, but MANIFEST lists ${size}.`);
   }
 }
 
@@ -143,7 +143,7 @@ function readBundleCheckpoint(bytes: Buffer | null, problems: Problems): Checkpo
   const signed = bytes === null ? null : readSignedText(bytes);
   const checkpoint = signed === null ? null : readCheckpoint(signed, 'checkpoint', 'checkpoint');
   if (checkpoint === null)
-    problems.add('checkpoint.unreadable', null, 'The checkpoint is missing from the bundle or is damaged.');
+    problems.add('checkpoint.unreadable', null, 'The checkpoint is missing from the bundle or is corrupt.');
   return checkpoint;
 }
 
@@ -163,9 +163,9 @@ async function readFiles(
       if (name === 'journal.ndjson') lines.take(chunk);
     });
     if (!isWhole)
-      problems.add('file.size', null, `${name} does not unpack to the ${expected.size} bytes that MANIFEST names.`);
+      problems.add('file.size', null, `${name} does not extract to the ${expected.size} bytes listed in MANIFEST.`);
     else if (digest.digest('hex') !== expected.sha256)
-      problems.add('file.digest', null, `${name} was changed after it was signed.`);
+      problems.add('file.digest', null, `${name} was modified after it was signed.`);
   }
   lines.end();
   return lines.shown;
@@ -212,7 +212,7 @@ class LineReader {
       this.#problems.add(
         'bundle.run',
         this.#reader.tree.size,
-        `Entry ${this.#reader.tree.size} belongs to the run ${run}.`,
+        `Entry ${this.#reader.tree.size} belongs to a different run (${run}).`,
       );
   }
 
@@ -221,7 +221,7 @@ class LineReader {
       this.#problems.add(
         'entry.unreadable',
         this.#reader.tree.size + 1,
-        'journal.ndjson ends in the middle of an entry, or holds one far too long.',
+        'journal.ndjson is truncated in the middle of an entry, or contains an oversized entry.',
       );
     this.#isLost = true;
   }
@@ -243,28 +243,28 @@ function judgeCheckpoint(
     problems.add(
       'checkpoint.root',
       checkpoint.size,
-      `The checkpoint signs ${checkpoint.size} entries; the bundle holds ${reader.tree.size}.`,
+      `The checkpoint covers ${checkpoint.size} entries, but the bundle contains ${reader.tree.size}.`,
     );
   const journaled = reader.deviceKey === null ? null : readPublicKey(reader.deviceKey);
   if (journaled === null || !journaled.raw.equals(device.raw))
-    problems.add('key.other', 1, 'device.vkey is not the key that the journal begins with.');
+    problems.add('key.other', 1, 'device.vkey does not match the key at the start of the audit log.');
 }
 
 function judgeReferences(manifest: Manifest, reader: EntryReader, problems: Problems): void {
   for (const { sha256, size, seq } of reader.blobs.values()) {
     const listed = manifest.files.get(`outputs/${sha256}`);
     if (listed === undefined)
-      problems.add('blob.missing', seq, `The output ${sha256} that entry ${seq} names is not in the bundle.`);
+      problems.add('blob.missing', seq, `The output ${sha256} referenced by entry ${seq} is missing from the bundle.`);
     else if (listed.size !== size)
-      problems.add('blob.size', seq, `The output ${sha256} has ${listed.size} bytes; entry ${seq} says ${size}.`);
+      problems.add('blob.size', seq, `The output ${sha256} is ${listed.size} bytes, but entry ${seq} records ${size}.`);
   }
   for (const [path, { sha256 }] of manifest.files) {
     if (path.startsWith('outputs/') && path !== `outputs/${sha256}`)
-      problems.add('blob.digest', null, `${path} was changed: its SHA-256 is not the one in its name.`);
+      problems.add('blob.digest', null, `${path} was modified: its SHA-256 does not match its file name.`);
   }
   const keys = new Set(reader.runKeys.map(({ key }) => `run-${key.id}.vkey`));
   for (const path of manifest.files.keys()) {
     if (path.endsWith('.vkey') && path !== 'device.vkey' && !keys.has(path))
-      problems.add('key.uncertified', null, `${path} holds a key that no entry certifies.`);
+      problems.add('key.uncertified', null, `${path} contains a key that is not certified by any entry.`);
   }
 }

@@ -46,8 +46,8 @@ export async function matchRecordInChild(
   node = process.execPath,
 ): Promise<RecordMatch> {
   if (Buffer.byteLength(text) > MAX_PAPER_BYTES || text.includes('\0'))
-    throw new EngineError('refused', 'This is neither a checkpoint nor its words.', {
-      hint: 'Use the file that "blackstart record checkpoint" prints, or its twelve words.',
+    throw new EngineError('refused', 'The input is not a checkpoint file or a list of checkpoint words.', {
+      hint: 'Use the output of "blackstart record checkpoint", or its twelve words.',
     });
   const answer = await ask(node, ['match', dataDir, text, ...witnesses]);
   if ('match' in answer) return answer.match;
@@ -57,7 +57,7 @@ export async function matchRecordInChild(
 function unexpected(answer: VerifierReply): EngineError {
   return 'error' in answer
     ? fromEnvelope(answer.error)
-    : new EngineError('internal', 'The verifier answered something else than it was asked.');
+    : new EngineError('internal', 'The verifier returned an unexpected response.');
 }
 
 async function ask(node: string, argv: readonly string[]): Promise<VerifierReply> {
@@ -75,7 +75,7 @@ async function ask(node: string, argv: readonly string[]): Promise<VerifierReply
           reject(
             new EngineError(
               'internal',
-              `The verifier could not run: ${stderr.trim() === '' ? error.message : stderr.trim()}`,
+              `The verifier failed to run: ${stderr.trim() === '' ? error.message : stderr.trim()}`,
               { cause: error },
             ),
           );

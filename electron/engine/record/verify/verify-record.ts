@@ -61,27 +61,27 @@ function requireRecord(dataDir: string, anchors: readonly string[]): void {
     existsSync(join(dataDir, name)),
   );
   if (traces.length === 0)
-    throw new EngineError('not-found', `There is no record in ${dataDir}.`, {
-      hint: 'Name the right data folder with --data-dir.',
+    throw new EngineError('not-found', `No audit log was found in ${dataDir}.`, {
+      hint: 'Specify the correct data folder with --data-dir.',
     });
   const missing = anchors.find((path) => !existsSync(path));
   if (missing !== undefined)
-    throw new EngineError('not-found', `The anchor ${missing} does not exist.`, {
-      hint: 'Check the path, and that the stick is connected.',
+    throw new EngineError('not-found', `Anchor file not found: ${missing}.`, {
+      hint: 'Check the path and that the USB drive is connected.',
     });
 }
 
 async function readEntries(dataDir: string, reader: EntryReader, problems: Problems): Promise<void> {
   const path = join(dataDir, 'journal.sqlite');
   if (!existsSync(path) || !statSync(path).isFile()) {
-    problems.add('database.missing', null, 'The database of the journal is missing.');
+    problems.add('database.missing', null, 'The audit log database is missing.');
     return;
   }
   if (existsSync(`${path}-journal`))
     problems.add(
       'database.unexpected-file',
       null,
-      'A rollback journal lies beside the database; Blackstart never makes one that stays.',
+      'An SQLite rollback journal was found next to the database. Blackstart never leaves one behind.',
     );
   const copy = await copyDatabase(path);
   try {
@@ -90,7 +90,7 @@ async function readEntries(dataDir: string, reader: EntryReader, problems: Probl
         problems.add(
           'entry.seq',
           seq,
-          `After row ${reader.tree.size} comes row ${seq}: entries were removed, added or moved.`,
+          `Row ${reader.tree.size} is followed by row ${seq}. Entries were removed, added or reordered.`,
         );
       reader.read(entry);
     });
@@ -106,7 +106,7 @@ function readHead(dataDir: string, problems: Problems): { size: number; leaf: st
   if (/^\0*$/u.test(text)) return null;
   const [, size, leaf] = /^(\d{1,15}) *([0-9a-f]{64})\n$/u.exec(text) ?? [];
   if (size !== undefined && leaf !== undefined) return { size: Number(size), leaf };
-  problems.add('head.unreadable', null, 'checkpoints/head does not name the last entry.');
+  problems.add('head.unreadable', null, 'checkpoints/head does not contain a valid reference to the last entry.');
   return null;
 }
 
@@ -115,10 +115,10 @@ function judgeHead({ size, leaf }: { size: number; leaf: string }, reader: Entry
     problems.add(
       'head.ahead',
       null,
-      `The newest entries are missing: ${size} were written, and the journal has only ${reader.tree.size}. They were removed, or the -wal file was deleted.`,
+      `The latest entries are missing: ${size} were written, but the audit log has only ${reader.tree.size}. They were removed, or the -wal file was deleted.`,
     );
   else if (size > 0 && reader.leaves.get(size) !== leaf)
-    problems.add('head.other', size, `Entry ${size} is not the one that was written.`);
+    problems.add('head.other', size, `Entry ${size} differs from the entry that was written.`);
 }
 
 function deviceKey(dataDir: string, reader: EntryReader, problems: Problems): PublicKey | null {
@@ -131,7 +131,7 @@ function deviceKey(dataDir: string, reader: EntryReader, problems: Problems): Pu
     reader.tree.size > 0 &&
     (journaled === null || !journaled.raw.equals(stored.raw) || journaled.name !== stored.name)
   ) {
-    problems.add('key.other', 1, 'The device key in keys/device.vkey is not the one that the journal begins with.');
+    problems.add('key.other', 1, 'The device key in keys/device.vkey does not match the key at the start of the audit log.');
   }
   return stored ?? journaled;
 }
@@ -174,7 +174,7 @@ function judgeMissing(dataDir: string, newest: number, reader: EntryReader, prob
     problems.add(
       'checkpoint.missing',
       seq,
-      `The journal speaks of a checkpoint of ${seq} entries; checkpoints/${seq}.note is missing.`,
+      `The audit log records a checkpoint at ${seq} entries, but checkpoints/${seq}.note is missing.`,
     );
   }
 }
@@ -190,12 +190,12 @@ async function readApprovalNote(path: string): Promise<Buffer | null> {
 async function judgeBlob(dataDir: string, { sha256, size, seq }: NamedBlob, problems: Problems): Promise<void> {
   const path = blobPath(dataDir, sha256);
   if (!existsSync(path) || !statSync(path).isFile()) {
-    problems.add('blob.missing', seq, `The output ${sha256} of entry ${seq} is missing.`);
+    problems.add('blob.missing', seq, `The output ${sha256} referenced by entry ${seq} is missing.`);
     return;
   }
   const found = statSync(path).size;
   if (found !== size) {
-    problems.add('blob.size', seq, `The output ${sha256} has ${found} bytes; entry ${seq} says ${size}.`);
+    problems.add('blob.size', seq, `The output ${sha256} is ${found} bytes, but entry ${seq} records ${size}.`);
     return;
   }
   const digest = createHash('sha256');
@@ -203,5 +203,5 @@ async function judgeBlob(dataDir: string, { sha256, size, seq }: NamedBlob, prob
   for await (const chunk of createReadStream(path, { highWaterMark: Math.min(size + 1, 1024 * 1024) }))
     if (Buffer.isBuffer(chunk)) digest.update(chunk);
   if (digest.digest('hex') !== sha256)
-    problems.add('blob.digest', seq, `The output ${sha256} of entry ${seq} was changed.`);
+    problems.add('blob.digest', seq, `The output ${sha256} referenced by entry ${seq} was modified.`);
 }

@@ -55,20 +55,20 @@ export async function cosignCheckpoint(
   const paper = parsePrintedCheckpoint(note);
   const { size, hash, origin } = paper;
   if (size === null || hash === null || origin === null)
-    throw new EngineError('refused', 'The twelve words cannot be signed. A checkpoint file is needed.', {
+    throw new EngineError('refused', 'The twelve words cannot be signed. A checkpoint file is required.', {
       hint: 'On the other laptop, run: blackstart record checkpoint > checkpoint.note',
     });
   if (person === undefined && origin === journal.device.name)
-    throw new EngineError('refused', 'This checkpoint is from this laptop, and a laptop cannot be its own witness.', {
-      hint: 'Sign it on a second laptop, or let an enrolled person sign it with --as.',
+    throw new EngineError('refused', 'This checkpoint is from this laptop, which cannot be its own witness.', {
+      hint: 'Sign it on a second laptop, or have an enrolled person sign it with --as.',
     });
   const log =
     origin === journal.device.name
       ? [parseVerifier(journal.device.vkey)]
       : trusted.filter(({ name }) => name === origin);
   if (log.length === 0)
-    throw new EngineError('refused', `The key of ${origin} is not known here.`, {
-      hint: 'Copy keys/device.vkey from the data folder of that laptop. Name the copy with --trust, or put it into the trust folder.',
+    throw new EngineError('refused', `The key for ${origin} is not trusted on this laptop.`, {
+      hint: 'Copy keys/device.vkey from the data folder of that laptop. Pass the copy with --trust, or add it to the trust folder.',
     });
   openNote(note, log);
   refuseOtherHistory(journal, { origin, size, root: hash });
@@ -105,15 +105,15 @@ function refuseOtherHistory(
   if (seen.some((one) => one.size === size && one.root !== root))
     throw new EngineError(
       'bad',
-      `Another history of ${origin} with the same ${size} entries was witnessed here before: that record was rewritten.`,
-      { hint: 'Trust neither of them until somebody has investigated.' },
+      `A different history of ${origin} with ${size} entries was previously witnessed on this laptop. That audit log was rewritten.`,
+      { hint: 'Do not trust either history until the conflict has been investigated.' },
     );
   const newest = Math.max(0, ...seen.map((one) => one.size));
   if (size < newest)
     throw new EngineError(
       'bad',
-      `${newest} entries of ${origin} were witnessed here before; this checkpoint speaks of ${size}. It is an old one, or that record was rolled back.`,
-      { hint: 'Ask for the newest checkpoint. If that laptop has none, somebody must investigate.' },
+      `This laptop previously witnessed ${newest} entries of ${origin}, but this checkpoint covers ${size}. The checkpoint is outdated, or that audit log was rolled back.`,
+      { hint: 'Request the latest checkpoint. If that laptop does not have one, investigate the cause.' },
     );
 }
 
@@ -132,11 +132,11 @@ export function recordWitnessedCheckpoint(journal: Journal, note: string, match:
   const witnesses = match.signatures.filter(({ kind, holds }) => kind === 'witness' && holds === true);
   if (match.answer !== 'matches' || match.size === null || hash === null)
     throw new EngineError('refused', match.message, {
-      hint: 'Give a checkpoint file of this laptop that a witness has signed.',
+      hint: 'Provide a checkpoint file from this laptop that a witness has signed.',
     });
   if (witnesses.length === 0)
     throw new EngineError('refused', 'No known witness has signed this checkpoint.', {
-      hint: 'Save the key of the witness as trust/NAME.vkey in the data folder. "record cosign" prints that key when the witness signs.',
+      hint: 'Save the witness key as trust/NAME.vkey in the data folder. "record cosign" prints the key when the witness signs.',
     });
   const blob = journal.blobs.put(Buffer.from(note));
   journal.append({

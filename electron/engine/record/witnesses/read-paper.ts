@@ -8,18 +8,18 @@ import { isPng, readPng } from './read-png.ts';
 export function readPrintedCheckpoint(bytes: Uint8Array): string {
   if (isPng(bytes)) return readQrCode(bytes);
   if (bytes[0] === 0xff && bytes[1] === 0xd8)
-    throw new EngineError('refused', 'The command line cannot read JPEG pictures.', {
-      hint: 'Save it as PNG, or open it in the window under Record.',
+    throw new EngineError('refused', 'JPEG images are not supported on the command line.', {
+      hint: 'Convert the image to PNG, or open it in the window under Reports.',
     });
   if (bytes.length > SIZE_LIMITS.short)
-    throw new EngineError('refused', 'The file is not a checkpoint: it is too long.', {
-      hint: 'Use the file that "blackstart record checkpoint" prints, or a picture of its QR code.',
+    throw new EngineError('refused', 'The file is too large to be a checkpoint.', {
+      hint: 'Use the output of "blackstart record checkpoint", or an image of its QR code.',
     });
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes);
   } catch (cause) {
-    throw new EngineError('refused', 'The file is not a text and not a PNG picture.', {
-      hint: 'Use the file that "blackstart record checkpoint" prints, or a PNG picture of its QR code.',
+    throw new EngineError('refused', 'The file is not a text file or a PNG image.', {
+      hint: 'Use the output of "blackstart record checkpoint", or a PNG image of its QR code.',
       cause,
     });
   }
@@ -30,8 +30,8 @@ export function readQrCode(bytes: Uint8Array): string {
   try {
     return decodeQR(pixels);
   } catch (cause) {
-    throw new EngineError('refused', 'No readable QR code was found in the picture.', {
-      hint: 'Take the photo straight from above, with the whole code and some white space around it.',
+    throw new EngineError('refused', 'No readable QR code was found in the image.', {
+      hint: 'Take the photo from directly above. Include the entire code and a white margin around it.',
       cause,
     });
   }

@@ -24,7 +24,7 @@ export function readPng(bytes: Uint8Array): { width: number; height: number; dat
     return picture;
   } catch (cause) {
     if (cause instanceof EngineError) throw cause;
-    throw new EngineError('refused', 'The picture is damaged.', { hint: 'Take or copy the picture again.', cause });
+    throw new EngineError('refused', 'The image is corrupt.', { hint: 'Take the photo again, or copy the file again.', cause });
   }
 }
 
@@ -40,7 +40,7 @@ function checkSizes(file: Buffer): Buffer {
     at += data.length + 12;
   }
   if (pixels === 0 || pixels > MAX_PIXELS)
-    throw new EngineError('refused', 'The picture is empty or too large.', { hint: 'Crop it to the QR code.' });
+    throw new EngineError('refused', 'The image is empty or too large.', { hint: 'Crop it to the QR code.' });
   inflateSync(Buffer.concat(packed), { maxOutputLength: pixels * MAX_BYTES_PER_PIXEL });
   return file.subarray(0, at);
 }

@@ -26,14 +26,14 @@ export function explainFailure(failed: FailedConnection): ConnectFailure {
     (line) => !line.startsWith(failed.folder) && !/UNKNOWN port 65535|^@|^kex_exchange/u.test(line),
   );
   const why = /Bad configuration option: knownhostscommand/u.test(failed.stderr)
-    ? 'this laptop needs OpenSSH 8.5 or newer'
-    : lines.slice(-3).join(' ').replace(/\.$/u, '').slice(0, 500) || 'it did not answer';
+    ? 'OpenSSH 8.5 or later is required on this laptop'
+    : lines.slice(-3).join(' ').replace(/\.$/u, '').slice(0, 500) || 'no response';
   const hint = /Permission denied/u.test(failed.stderr)
-    ? ' Blackstart cannot type a password or a passphrase: load the key with ssh-add.'
+    ? ' Blackstart cannot enter a password or passphrase. Load the key with ssh-add.'
     : '';
   return {
     problem: { kind: 'unreachable' },
-    reason: `Could not connect to ${failed.destination}, so nothing was started there: ${why}.${hint}`,
+    reason: `Could not connect to ${failed.destination}: ${why}. Nothing was started on the host.${hint}`,
   };
 }
 

@@ -100,7 +100,7 @@ echo ready $(usable /dev/shm /tmp /var/tmp) $(usable ${STATE_FOLDERS.join(' ')})
 export function leaveScript(command: HostCommand): string {
   const needs =
     command.input === 'stream'
-      ? `[ "$(printf ab | head -c -1 2>&1)" = a ] || { echo 'It needs the program head of coreutils or BusyBox.'; return; }\n`
+      ? `[ "$(printf ab | head -c -1 2>&1)" = a ] || { echo 'The host requires head from coreutils or BusyBox.'; return; }\n`
       : '';
   return `${needs}umask 077; set -C; printf %s ${quote(commandScript(command))} >${command.file} && echo left`;
 }

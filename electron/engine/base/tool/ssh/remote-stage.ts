@@ -63,7 +63,7 @@ export class RemoteStage {
     if (pids !== undefined) return stillRuns(stage, pids.trim());
     const [, secretsIn, stateIn] = /\bready (\/[a-z/]+) (\/[a-z/]+)/u.exec(ready ?? '') ?? [];
     if (secretsIn === undefined || stateIn === undefined)
-      return notStarted(stage, ready === null ? null : 'It has no folder for temporary files.');
+      return notStarted(stage, ready === null ? null : 'The host has no writable temporary folder.');
     const file = `${secretsIn}/blackstart-${connection.id}-${id}`;
     const command = { id, file, key, input, stateIn, ...withHostSecrets(stage.line, `${secretsIn}/blackstart-${id}`) };
     const left = await connection.ask(leaveScript(command), ANSWER_MS);
@@ -82,10 +82,10 @@ export class RemoteStage {
   async explainEnd(): Promise<StageProblem | null> {
     const answer = (await this.#connection.ask(endScript(this.#command), ANSWER_MS))?.trim();
     if (answer === '255') return null;
-    if (answer === 'not-begun') return notStarted(this.#stage, 'The session could not be opened.');
+    if (answer === 'not-begun') return notStarted(this.#stage, 'The SSH session could not be opened.');
     return {
       problem: { kind: 'lost' },
-      reason: `The connection to ${this.#stage.destination} was lost. The outcome is unknown, and the program may still run there.`,
+      reason: `The connection to ${this.#stage.destination} was lost. The outcome is unknown, and the program may still be running on the host.`,
     };
   }
 
@@ -97,8 +97,8 @@ export class RemoteStage {
     const [, pids] = /\bleft ([\d ]+)/u.exec(answer ?? '') ?? [];
     const reason =
       pids === undefined
-        ? `${destination} did not confirm that the program has ended. It may still run there.`
-        : `Some of its processes on ${destination} could not be ended (pid ${pids}).`;
+        ? `${destination} did not confirm that the program stopped. It may still be running.`
+        : `Some processes on ${destination} could not be killed (PID ${pids}).`;
     return { problem: { kind: 'lost' }, reason };
   }
 }
@@ -106,13 +106,13 @@ export class RemoteStage {
 function stillRuns({ destination }: SshStage, pids: string): StageProblem {
   return {
     problem: { kind: 'busy' },
-    reason: `An earlier attempt of this step is still running on ${destination} (pid ${pids}). Stop it there or wait for it, then try again.`,
+    reason: `An earlier attempt of this step is still running on ${destination} (PID ${pids}). Stop it or wait for it to finish, then try again.`,
   };
 }
 
 function notStarted({ destination }: SshStage, why: string | null): StageProblem {
   return {
     problem: { kind: 'unreachable' },
-    reason: `Nothing was started on ${destination}. ${why?.trim().slice(0, 300) ?? 'It stopped answering.'}`,
+    reason: `Nothing was started on ${destination}. ${why?.trim().slice(0, 300) ?? 'The host stopped responding.'}`,
   };
 }

@@ -27,11 +27,11 @@ export function goesToSshPlace([program, mark]: readonly string[]): boolean {
 export function readSshStage(argv: readonly string[]): SshStage | { problem: string } {
   const [end, destination = '', line = ''] = argv.slice(-3);
   const given = argv.slice(2, -3);
-  const misshapen = { problem: `${PLACE_OPTION} is only for the commands that Blackstart makes for a place.` };
+  const misshapen = { problem: `${PLACE_OPTION} is reserved for commands that Blackstart generates for a target.` };
   if (end !== '--' || given.length % 2 !== 0) return misshapen;
   if (!DESTINATION.test(destination))
-    return { problem: `${JSON.stringify(destination)} is not the address of a host. Write it as USER@HOST.` };
-  if (line.includes('\0')) return { problem: 'An argument contains a NUL byte, which no program can take.' };
+    return { problem: `${JSON.stringify(destination)} is not a valid host address. Use USER@HOST.` };
+  if (line.includes('\0')) return { problem: 'An argument contains a NUL byte, which is not allowed.' };
   const options: string[] = [];
   for (let index = 0; index < given.length; index += 2) {
     const [option = '', value = ''] = given.slice(index);
@@ -39,7 +39,7 @@ export function readSshStage(argv: readonly string[]): SshStage | { problem: str
     if (rule === undefined) return misshapen;
     if (value === '') continue;
     if (!rule.form.test(value))
-      return { problem: `${JSON.stringify(value)} is not a ${rule.name}. Write it as ${rule.example}.` };
+      return { problem: `${JSON.stringify(value)} is not a valid ${rule.name}. Use ${rule.example}.` };
     options.push(option, value);
   }
   return { destination, options, line };

@@ -88,7 +88,7 @@ export class SshTransport {
 
   async #reach(target: SshStage, { env, cwd }: ToolRequest, signal: AbortSignal): Promise<Connection | Refusal> {
     if (process.platform === 'win32')
-      return { reason: 'Blackstart cannot reach a place by SSH from Windows. Run the command by hand, or use WSL.' };
+      return { reason: 'SSH targets are not supported on Windows. Run the command manually, or use WSL.' };
     const found = findProgram('ssh', env, cwd);
     if ('problem' in found) return { reason: found.problem };
     const home = this.#deps.processEnv['HOME'] ?? homedir();
@@ -127,7 +127,7 @@ export class SshTransport {
 /** A null `refusal` means that the request was only a connection test. */
 async function withoutStart(request: ToolRequest, refusal: Refusal | null): Promise<ToolOutcome> {
   const isStopped = request.signal?.aborted === true;
-  const reason = isStopped ? 'It was stopped before it began.' : (refusal?.reason ?? null);
+  const reason = isStopped ? 'The command was stopped before it started.' : (refusal?.reason ?? null);
   return {
     how: reason === null ? 'exited' : 'not-started',
     ok: reason === null,
