@@ -27,14 +27,14 @@ export class AdminerExport {
   /** Describes the truncation, or returns null if the export is complete. */
   get cutOff(): string | null {
     return this.#isOpen || this.#wasCut
-      ? 'the line with the time, with which Adminer ends an export, is missing'
+      ? 'the timestamp at the end of the Adminer export is missing'
       : null;
   }
 
   get warning(): { warning?: string } {
     if (this.errorLine === null) return {};
     return {
-      warning: `Line ${this.errorLine} is a comment. Adminer writes one in place of rows that it could not read, so look at that line`,
+      warning: `Line ${this.errorLine} is a comment. Adminer writes a comment instead of rows that it could not read, so check that line`,
     };
   }
 }

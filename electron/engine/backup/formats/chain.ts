@@ -42,7 +42,7 @@ export interface Chain<Reader> {
  * Never uses the fault codes `cut-off` or `empty`, because they imply that the tested backup is still being written.
  */
 export const brokenLink = ({ name }: EarlierBackup, { detail }: FoundFault): FoundFault =>
-  faultDamaged(`it depends on ${name}, which cannot be read: ${detail}`);
+  faultDamaged(`the backup depends on ${name}, which cannot be read: ${detail}`);
 
 /**
  * Throws InconclusiveError for a nested backup, because its chain may continue in an earlier restore point of the outer
@@ -52,6 +52,6 @@ export function missingLink({ isPart }: ChainSource, detail: string): FoundFault
   if (!isPart) return faultDamaged(detail);
   throw new InconclusiveError(
     'unsupported',
-    'It is an increment, and this backup does not contain its whole chain. Test it directly, in the folder that has the earlier backups.',
+    'This is an incremental backup, and the enclosing backup does not contain its full chain. Test it directly, in the folder with the earlier backups.',
   );
 }

@@ -40,7 +40,7 @@ export class EncodingCheck {
   warnings(): string[] {
     if (this.#garbled < Math.max(LEAST_GARBLED, GARBLED_PER_CORRECT * this.#correct)) return [];
     return [
-      'Text in the dump is double-encoded: "ä" appears as "Ã¤" or "├ñ". Unless the source database has the same fault, a program recoded the file, as `>` does in Windows PowerShell. Let the dump program write the file itself (--file or --result-file)',
+      'Text in the dump is double-encoded: "ä" appears as "Ã¤" or "├ñ". Unless the source database has the same problem, the file was re-encoded, for example by `>` in Windows PowerShell. Have the dump tool write the file directly (--file or --result-file)',
     ];
   }
 

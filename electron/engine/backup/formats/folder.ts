@@ -25,13 +25,13 @@ const CHUNK_BYTES = 1024 * 1024;
 const PAUSE_EVERY_MS = 50;
 
 export const folder: FileFormat = {
-  title: () => 'folder of files',
+  title: () => 'folder',
   // A folder has no signature. `copies/dated-folders.ts` and `copies/plain-folders.ts` detect it by exclusion.
   marks: {},
   content: FILES,
   stockCommands: ({ input, folder: to }) => [copyFolder(input.file, to)],
   async inspect(path) {
-    if (!isFolder(path)) return notListed(faultDamaged('it is a file, and the check expects a folder'));
+    if (!isFolder(path)) return notListed(faultDamaged('expected a folder but found a file'));
     return inspectFiles(listFiles(path));
   },
   stream: passOverFolder,
@@ -46,10 +46,10 @@ export const folder: FileFormat = {
 function inspectFiles(files: readonly FoundFile[]): BackupInspection {
   const bytes = files.reduce((sum, { size }) => sum + size, 0);
   return {
-    listed: levelProven('listing', `${countOf(files.length, 'file', 'files')} with ${formatBytes(bytes)}`),
+    listed: levelProven('listing', `${countOf(files.length, 'file', 'files')}, ${formatBytes(bytes)}`),
     intact: levelUnprovable(
       'the format',
-      'plain files have no checksums, so a changed or missing file would not be noticed; give `sums`',
+      'plain files have no checksums, so a modified or missing file would not be detected; set `sums`',
     ),
     facts: { files: files.length },
   };
@@ -76,11 +76,11 @@ function passOverFolder(top: string): FilePass<BackupInspection> {
       try {
         for (let at = 0; at < size;) {
           const read = readSync(handle, buffer, 0, Math.min(CHUNK_BYTES, size - at), at);
-          if (read === 0) throw new NotStreamable('A file became shorter while it was read.');
+          if (read === 0) throw new NotStreamable('A file was truncated while it was being read.');
           sink?.(buffer.subarray(0, read), at);
           at += read;
           if (clock.uptime() - pausedAt < PAUSE_EVERY_MS) continue;
-          progress('reading every file', index, files.length, 'items');
+          progress('reading all files', index, files.length, 'items');
           await setImmediate();
           signal.throwIfAborted();
           pausedAt = clock.uptime();

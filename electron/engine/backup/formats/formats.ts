@@ -58,7 +58,7 @@ export const FORMATS: Readonly<Record<BackupEngine, Format>> = {
 };
 
 export const KINDS_READ =
-  'Blackstart reads dumps of PostgreSQL, MariaDB, MySQL and MongoDB, data files of PostgreSQL, SQLite, snapshots of Redis, etcd and Vault, archives of tar, zip and 7z, git repositories, folders of files, and backups of restic, Litestream, Borg, Duplicity, pgBackRest, Barman, mariabackup and Velero.';
+  'Supported formats: PostgreSQL, MariaDB, MySQL and MongoDB dumps; PostgreSQL data files; SQLite; Redis, etcd and Vault snapshots; tar, zip and 7z archives; git repositories; plain folders; and restic, Litestream, Borg, Duplicity, pgBackRest, Barman, mariabackup and Velero backups.';
 
 /** In the same order as `FORMATS`. */
 export const ENGINES = Object.keys(FORMATS).map((name) => BackupEngine.parse(name));

@@ -55,7 +55,7 @@ export function localRepositoryPath(spec: BackupSpec, title: string, context: Ba
   if (isS3Address(spec.at))
     throw new InconclusiveError(
       'unsupported',
-      `Blackstart cannot read a ${title} in an object store. Copy it to this laptop first.`,
+      `Blackstart cannot read a ${title} from an object store. Copy it to this laptop first.`,
     );
   return context.resolve(spec.at);
 }
@@ -92,7 +92,7 @@ export async function readSnapshots(task: ReadTask, reader: SnapshotReader): Pro
   const { spec, context, reading } = task;
   reading.label = `The repository ${basename(spec.at)}`;
   reading.facts.path ??= spec.at;
-  reading.set('seen', levelProven('its files', 'a repository is there'));
+  reading.set('seen', levelProven('its files', 'repository found'));
   try {
     reading.begin('listed');
     context.progress('opening the repository');
@@ -109,7 +109,7 @@ async function readLatest(task: ReadTask, reader: SnapshotReader, snapshots: rea
   const [newest] = snapshots;
   if (newest === undefined)
     throw new FaultError(
-      `it contains no ${reader.noun}${spec.stanza === undefined ? '' : ` of ${spec.stanza}`}`,
+      `the repository contains no ${reader.noun}${spec.stanza === undefined ? '' : ` for ${spec.stanza}`}`,
       'empty',
     );
   const age = ageSeconds(newest.madeMs, context.clock.now());
@@ -121,13 +121,13 @@ async function readLatest(task: ReadTask, reader: SnapshotReader, snapshots: rea
   reading.note({ snapshot: newest.name, snapshots: snapshots.length, age_s: age });
   const { size, ...opened } = await reader.open(newest);
   reading.note({ size });
-  if (size === 0) return reading.fail('listed', reader.program, faultEmpty('it is empty: it has 0 bytes'));
+  if (size === 0) return reading.fail('listed', reader.program, faultEmpty('the backup is empty (0 bytes)'));
   reading.set('listed', levelProven(reader.program, `${reader.noun} ${newest.name}, ${formatBytes(size)}`));
   if (!reading.wants('intact')) return;
   const intact = levelProven(reader.program, reader.intact);
   if (reader.check !== undefined) {
     reading.begin('intact');
-    context.progress('reading the whole repository');
+    context.progress('verifying the repository');
     await reader.check();
     reading.set('intact', intact);
     if (!reading.wants('restored')) return;

@@ -71,7 +71,7 @@ type RepositoryTask = Repository & ReadTask;
 type Work<T> = (repository: Repository) => Promise<T>;
 
 export const restic: RepositoryFormat = {
-  title: () => 'restic snapshot of files',
+  title: () => 'restic snapshot',
   marks: {
     folder: /\/keys\/[0-9a-f]{64}$/u,
     likeness(names) {
@@ -115,7 +115,7 @@ async function withRestic<T>(spec: BackupSpec, context: BackupContext, work: Wor
     const prefix = address.key.replace(/\/+$/u, '');
     const askConfig = (): Promise<unknown> => store.head(prefix === '' ? 'config' : `${prefix}/config`);
     if ((await askConfig()) === null)
-      return backupFailed('missing', `There is no restic repository at ${spec.at}.`, facts);
+      return backupFailed('missing', `No restic repository was found at ${spec.at}.`, facts);
     const place = {
       repository: `s3:${store.endpoint ?? 'https://s3.amazonaws.com'}/${store.bucket}${prefix === '' ? '' : `/${prefix}`}`,
       env: storeEnv(store),
@@ -154,11 +154,11 @@ async function withLocalRestic<T>(spec: BackupSpec, context: BackupContext, work
   const path = context.resolve(spec.at);
   const config = statSync(join(path, 'config'), { throwIfNoEntry: false });
   if (config === undefined)
-    return backupFailed('missing', `There is no restic repository at ${path}.`, nothingProven(spec, path));
+    return backupFailed('missing', `No restic repository was found at ${path}.`, nothingProven(spec, path));
   if (config.size === 0)
     return backupFailed(
       'damaged',
-      `The restic repository at ${path} is damaged: its file config is empty.`,
+      `The restic repository at ${path} is corrupt: the config file is empty.`,
       nothingProven(spec, path),
     );
   return withUnlocked({ ...spec, at: path }, context, { repository: path, env: {}, options: [] }, work);
@@ -199,7 +199,7 @@ async function withUnlocked<T>(spec: BackupSpec, context: BackupContext, place: 
   if (spec.cipher === undefined)
     throw new InconclusiveError(
       'refused',
-      'A restic repository is encrypted with a password. Give `cipher: {secret: NAME}` in the check.',
+      'A restic repository requires a password. Set `cipher: {secret: NAME}` in the check.',
     );
   const missing = { path: spec.at, key_missing: spec.cipher.secret };
   const secret = requireSecret(context, spec.cipher.secret, 'the repository cannot be opened', missing);
@@ -242,13 +242,13 @@ async function readRepository(task: RepositoryTask): Promise<null> {
   const { spec, reading } = task;
   reading.label = `The restic repository ${basename(spec.at)}`;
   reading.note(task.facts);
-  reading.set('seen', levelProven('config', 'a repository is there'));
+  reading.set('seen', levelProven('config', 'repository found'));
   reading.begin('listed');
   const snapshots = await askSnapshots(task);
-  const series = spec.stanza === undefined ? '' : ` of ${spec.stanza}`;
+  const series = spec.stanza === undefined ? '' : ` for ${spec.stanza}`;
   if (!Array.isArray(snapshots)) reading.set('listed', snapshots);
   else if (snapshots[0] === undefined)
-    reading.fail('listed', 'restic snapshots', faultEmpty(`the repository contains no snapshot${series}`));
+    reading.fail('listed', 'restic snapshots', faultEmpty(`the repository contains no snapshots${series}`));
   else {
     const unlisted = await readSnapshot(task, snapshots[0], snapshots);
     if (unlisted !== null) reading.set('listed', unlisted);
@@ -274,8 +274,8 @@ async function readSnapshot(
       snapshots.map(({ time }) => Date.parse(time)),
     );
     reading.note(factsOfSnapshot(newest, snapshots, size, context.clock.now()));
-    const detail = `snapshot ${newest.id.slice(0, 8)} of ${newest.hostname}, ${formatBytes(size)}`;
-    if (size === 0) reading.fail('listed', 'restic stats', faultEmpty('the snapshot is empty: it has 0 bytes'));
+    const detail = `snapshot ${newest.id.slice(0, 8)} from ${newest.hostname}, ${formatBytes(size)}`;
+    if (size === 0) reading.fail('listed', 'restic stats', faultEmpty('the snapshot is empty (0 bytes)'));
     else reading.set('listed', levelProven('restic snapshots', detail));
     return !reading.isBroken && reading.wants('intact') && reading.set('intact', await (checking ?? check(repository)));
   };
@@ -349,12 +349,12 @@ async function askSnapshots({ call, spec, context }: Repository): Promise<Snapsh
   context.progress('opening the repository');
   const outcome = await call(context, 'snapshots', '--json');
   if (!outcome.ok)
-    return refused(spec, outcome, `the password in the secret ${spec.cipher?.secret ?? ''} does not open it`);
+    return refused(spec, outcome, `the password in secret ${spec.cipher?.secret ?? ''} is incorrect`);
   const read = Snapshots.safeParse(JSON.parse(outcome.stdout.text));
   if (!read.success)
     throw new InconclusiveError(
       'not-understood',
-      'Blackstart cannot read the list of snapshots that this version of restic writes. Put another version of restic into the toolbox of the kit.',
+      'Blackstart cannot parse the snapshot list from this restic version. Add a different restic version to the kit\'s toolbox.',
     );
   const { stanza, restore } = spec;
   return (read.data ?? [])
@@ -371,18 +371,18 @@ async function askStats(
   { id }: Snapshot,
 ): Promise<z.infer<typeof Stats> | LevelResult> {
   const outcome = await call(context, 'stats', '--json', '--mode', 'restore-size', id);
-  if (!outcome.ok) return refused(spec, outcome, 'it cannot be opened');
+  if (!outcome.ok) return refused(spec, outcome, 'the repository cannot be opened');
   return Stats.parse(JSON.parse(outcome.stdout.text));
 }
 
 /** Reads and authenticates every byte of every pack. */
 async function check({ call, spec, context, reading }: RepositoryTask): Promise<LevelResult> {
   reading.begin('intact');
-  context.progress('reading every pack of the repository');
+  context.progress('verifying all packs in the repository');
   const outcome = await call(context, 'check', '--read-data');
   return outcome.ok
-    ? levelProven('restic check --read-data', 'every pack was read, and its checksum is correct')
-    : refused(spec, outcome, 'it cannot be opened', 'restic check --read-data');
+    ? levelProven('restic check --read-data', 'all packs were read and match their checksums')
+    : refused(spec, outcome, 'the repository cannot be opened', 'restic check --read-data');
 }
 
 /** Treats a restic error as a repository fault, unless it is a network, local disk or permission problem. */
@@ -398,23 +398,23 @@ function refused({ at }: BackupSpec, outcome: ToolOutcome, wrongPassword: string
       text,
     )
   )
-    throw new InconclusiveError('unreachable', `The repository cannot be reached: ${lastErrorLine(outcome)}.`);
+    throw new InconclusiveError('unreachable', `The repository is unreachable: ${lastErrorLine(outcome)}.`);
   if (/unsupported repository version/iu.test(text))
     throw new InconclusiveError(
       'unsupported',
-      "The restic on this laptop is too old for this repository. Put the version that writes the repository into the kit's toolbox.",
+      "The installed restic version is too old for this repository. Add the version that writes the repository to the kit's toolbox.",
     );
   if (/\bopen \S+: permission denied/iu.test(text))
     throw new InconclusiveError(
       'no-permission',
-      'Your account may not read some files of the repository, because they belong to another account. Allow it (chmod -R a+rX), or check as root.',
+      'Permission denied: some files in the repository belong to another account. Grant read access (chmod -R a+rX), or run as root.',
     );
   if (/access denied|permission denied|SignatureDoesNotMatch|InvalidAccessKeyId/iu.test(text))
     throw new InconclusiveError(
       'denied',
-      `The repository cannot be read, because access is denied: ${lastErrorLine(outcome)}.`,
+      `Access to the repository was denied: ${lastErrorLine(outcome)}.`,
     );
-  return levelFailed(by, faultDamaged(`the repository is damaged: ${faultLine(outcome)}`));
+  return levelFailed(by, faultDamaged(`the repository is corrupt: ${faultLine(outcome)}`));
 }
 
 function faultLine(outcome: ToolOutcome): string {
@@ -450,21 +450,21 @@ async function restoreSnapshot(repository: RepositoryTask, newest: Snapshot): Pr
   const outcome = await call(context, 'restore', newest.id, '--target', target, '--verify');
   const forbidden = outcome.ok ? [] : forbiddenPaths(outcome);
   if (forbidden === null) {
-    const found = refused(spec, outcome, 'it cannot be opened');
+    const found = refused(spec, outcome, 'the repository cannot be opened');
     const limit = DAMAGED_DATA.test(outcome.stderr.text) ? null : fileSystemLimit(faultLine(outcome));
     if (limit !== null) throw limit;
-    return reading.fail('restored', 'restic restore', prefixFault('it cannot be restored', found));
+    return reading.fail('restored', 'restic restore', prefixFault('the restore failed', found));
   }
   if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
   const owners = async () => (isRoot() ? ownersOnDisk(target) : ownersInPass(repository.passOver(newest), context));
   const files = { ...filesInFolder(target), owners };
   reading.noteRestoreRate(start, reading.facts.size ?? 0);
   if (files.list.length === 0)
-    return reading.fail('restored', 'restic restore', faultEmpty('the snapshot is empty: it contains no file'));
-  const detail = `${pluralize(files.list.length, 'file', 'files')} into a folder, each compared with the repository`;
+    return reading.fail('restored', 'restic restore', faultEmpty('the snapshot is empty: it contains no files'));
+  const detail = `${pluralize(files.list.length, 'file', 'files')} into a folder, verified against the repository`;
   const result = levelProven('restic restore --verify', detail);
   if (forbidden[0] !== undefined)
-    result.warning = `Only root can restore ${forbidden[0]}${forbidden.length === 1 ? '' : ` and ${forbidden.length - 1} more`}, such as devices. Check as root to try them`;
+    result.warning = `Restoring ${forbidden[0]}${forbidden.length === 1 ? '' : ` and ${forbidden.length - 1} more`} requires root (device files, for example). Run as root to test these files`;
   reading.set('restored', result);
   await repository.use({ path: null, restored: { query: (question) => queryFolder(files, question), files } });
 }

@@ -35,13 +35,13 @@ const byItsProgram = (
   title,
   marks,
   isDatabase,
-  advice: `Blackstart cannot open this kind (${title}). Test it with: ${command}`,
+  advice: `This backup format is not supported (${title}). Test it with: ${command}`,
 });
 const dataFolder = (server: string, folder: RegExp, dump: string): UnopenedKind => ({
-  title: `Data folder of ${server}`,
+  title: `${server} data directory`,
   marks: { folder },
   isDatabase: true,
-  advice: `Blackstart cannot start a copied data folder of ${server}. Back the database up with ${dump} too, and prove that.`,
+  advice: `Blackstart cannot start a server from a copied ${server} data directory. Also back up the database with ${dump}, and test that backup.`,
 });
 
 /** @param title Title of the format that the directory resembles, although its main files are missing. */
@@ -50,16 +50,16 @@ export const remainsOf = (title: string, members: RegExp): UnopenedKind => ({
   marks: { members },
   isDatabase: false,
   isDoubtful: true,
-  advice: `It looks like a ${title} whose main files are missing, so nothing can be restored from it. If it is a backup, check the job that copies it.`,
+  advice: `This looks like a ${title}, but its main files are missing, so nothing can be restored from it. If it is a backup, check the job that copies it.`,
 });
 
 /** Detected by the file names of its volumes. */
 export const SPANNED_ZIP: UnopenedKind = {
-  title: 'zip archive in several volumes',
+  title: 'split zip archive',
   marks: {},
   isDatabase: false,
   advice:
-    'Blackstart cannot open a zip in several volumes. Join them, and prove that file: zip -s 0 NAME.zip --out JOINED.zip',
+    'Split zip archives are not supported. Join the volumes, then test the resulting file: zip -s 0 NAME.zip --out JOINED.zip',
 };
 
 export const UNOPENED_KINDS: readonly UnopenedKind[] = [
@@ -80,11 +80,11 @@ export const UNOPENED_KINDS: readonly UnopenedKind[] = [
     'mariadb-dump or mysqldump',
   ),
   {
-    title: 'Table files of MariaDB or MySQL',
+    title: 'MariaDB or MySQL table files',
     marks: { folder: TABLE_FILE, members: TABLE_FILE },
     isDatabase: true,
     advice:
-      'No server starts from table files without the rest of its data folder. Back the database up with mariadb-dump or mysqldump, and prove that.',
+      'A server cannot start from table files without the rest of its data directory. Back up the database with mariadb-dump or mysqldump, and test that backup.',
     isLoosePiece: (marks) => findStoredTables(marks).described.length > 0,
   },
   dataFolder('MongoDB', /\/WiredTiger$/u, 'mongodump'),

@@ -31,7 +31,7 @@ const Meta = z.looseObject({ Size: z.int() });
 const SEALED = {
   reason: 'sealed',
   message:
-    'The snapshot is whole and matches its own checksums. Its values were not opened, because that needs a Vault and its unseal keys, which are not in the snapshot.',
+    'The snapshot is complete and matches its checksums. Its values were not decrypted, because that requires a Vault server and the unseal keys, which are not in the snapshot.',
 };
 
 export const vault: FileFormat = {
@@ -39,7 +39,7 @@ export const vault: FileFormat = {
   marks: { bytes: /^meta\.json\0.{502}\{"Version":\d+,"ID":"bolt-snapshot"/su },
   content: keyContent({ group: 'path', item: 'sealed value' }),
   stockCommands: (places) => [
-    { comment: 'This replaces all data of the Vault in VAULT_ADDR. Afterwards it needs the old unseal keys.' },
+    { comment: 'This replaces all data in the Vault at VAULT_ADDR. The original unseal keys are required afterwards.' },
     ...withPlainFile(places, (file) => [{ run: ['vault', 'operator', 'raft', 'snapshot', 'restore', '-force', file] }]),
   ],
   ownLayer: 'gzip',
@@ -54,14 +54,14 @@ export const vault: FileFormat = {
     const entries = [...state.counts.values()].reduce((sum, count) => sum + count, 0);
     return {
       listed: levelProven('reading to the end', countOf(entries, 'sealed value', 'sealed values')),
-      intact: levelProven('SHA256SUMS', 'the checksums inside the snapshot are correct'),
+      intact: levelProven('SHA256SUMS', 'the snapshot\'s checksums match'),
     };
   },
 
   async restore(path, context) {
     const state = await readSnapshot(path, context);
     if ('fault' in state) throw new RestoreFailed(state.detail, state.fault);
-    const detail = 'its entries were counted, but not restored into a Vault';
+    const detail = 'entries counted, not restored into Vault';
     return { query: queryKeyCounts(state.counts), stop: async () => {}, detail, unproven: SEALED };
   },
 };
@@ -83,15 +83,15 @@ async function readSnapshot(path: string, context: BackupContext): Promise<State
   const fault = describeTarFault(reading);
   if (fault !== null) return fault;
   const missing = MEMBERS.find((name) => (reading.files.get(name) ?? 0) === 0);
-  if (missing !== undefined) return faultDamaged(`the snapshot has no ${missing}, so Vault will not restore it`);
+  if (missing !== undefined) return faultDamaged(`${missing} is missing from the snapshot, so Vault will not restore it`);
   const textOf = (name: string): string => Buffer.concat(read.get(name)?.chunks ?? []).toString('utf8');
   const sums = textOf('SHA256SUMS').split('\n');
   const changed = SUMMED.find((name) => !sums.includes(`${read.get(name)?.hash.digest('hex') ?? ''}  ${name}`));
   if (changed !== undefined)
-    return faultDamaged(`the snapshot is damaged: ${changed} does not match its checksum in SHA256SUMS`);
+    return faultDamaged(`the snapshot is corrupt: ${changed} does not match its checksum in SHA256SUMS`);
   if (Meta.safeParse(parseJson(textOf('meta.json'))).data?.Size !== reading.files.get('state.bin') || !state.isWhole)
-    return faultDamaged('the snapshot is damaged: state.bin is not the whole state that meta.json describes');
-  return state.hasKeyring ? state : faultDamaged('the snapshot has no keyring (core/keyring), so nothing can open it');
+    return faultDamaged('the snapshot is corrupt: state.bin is incomplete or does not match meta.json');
+  return state.hasKeyring ? state : faultDamaged('the snapshot has no keyring (core/keyring), so it cannot be decrypted');
 }
 
 /** Counts the entries of state.bin as it is streamed. */

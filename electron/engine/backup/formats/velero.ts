@@ -61,7 +61,7 @@ const ResourceList = z.record(z.string(), z.array(z.string()));
 const NO_CLUSTER = {
   reason: 'cluster-missing',
   message:
-    'Only the content of the backup was checked. To restore it, Velero needs a Kubernetes cluster, and this laptop has none.',
+    'Only the backup content was checked. A Velero restore requires a Kubernetes cluster, which is not available on this laptop.',
 };
 
 export const velero: FileFormat = {
@@ -72,7 +72,7 @@ export const velero: FileFormat = {
     isFolder
       ? { run: ['tar', '--extract', `--file=${tarballIn(input.file)}`, `--directory=${folder}`] }
       : extractTar(input, folder),
-    { comment: 'To bring the objects back into a cluster: velero restore create --from-backup NAME' },
+    { comment: 'To restore the objects into a cluster, run: velero restore create --from-backup NAME' },
   ],
   statedTime(path) {
     const { completionTimestamp, startTimestamp } = recordOf(path)?.status ?? {};
@@ -84,14 +84,14 @@ export const velero: FileFormat = {
 
   async restore(path, context, options): Promise<RestoredBackup> {
     const restored = await tar.restore(statSync(path).isDirectory() ? tarballIn(path) : path, context, options);
-    return { ...restored, unproven: NO_CLUSTER, detail: 'its objects were unpacked, but not restored into a cluster' };
+    return { ...restored, unproven: NO_CLUSTER, detail: 'objects extracted, not restored into a cluster' };
   },
 };
 
 async function inspectFolder(path: string, context: BackupContext): Promise<BackupInspection> {
   const record = recordOf(path);
   if (record === null)
-    return notListed(faultDamaged(`${RECORD} is damaged: it is not a Backup object of Velero`), RECORD);
+    return notListed(faultDamaged(`${RECORD} is corrupt: it is not a Velero Backup object`), RECORD);
   const fault =
     phaseFault(record) ??
     (existsSync(tarballIn(path)) ? null : faultDamaged(`the tarball ${basename(tarballIn(path))} is missing`));
@@ -114,14 +114,14 @@ async function inspectTarball(
   if ('fault' in reading) return notListed(reading);
   const fault = describeTarFault(reading) ?? objects.end() ?? shortfall(objects, promised);
   if (fault !== null) return notListed(fault);
-  const list = promised === null ? '' : ', among them all that its resource list names';
+  const list = promised === null ? '' : ', including all in the resource list';
   return {
-    listed: levelProven('every object read', `${objects.keys.size} objects of Kubernetes${list}`),
+    listed: levelProven('every object read', `${objects.keys.size} Kubernetes objects${list}`),
     intact: sealed(reading)
-      ? levelProven('gzip checksum', 'the checksum inside every gzip file is correct')
+      ? levelProven('gzip checksum', 'all gzip checksums match')
       : levelFailed(
           'gzip checksum',
-          faultDamaged('the tarball is not compressed, unlike those of Velero, so it has no checksum'),
+          faultDamaged('the tarball has no checksum because it is not compressed, unlike Velero\'s own tarballs'),
         ),
     restoredSize: [...reading.files.values()].reduce((sum, size) => sum + size, 0),
     facts: { objects: objects.keys.size, namespaces: objects.namespaces.size },
@@ -141,7 +141,7 @@ class Objects {
     this.#close();
     if (!/^resources\/.+\.json$/u.test(name)) return null;
     if (size > OBJECT_BYTES) {
-      this.#fault ??= faultDamaged(`${name} is too large for an object of Kubernetes`);
+      this.#fault ??= faultDamaged(`${name} is too large for a Kubernetes object`);
       return null;
     }
     const open = { name, chunks: new Array<Buffer>() };
@@ -152,7 +152,7 @@ class Objects {
   /** Returns the fault of the first invalid object, if any. */
   end(): FoundFault | null {
     this.#close();
-    return this.#fault ?? (this.keys.size === 0 ? faultEmpty('the backup is empty: it contains no object') : null);
+    return this.#fault ?? (this.keys.size === 0 ? faultEmpty('the backup is empty: it contains no objects') : null);
   }
 
   #close(): void {
@@ -160,7 +160,7 @@ class Objects {
     const { name, chunks } = this.#open;
     this.#open = null;
     const object = KubernetesObject.safeParse(parseJson(Buffer.concat(chunks).toString('utf8')));
-    if (!object.success) this.#fault ??= faultDamaged(`${name} is damaged: it is not a Kubernetes object`);
+    if (!object.success) this.#fault ??= faultDamaged(`${name} is corrupt: it is not a Kubernetes object`);
     else {
       const { apiVersion, kind, metadata } = object.data;
       const prefix = metadata.namespace === undefined ? '' : `${metadata.namespace}/`;
@@ -177,7 +177,7 @@ function shortfall({ keys }: Objects, promised: Set<string> | null): FoundFault 
   return missing[0] === undefined
     ? null
     : faultDamaged(
-        `${missing[0]} is in the resource list, but not in the tarball${missing.length === 1 ? '' : ` (and ${missing.length - 1} more)`}`,
+        `${missing[0]} is in the resource list but missing from the tarball${missing.length === 1 ? '' : ` (and ${missing.length - 1} more)`}`,
       );
 }
 
@@ -186,7 +186,7 @@ function resourceList(path: string): Set<string> | FoundFault | null {
   const file = join(path, `${basename(tarballIn(path), '.tar.gz')}-resource-list.json.gz`);
   if (!existsSync(file)) return null;
   const list = ResourceList.safeParse(parseJson(unpacked(file)));
-  if (!list.success) return faultDamaged(`${basename(file)} is damaged: it is not a list of resources`);
+  if (!list.success) return faultDamaged(`${basename(file)} is corrupt: it is not a resource list`);
   return new Set(Object.entries(list.data).flatMap(([type, names]) => names.map((name) => objectKey(type, name))));
 }
 
@@ -194,7 +194,7 @@ async function damagedFile(path: string, context: BackupContext): Promise<FoundF
   for (const name of readdirSync(path).filter((one) => one.endsWith('.gz') && join(path, one) !== tarballIn(path))) {
     const read = await readOrDescribeFault(() => readCompressed(join(path, name), {}, context), context.signal, 'file');
     if ('fault' in read) return prefixFault(name, read);
-    if (read.wrapping !== 'gzip') return faultDamaged(`${name} is damaged: it is not a gzip file`);
+    if (read.wrapping !== 'gzip') return faultDamaged(`${name} is corrupt: it is not a gzip file`);
   }
   return null;
 }
@@ -203,7 +203,7 @@ function phaseFault({ status }: Backup): FoundFault | null {
   if (status.phase === 'Completed') return null;
   const errors = status.errors === undefined ? '' : `, with ${status.errors} errors`;
   return faultDamaged(
-    `Velero did not complete it: its phase is ${status.phase ?? 'not set'}${errors}${status.failureReason === undefined ? '' : ` (${status.failureReason.slice(0, 100)})`}`,
+    `Velero did not complete the backup: its phase is ${status.phase ?? 'not set'}${errors}${status.failureReason === undefined ? '' : ` (${status.failureReason.slice(0, 100)})`}`,
   );
 }
 
@@ -236,7 +236,7 @@ function tarballIn(path: string): string {
   if (only.length > 1)
     throw new InconclusiveError(
       'refused',
-      `${path} contains several tarballs, and none has the name of the backup. Keep each backup in a folder of its own.`,
+      `${path} contains several tarballs, and none matches the backup name. Store each backup in a separate folder.`,
     );
   return join(path, only[0] ?? basename(named));
 }

@@ -47,7 +47,7 @@ export async function openContent(
     for (let found = await findLayer(source); found !== null; found = await findLayer(source)) {
       if (keepsArchive && (found.compression === 'zip' || found.compression === '7z')) break;
       if (layers.length === MOST_LAYERS)
-        throw new ContentFault('damaged', `it is compressed more than ${MOST_LAYERS} times`);
+        throw new ContentFault('damaged', `it has more than ${MOST_LAYERS} compression layers`);
       source = new ByteSource(unpack(found, { source, path, isOuter: layers.length === 0 }, context));
       layers.push(found);
     }
@@ -113,15 +113,15 @@ function unpacked(
       if (path === null)
         throw new InconclusiveError(
           'unsupported',
-          'The backup is a zip inside another compression. Give `engine: zip` in the check.',
+          'The backup is a zip archive inside another compression layer. Set `engine: zip` in the check.',
         );
       return unpackZip(path);
     case '7z':
-      throw new InconclusiveError('unsupported', 'The backup is a 7z archive. Give `engine: 7z` in the check.');
+      throw new InconclusiveError('unsupported', 'The backup is a 7z archive. Set `engine: 7z` in the check.');
     case 'rar':
       throw new InconclusiveError(
         'unsupported',
-        `The backup is compressed with ${layer.compression}, which Blackstart cannot open. Unpack it, and name the unpacked file in the check.`,
+        `The backup is compressed with ${layer.compression}, which is not supported. Decompress it, and point the check at the resulting file.`,
       );
   }
 }
@@ -133,7 +133,7 @@ async function* readFile(path: string, context: BackupContext): AsyncGenerator<B
     if (!Buffer.isBuffer(chunk)) continue;
     context.signal.throwIfAborted();
     done += chunk.length;
-    context.progress('reading the backup to its end', done, total, 'bytes');
+    context.progress('reading the backup', done, total, 'bytes');
     yield chunk;
   }
 }

@@ -27,9 +27,9 @@ export async function decryptSealedBackup(
   if (answer === undefined)
     throw new InconclusiveError(
       'refused',
-      `The check names the secret ${name} of the encrypted backup, but not how it was encrypted. Give \`cipher.answer\`.`,
+      `The check specifies the secret ${name} for the encrypted backup, but not the encryption method. Set \`cipher.answer\`.`,
     );
-  const secret = requireSecret(context, name, 'the encrypted backup cannot be opened');
+  const secret = requireSecret(context, name, 'the backup cannot be decrypted');
   context.progress('decrypting the backup');
   const fault =
     answer.kind === 'openpgp'
@@ -41,10 +41,10 @@ export async function decryptSealedBackup(
   if (fault !== null && typeof fault !== 'string')
     throw new InconclusiveError(
       'not-decrypted',
-      `The decryption gave no result: ${fault.undecided}. The key and the backup may both be good.`,
+      `Decryption was inconclusive: ${fault.undecided}. The key and the backup may both be valid.`,
     );
   // A user who passed the key to a command does not know its internal secret name.
-  const tried = name === BACKUP_SECRET ? '' : ` (tried with the secret ${name})`;
+  const tried = name === BACKUP_SECRET ? '' : ` (using secret ${name})`;
   return fault === null
     ? levelProven(answer.kind, 'opened')
     : levelFailed(answer.kind, { fault: 'wrong-key', detail: `${fault}${tried}` });
@@ -64,12 +64,12 @@ async function decryptByGpg(
   const passphrase = context.secrets.get(`${secret.name}_passphrase`)?.bytes();
   const { opens, detail } = await tryGpg(secret.bytes(), from, context, { to, passphrase });
   if (opens === null) return { undecided: detail };
-  return opens ? null : 'the key does not open the backup, or the backup is damaged or cut off';
+  return opens ? null : 'the key does not decrypt the backup, or the backup is corrupt or truncated';
 }
 
 /** age, OpenPGP and AEAD authenticate every byte. `openssl enc` provides no integrity protection. */
 export function proofBySeal({ answer }: Cipher): LevelResult | null {
   return answer?.kind === 'age' || answer?.kind === 'openpgp' || answer?.kind === 'aead'
-    ? levelProven(answer.kind, 'the encryption authenticates every byte')
+    ? levelProven(answer.kind, 'authenticated encryption covers all data')
     : null;
 }

@@ -76,9 +76,9 @@ export async function withUnpackedFile<T>(
  * @param bare Explanation to use if the file is not compressed.
  */
 export function intactByCompression({ wrapping, checksummed }: CompressionFacts, bare: string): LevelResult {
-  if (checksummed) return levelProven(`${wrapping} checksum`, `the checksum inside the ${wrapping} file is correct`);
+  if (checksummed) return levelProven(`${wrapping} checksum`, `the ${wrapping} checksum matches`);
   const why = wrapping === 'none' ? bare : `this ${wrapping} file was written without a checksum`;
-  return levelUnprovable('the format', `${why}, so a changed byte would not be noticed; give \`sums\` or \`sha256\``);
+  return levelUnprovable('the format', `${why}, so corruption could go undetected; set \`sums\` or \`sha256\``);
 }
 
 /**
@@ -101,11 +101,11 @@ export async function readOrDescribeFault<T>(
 export function describeContentFault({ kind, message }: ContentFault, what: string): FoundFault {
   switch (kind) {
     case 'cut-off':
-      return faultCutOff(`the compressed ${what} is cut off: it ends in the middle`);
+      return faultCutOff(`the compressed ${what} is truncated: unexpected end of file`);
     case 'followed':
-      return faultDamaged(`the compressed ${what} is damaged: there are extra bytes after its end`);
+      return faultDamaged(`the compressed ${what} is corrupt: unexpected trailing data`);
     case 'damaged':
-      return faultDamaged(`the compressed ${what} is damaged: ${message}`);
+      return faultDamaged(`the compressed ${what} is corrupt: ${message}`);
     case 'empty':
       return faultEmpty(message);
   }

@@ -29,7 +29,7 @@ export async function* unpackByProgram(
   if (program === null)
     throw new InconclusiveError(
       'tool-missing',
-      `The backup is compressed with ${name}, and this laptop does not have the program ${name}. Install the package ${from}, or put ${name} into the kit's toolbox.`,
+      `The backup is compressed with ${name}, which is not installed on this laptop. Install the ${from} package, or add ${name} to the kit's toolbox.`,
     );
   const tail = new Tail();
   const end = yield* pipeThroughProgram(new ByteSource(tail.watch(source)), program, words, {
@@ -48,10 +48,10 @@ function faultOf({ exitCode, words }: PipeResult, isPadded: boolean): Error | nu
   if (/cannot allocate|not enough memory|memory usage limit/iu.test(words))
     return new InconclusiveError(
       'no-memory',
-      `This laptop has too little memory to unpack the backup: ${mostTellingLine(words) ?? ''}`,
+      `This laptop does not have enough memory to decompress the backup: ${mostTellingLine(words) ?? ''}`,
     );
   if (/unexpected(?:ly)?\b|unfinished|premature/iu.test(words)) return new ContentFault('cut-off');
-  return new ContentFault('damaged', mostTellingLine(words) ?? 'it gives no reason');
+  return new ContentFault('damaged', mostTellingLine(words) ?? 'no error message');
 }
 
 /** No format ends with this many zeros, so they must be padding. */

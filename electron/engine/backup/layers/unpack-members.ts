@@ -92,12 +92,12 @@ function asContentFault(thrown: unknown): unknown {
   if (code === 'Z_MEM_ERROR' || code === 'ZSTD_error_memory_allocation')
     return new InconclusiveError(
       'no-memory',
-      'This laptop has too little memory to unpack the backup. Close other programs and check again.',
+      'This laptop does not have enough memory to decompress the backup. Close other programs and try again.',
     );
   if (code === 'ZSTD_error_dictionary_wrong')
     return new InconclusiveError(
       'unsupported',
-      'The backup was compressed with a dictionary of its own. Unpack it with `zstd -d -D DICTIONARY`, and check the unpacked file.',
+      'The backup was compressed with a custom dictionary. Decompress it with `zstd -d -D DICTIONARY`, then test the resulting file.',
     );
   return code.startsWith('Z_') || code.startsWith('ZSTD_') ? new ContentFault('damaged', thrown.message) : thrown;
 }

@@ -75,7 +75,7 @@ async function* readEntry(zip: ZipFile, entry: Entry): AsyncGenerator<Buffer> {
     yield chunk;
   }
   if (sum !== entry.crc32 || length !== entry.uncompressedSize)
-    throw new ContentFault('damaged', 'its CRC-32 is not the recorded one');
+    throw new ContentFault('damaged', 'CRC-32 mismatch');
 }
 
 function asContentFault(thrown: unknown): Error {
@@ -108,21 +108,21 @@ function onlyBackup(files: readonly Entry[]): Entry {
   const backups = files.filter(({ fileName }) => !isCompanionFile(fileName));
   const candidates = backups.length === 0 ? files : backups;
   const [only] = candidates;
-  if (only === undefined) throw new ContentFault('empty', 'the zip is empty: it contains no file');
+  if (only === undefined) throw new ContentFault('empty', 'the zip archive is empty: it contains no files');
   if (candidates.length > 1)
     throw new InconclusiveError(
       'refused',
-      `The zip contains several files (${spoken(candidates)}). Give \`engine: zip\` in the check.`,
+      `The zip archive contains several files (${spoken(candidates)}). Set \`engine: zip\` in the check.`,
     );
   if (only.isEncrypted())
     throw new InconclusiveError(
       'refused',
-      'The zip has a password. Give `engine: zip` and `cipher: {secret: NAME}` in the check.',
+      'The zip archive is password-protected. Set `engine: zip` and `cipher: {secret: NAME}` in the check.',
     );
   if (!METHODS.includes(only.compressionMethod))
     throw new InconclusiveError(
       'unsupported',
-      `The zip is compressed in a way that Blackstart cannot open (method ${only.compressionMethod}). Give \`engine: zip\` in the check.`,
+      `The zip archive uses an unsupported compression method (method ${only.compressionMethod}). Set \`engine: zip\` in the check.`,
     );
   return only;
 }

@@ -37,8 +37,8 @@ interface ImageRequest extends FetchContext {
 /** Expands a name to include the registry, as Docker does. Podman does not assume a default registry. */
 export function fullImageName(name: string): string {
   if (!/^[a-z\d][\w.:/@-]*$/iu.test(name) || name.includes('//'))
-    throw new EngineError('usage', `"${name}" is not the name of an image.`, {
-      hint: 'Write it as in a Compose file, such as postgis/postgis:16-3.5.',
+    throw new EngineError('usage', `"${name}" is not a valid image name.`, {
+      hint: 'Use the same form as in a Compose file, such as postgis/postgis:16-3.5.',
     });
   if (/^(?:localhost|[^/]*[.:][^/]*)\//u.test(name)) return name;
   return `docker.io/${name.includes('/') ? '' : 'library/'}${name}`;
@@ -53,7 +53,7 @@ export async function addImage(server: ImageServer, request: ImageRequest): Prom
   const engine = findProgramPath(request.engine, env);
   if (engine === null)
     throw new EngineError('not-found', `The container engine ${request.engine} was not found on the PATH.`, {
-      hint: 'Install Docker or Podman, and write --container docker or --container podman.',
+      hint: 'Install Docker or Podman, and use --container docker or --container podman.',
     });
   const call = (hint: string, ...args: string[]): Promise<string> =>
     runSetupProgram([engine, ...args], { cwd: '/', env, signal }, hint);
@@ -64,9 +64,9 @@ export async function addImage(server: ImageServer, request: ImageRequest): Prom
   if (server === 'postgres' && isMappedToRoot)
     throw new EngineError(
       'refused',
-      'Rootless Docker shares your files only with root, and PostgreSQL does not run as root.',
+      'Rootless Docker shares your files only with the container\'s root user, and PostgreSQL does not run as root.',
       {
-        hint: 'Use --container podman, which needs no root either.',
+        hint: 'Use --container podman, which also works without root.',
       },
     );
   const script = server === 'postgres' ? `${REQUIRE_PROGRAMS}\n${DESCRIBE_POSTGRES}` : REQUIRE_PROGRAMS;
@@ -87,12 +87,12 @@ function readPostgres(printed: string, image: string, version: string): Omit<Pos
   const [program = '', stated = '', ...files] = printed.split('\n');
   const major = Number(/\d+/u.exec(stated)?.[0]);
   if (major !== Number.parseInt(version, 10))
-    throw new EngineError('usage', `The image ${image} has PostgreSQL ${major}, not ${version}.`, {
-      hint: `Write postgres@${major}, or name another image.`,
+    throw new EngineError('usage', `The image ${image} contains PostgreSQL ${major}, not ${version}.`, {
+      hint: `Use postgres@${major}, or specify a different image.`,
     });
   if (major < 10)
-    throw new EngineError('refused', `PostgreSQL ${version} is too old for a scratch server.`, {
-      hint: 'Add an image of version 10 or newer. It also restores older dumps.',
+    throw new EngineError('refused', `PostgreSQL ${version} is too old to use as a temporary server.`, {
+      hint: 'Add an image of version 10 or later, which can also restore older dumps.',
     });
   const extensions = files.flatMap((file) => /^(.+)\.control$/u.exec(file)?.[1] ?? []);
   return { major, folder: dirname(program), extensions };

@@ -44,15 +44,15 @@ export function requirePinnedBuild(server: ServerName, series: string): PinnedBu
   const build = builds.findLast(({ version }) => version.startsWith(`${series}.`));
   if (build !== undefined) return build;
   const all = builds.map(({ version }) => seriesOf(server, version)).join(', ');
-  const offer = builds.length === 0 ? '' : ` It has ${all}; each also takes older dumps.`;
+  const offer = builds.length === 0 ? '' : ` Available versions: ${all}. Each can also restore older dumps.`;
   throw new EngineError(
     'not-found',
-    `Blackstart has no build of ${SERVERS[server].title} ${series} for this system.${offer}`,
+    `No ${SERVERS[server].title} ${series} build is available for this platform.${offer}`,
     {
       hint:
         server === 'postgres'
           ? installPostgresAdvice(Number(series))
-          : `MariaDB can stand in for it. ${mariaDbAdvice()}`,
+          : `MariaDB can be used instead. ${mariaDbAdvice()}`,
     },
   );
 }

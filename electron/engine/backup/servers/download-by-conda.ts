@@ -36,7 +36,7 @@ export function findConda(work: string, context: FetchContext): Conda | null {
     runSetupProgram(
       [program, ...words],
       { cwd: work, env: { ...env, CONDA_PKGS_DIRS: cache }, signal: context.signal },
-      'Check the network. Or name a mirror of conda-forge, or a folder with the packages: --from ADDRESS-or-FOLDER.',
+      'Check the network, or specify a conda-forge mirror or a folder with the packages: --from ADDRESS-or-FOLDER.',
     );
   const download: Conda['download'] = async (packages) => {
     await run([
@@ -71,12 +71,12 @@ export async function downloadByConda(
 
 function noSource({ name, version }: PinnedBuild): EngineError {
   const series = seriesOf(name, version);
-  return new EngineError('not-found', `Blackstart does not know where to get ${SERVERS[name].title} ${series}.`, {
+  return new EngineError('not-found', `No download source is available for ${SERVERS[name].title} ${series}.`, {
     hint: [
-      'Do one of these:',
-      '1. Add --from ADDRESS: the address of the package channel conda-forge, or of your mirror of it.',
+      'Do one of the following:',
+      '1. Add --from ADDRESS with the URL of the conda-forge channel or your mirror.',
       '2. Install micromamba, mamba or conda, and run this command again.',
-      `3. Without a network: run \`blackstart kit add ${name}@${series} --save FOLDER\` on another laptop, bring the folder, and add --from FOLDER here.`,
+      `3. Offline: run \`blackstart kit add ${name}@${series} --save FOLDER\` on another laptop, copy the folder here, and add --from FOLDER.`,
     ].join('\n  '),
   });
 }

@@ -29,8 +29,8 @@ export async function fetchPackage(from: URL | string, pinned: PinnedPackage, co
       ? await download(from, pinned, context)
       : await readAtMost(createReadStream(findInFolder(from, pinned)), pinned.size);
   if (createHash('sha256').update(bytes).digest('hex') === pinned.sha256) return bytes;
-  throw new EngineError('refused', `${pinned.path} does not have its pinned SHA-256. Nothing was added.`, {
-    hint: 'The file is damaged or was changed. Get it again, or from another place.',
+  throw new EngineError('refused', `${pinned.path} does not match its pinned SHA-256. Nothing was added.`, {
+    hint: 'The file is corrupt or was modified. Download it again, or use a different source.',
   });
 }
 
@@ -45,8 +45,8 @@ function findInFolder(folder: string, { path }: PinnedPackage): string {
   const name = basename(path);
   const found = [path, name].find((one) => isFile(join(folder, one))) ?? globSync(`**/${name}`, { cwd: folder })[0];
   if (found !== undefined) return join(folder, found);
-  throw new EngineError('not-found', `${name} is not in ${folder}. Nothing was added.`, {
-    hint: 'Fill the folder on a laptop with a network: the same command with --save FOLDER in place of --from.',
+  throw new EngineError('not-found', `${name} was not found in ${folder}. Nothing was added.`, {
+    hint: 'To populate the folder, run the same command on a laptop with network access, with --save FOLDER instead of --from.',
   });
 }
 
@@ -59,10 +59,10 @@ async function download(channel: URL, { path, size }: PinnedPackage, context: Fe
     context.signal.throwIfAborted();
     // Report only the host, because the URL of a private mirror can contain a token.
     const why = errorMessage(thrown) || errorCode(thrown);
-    throw new EngineError('not-found', `${path} could not be fetched from ${channel.host}: ${why}.`, {
+    throw new EngineError('not-found', `${path} could not be downloaded from ${channel.host}: ${why}.`, {
       hint: /certificate/iu.test(why)
-        ? 'If your network has its own certificate authority, name its file in NODE_EXTRA_CA_CERTS.'
-        : `Check the network and the address. ${context.addressHint ?? 'It must be that of the channel, which usually ends in /conda-forge.'}`,
+        ? 'If your network uses a private certificate authority, set NODE_EXTRA_CA_CERTS to its certificate file.'
+        : `Check the network and the URL. ${context.addressHint ?? 'It must be the channel URL, which usually ends in /conda-forge.'}`,
     });
   }
 }
@@ -72,12 +72,12 @@ async function open(address: URL, context: FetchContext, redirects: number): Pro
   const options = { agent: new Agent({ proxyEnv: { ...context.env } }), signal: context.signal, timeout: SILENCE_MS };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const request = get(address, options, resolve).on('error', reject);
-    request.on('timeout', () => request.destroy(new Error('it does not answer')));
+    request.on('timeout', () => request.destroy(new Error('the request timed out')));
   });
   if (response.statusCode === 200) return response;
   response.destroy();
   const { location } = response.headers;
-  if (location === undefined || redirects === 0) throw new Error(`it answers with status ${response.statusCode}`);
+  if (location === undefined || redirects === 0) throw new Error(`HTTP status ${response.statusCode}`);
   return open(new URL(location, address), context, redirects - 1);
 }
 

@@ -26,23 +26,23 @@ export function postgresAdvice(major?: number, fit: 'exact' | 'or-newer' = 'exac
       : builds.find((one) => one.major === major || (fit === 'or-newer' && one.major > major));
   return build === undefined
     ? installPostgresAdvice(major ?? 18)
-    : `Run \`blackstart kit add postgres@${build.major}\` while there is a network, or add \`--from FOLDER\` if the packages are on a stick.`;
+    : `Run \`blackstart kit add postgres@${build.major}\` while online, or add \`--from FOLDER\` if the packages are on a USB drive.`;
 }
 
 export function installPostgresAdvice(major: number): string {
   return {
-    debian: `Run \`sudo apt install postgresql-${major}\`; it may need the apt repository of the PostgreSQL project.`,
-    redhat: `Run \`sudo dnf install postgresql${major}-server postgresql${major}-contrib\`; it may need the yum repository of the PostgreSQL project.`,
+    debian: `Run \`sudo apt install postgresql-${major}\`. This may require the PostgreSQL project's apt repository.`,
+    redhat: `Run \`sudo dnf install postgresql${major}-server postgresql${major}-contrib\`. This may require the PostgreSQL project's yum repository.`,
     macos: `Run \`brew install postgresql@${major}\`.`,
     windows: IN_WSL,
-    other: `Install PostgreSQL ${major}, and put the folder with initdb on the PATH.`,
+    other: `Install PostgreSQL ${major}, and add the folder that contains initdb to the PATH.`,
   }[systemFamily()];
 }
 
 /** Returns null if no build of this series is available. */
 export function mySqlAdvice(series: string): string | null {
   const isPinned = pinnedBuilds('mysql').some(({ version }) => seriesOf('mysql', version) === series);
-  return isPinned ? `Run \`blackstart kit add mysql@${series}\` while there is a network.` : null;
+  return isPinned ? `Run \`blackstart kit add mysql@${series}\` while online.` : null;
 }
 
 export function mariaDbAdvice(): string {
@@ -52,7 +52,7 @@ export function mariaDbAdvice(): string {
       redhat: 'Run `sudo dnf install mariadb-server`.',
       macos: 'Run `brew install mariadb`.',
       windows: IN_WSL,
-      other: 'Install the package mariadb-server or mariadb.',
+      other: 'Install the mariadb-server or mariadb package.',
     }[systemFamily()] + containerAdvice('mariadb@11.8')
   );
 }
@@ -60,13 +60,13 @@ export function mariaDbAdvice(): string {
 export function mongoDbAdvice(): string {
   if (process.platform === 'win32') return IN_WSL;
   if (process.platform === 'darwin') return 'Run `brew install mongodb/brew/mongodb-community`.';
-  return `Run \`micromamba create -p ~/mongodb -c conda-forge mongodb mongo-tools\` and put ~/mongodb/bin on the PATH, or install MongoDB's package mongodb-org.${containerAdvice('mongodb@8.0')}`;
+  return `Run \`micromamba create -p ~/mongodb -c conda-forge mongodb mongo-tools\` and add ~/mongodb/bin to the PATH, or install MongoDB's mongodb-org package.${containerAdvice('mongodb@8.0')}`;
 }
 
 /** Returns a sentence with a leading space, or an empty string on platforms without container support. */
 export function postgresImageAdvice(major: number): string {
   return process.platform === 'linux'
-    ? ` To restore in the image of your own server, run \`blackstart kit add postgres@${major} --container docker --image IMAGE\`.`
+    ? ` To restore with your own server's image, run \`blackstart kit add postgres@${major} --container docker --image IMAGE\`.`
     : '';
 }
 

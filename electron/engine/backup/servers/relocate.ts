@@ -22,7 +22,7 @@ import type { AddedServer } from './added-servers.ts';
 /** Modifies the buffer in place. Each C string keeps its length, so no offsets change. */
 export function replacePlaceholder(program: Buffer, placeholder: string, prefix: string): void {
   if (Buffer.byteLength(prefix) > placeholder.length)
-    throw new EngineError('refused', `The path ${prefix} is too long for the server's programs.`, {
+    throw new EngineError('refused', `The path ${prefix} is too long for the server binaries.`, {
       hint: 'Use a data folder with a shorter path.',
     });
   replaceInStrings(program, placeholder, prefix);

@@ -58,7 +58,7 @@ async function mirror<T>(
   const place: BackupFacts = { path: spec.at, endpoint: store.endpoint, credentials: store.source };
   const objects = await listObjectsBelow(store, prefix, context);
   if (objects.length === 0)
-    return backupFailed('missing', `There is no backup at ${spec.at}.`, { ...place, ...nothingProven(spec) });
+    return backupFailed('missing', `No backup was found at ${spec.at}.`, { ...place, ...nothingProven(spec) });
   const found = await findArchived(store, objects, context.clock.now());
   if (found !== null)
     return backupFailed(

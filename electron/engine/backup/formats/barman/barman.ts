@@ -54,7 +54,7 @@ export const barman: RepositoryFormat = {
   marks: { folder: /\/(?:base\/\d{8}T\d{6}\/|meta\/\d{8}T\d{6}-)backup\.info$/u, ownsInnerFolders: true },
   content: POSTGRES_TABLES,
   stockCommands: ({ input, copy, folder }) => [
-    { comment: 'Run this where Barman is set up for the repository.' },
+    { comment: 'Run this on a host where Barman is configured for the repository.' },
     { run: ['barman', 'recover', input.file.replace(/^.*\//su, ''), copy, folder] },
     { run: ['pg_ctl', `--pgdata=${folder}`, 'start'] },
   ],
@@ -107,7 +107,7 @@ async function readServer(given: ReadTask): Promise<Verdict | null> {
   if (backup === undefined)
     return backupFailed(
       'missing',
-      `There is no finished backup of Barman that fits at ${path}.`,
+      `No matching completed Barman backup was found at ${path}.`,
       nothingProven(spec, path),
     );
   const wal = listWal(path);
@@ -131,7 +131,7 @@ async function readServer(given: ReadTask): Promise<Verdict | null> {
     replayedMs: reading.wants('listed') ? await readLevels(task) : null,
     findLastCommit: () => searchNewestSegments(task),
   });
-  if (unfinished.length > 0) reading.remarks.push(`Newer, but not finished and not checked: ${unfinished.join(', ')}.`);
+  if (unfinished.length > 0) reading.remarks.push(`Newer backups that are unfinished and were not checked: ${unfinished.join(', ')}.`);
   return null;
 }
 
@@ -157,14 +157,14 @@ async function readLevels(task: BarmanTask): Promise<number | null> {
 }
 
 function findCatalogFault({ spec, backup, wal, isNewest }: BarmanTask): FoundFault | null {
-  if (backup.status === 'FAILED') return faultDamaged('Barman says that it failed. Look into the log of Barman');
+  if (backup.status === 'FAILED') return faultDamaged('Barman marked the backup as failed. Check the Barman log');
   if (segmentOf(backup.wal.first) === null || segmentOf(backup.wal.last) === null)
-    return faultDamaged('its file backup.info is missing or damaged');
+    return faultDamaged('backup.info is missing or corrupt');
   const isToTheEnd = isNewest && spec.restore?.target === undefined;
   const isEndLost = isToTheEnd && wal.newest !== null && !wal.files.has(wal.newest);
   return (
     findWalGap(wal.segments, backup.wal, isToTheEnd) ??
-    (isEndLost ? faultDamaged(`the WAL segment ${wal.newest ?? ''} is missing, although xlog.db lists it`) : null)
+    (isEndLost ? faultDamaged(`WAL segment ${wal.newest ?? ''} is listed in xlog.db but is missing`) : null)
   );
 }
 
@@ -235,7 +235,7 @@ async function unpackWal(
  */
 async function readWal(wal: BarmanWal, names: readonly string[], context: BackupContext, into?: string): Promise<void> {
   for (const [index, name] of names.entries()) {
-    context.progress('reading the write-ahead log', index, names.length, 'items');
+    context.progress('reading the WAL', index, names.length, 'items');
     const path = wal.files.get(name) ?? '';
     const head: Buffer[] = [];
     const target = {
@@ -249,13 +249,13 @@ async function readWal(wal: BarmanWal, names: readonly string[], context: Backup
       `WAL file ${name}`,
     );
     if ('fault' in read) throw new RestoreFailed(read.detail, read.fault);
-    if (head[0] === undefined) throw new RestoreFailed(`the WAL file ${name} is empty`);
+    if (head[0] === undefined) throw new RestoreFailed(`WAL file ${name} is empty`);
     // The second byte of the WAL magic number is 0xD0 or 0xD1 in every version. Zeros mean corruption, which recovery
     // detects.
     if (!name.endsWith('.history') && ![0xd0, 0xd1, 0].includes(head[0][1] ?? 0))
       throw new InconclusiveError(
         'unreadable-wal',
-        `The WAL file ${name} is encrypted, damaged, or compressed in a way that Blackstart does not read. Test this backup with: barman recover`,
+        `WAL file ${name} is encrypted, corrupt or uses an unsupported compression. Test this backup with: barman recover`,
       );
   }
 }

@@ -31,7 +31,7 @@ const LAST_SEGMENTS = 3;
 const Archives = z.object({ archives: z.array(z.object({ name: z.string(), start: z.string() })) });
 
 export const borg: RepositoryFormat = {
-  title: () => 'Borg archive of files',
+  title: () => 'Borg archive',
   marks: {
     folder: MARK,
     likeness: (names) => (names.some((name) => /^(?:config|data\/\d+\/\d+)$/u.test(name)) ? 'sure' : 'chance'),
@@ -65,7 +65,7 @@ async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: Snaps
   if (!isFile(join(at, 'config')))
     return backupFailed(
       'missing',
-      `There is no Borg repository at ${at}: its file config is missing.`,
+      `No Borg repository was found at ${at}: the config file is missing.`,
       nothingProven(spec, at),
     );
   return removeAfter(createPrivateTemporaryFolder(context.scratchDir, 4096), (hidden) =>
@@ -78,7 +78,7 @@ async function withBorg<T>(spec: BackupSpec, context: BackupContext, work: Snaps
         {
           program: 'borg',
           noun: 'archive',
-          intact: 'borg check read every segment, and found every chunk of every archive',
+          intact: 'borg check read all segments and found no missing chunks in any archive',
           list: async () => {
             await run.importPaperKey();
             return listArchives(run, shadow);
@@ -96,7 +96,7 @@ async function listArchives(run: BorgRunner, shadow: string): Promise<Repository
   const { archives } = Archives.parse(JSON.parse(await run(['list', '--json'])));
   // If the last segments are missing, Borg silently rolls back to an earlier state.
   if (lastTransaction(shadow) < indexed)
-    throw new FaultError('it is cut off: the last segments that its index names are missing or incomplete', 'cut-off');
+    throw new FaultError('the repository is truncated: the last segments in its index are missing or incomplete', 'cut-off');
   return archives.map(({ name, start }) => ({
     name,
     size: 0,
@@ -114,9 +114,9 @@ async function openArchive(run: BorgRunner, archive: string, home: string): Prom
   const [links, specials] = [new Set<string>(), new Array<string>()];
   let size = 0;
   for (const [, type = '', bytes, health, path = ''] of listed.matchAll(/(\S) (\d+) (\w*) ([^\0]*)\0/gu)) {
-    if (health === 'broken') throw new FaultError('it is damaged: a repair has replaced lost data of a file by zeros');
+    if (health === 'broken') throw new FaultError('the archive is corrupt: a repair replaced lost file data with zeros');
     if (links.has(path) || [...path.matchAll(/\//gu)].some(({ index }) => links.has(path.slice(0, index))))
-      throw new FaultError('it has a file behind a link, which could be written outside the target folder');
+      throw new FaultError('the archive contains a path through a symlink, which could be written outside the target folder');
     if (type === 'l') links.add(path);
     if ('bcp'.includes(type) && !path.includes('\n')) specials.push(`pf:${path}\n`);
     size += Number(bytes);

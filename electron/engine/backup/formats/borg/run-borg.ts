@@ -42,7 +42,7 @@ export function borgRunner(repository: string, home: string, hidden: string, con
   if (program === null)
     throw new InconclusiveError(
       'tool-missing',
-      "The backup is a Borg repository, and this laptop does not have the program borg. Install the package borgbackup, or put borg into the kit's toolbox.",
+      "The backup is a Borg repository, but borg is not installed on this laptop. Install the borgbackup package, or add borg to the kit's toolbox.",
     );
   const name = context.passwordSecret ?? BACKUP_SECRET;
   const secret = context.secrets.get(name)?.bytes();
@@ -72,7 +72,7 @@ export function borgRunner(repository: string, home: string, hidden: string, con
       keepBytes: MOST_LISTED_BYTES,
     });
     if (stdout.truncated)
-      throw new InconclusiveError('unsupported', 'The archive has more files than Blackstart can list.');
+      throw new InconclusiveError('unsupported', 'The archive contains too many files to list.');
     if (ok) return stdout.text;
     throw errorOfBorg(stderr.text, { name, hasPassphrase: passphrase !== undefined, isKey }, words[0] ?? '');
   };
@@ -108,7 +108,7 @@ function errorOfBorg(
   if (saysDiskFull(text)) return diskFull();
   if (/passphrase supplied .* is incorrect/iu.test(text))
     return key.hasPassphrase
-      ? new FaultError('the passphrase does not open it', 'wrong-key')
+      ? new FaultError('the passphrase is incorrect', 'wrong-key')
       : new InconclusiveError(
           'secret-missing',
           `The secret ${key.name} is not available, so the repository cannot be opened.`,
@@ -120,16 +120,16 @@ function errorOfBorg(
     )
   )
     return key.isKey
-      ? new FaultError('the key belongs to another repository', 'wrong-key')
+      ? new FaultError('the key belongs to a different repository', 'wrong-key')
       : new InconclusiveError(
           'secret-missing',
-          'The key of this repository is kept outside it. Give the file that `borg key export` wrote.',
+          'The key is not stored in this repository. Provide the file created by `borg key export`.',
           { missing_secret: key.name, needs: 'key' },
         );
   if (/PermissionError|Permission denied/u.test(text))
     return new InconclusiveError(
       'no-permission',
-      'Your account may not read some files of the repository. Allow it, or check as root.',
+      'Permission denied for some files in the repository. Grant your account read access, or run as root.',
     );
   if (
     /version is not supported|unsupported (?:repository|payload|manifest)|newer version|unrecognized arguments/iu.test(
@@ -138,10 +138,10 @@ function errorOfBorg(
   )
     return new InconclusiveError(
       'unsupported',
-      'The borg on this laptop cannot read this repository. Blackstart needs Borg 1.2 or a later version 1, and a repository of Borg 1.',
+      'The installed Borg version cannot read this repository. Blackstart requires Borg 1.x (1.2 or later) and a Borg 1 repository.',
     );
   const found = DAMAGE.exec(text)?.[0];
   return found === undefined
-    ? new InconclusiveError('unsupported', `Borg failed on this laptop. To see why, run: borg ${command}`)
-    : new FaultError(`the repository is damaged: borg ${command} reports "${found}"`);
+    ? new InconclusiveError('unsupported', `Borg failed on this laptop. For details, run: borg ${command}`)
+    : new FaultError(`the repository is corrupt: borg ${command} reports "${found}"`);
 }

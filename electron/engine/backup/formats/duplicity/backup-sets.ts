@@ -68,18 +68,18 @@ export const timeOfSet = ({ name }: Pick<BackupSet, 'name'>): number =>
  */
 export function chainOf(name: string, sets: readonly BackupSet[]): (BackupSet & { manifest: string })[] {
   const set = sets.find((one) => one.name === name);
-  if (set === undefined) throw new FaultError(`its chain is broken: the set ${name} is missing`, 'cut-off');
+  if (set === undefined) throw new FaultError(`the backup chain is broken: set ${name} is missing`, 'cut-off');
   const { from, manifest, volumes } = set;
   if (manifest === undefined)
     throw new FaultError(
-      `the set ${name} has no manifest: it is still being written, was stopped, or has lost the file`,
+      `set ${name} has no manifest: the backup is still running or was interrupted, or the file was lost`,
       'cut-off',
     );
   if (volumes.size === 0 || [...volumes.keys()].some((number) => number < 1 || number > volumes.size))
     throw volumeMissing(set);
-  if (from !== undefined && from >= name) throw new FaultError(`the set ${name} builds on one that is not older`);
+  if (from !== undefined && from >= name) throw new FaultError(`set ${name} depends on a set that is not older`);
   return [{ ...set, manifest }, ...(from === undefined ? [] : chainOf(from, sets))];
 }
 
 export const volumeMissing = ({ name }: BackupSet): FaultError =>
-  new FaultError(`a volume of the set ${name} is missing`, 'cut-off');
+  new FaultError(`a volume of set ${name} is missing`, 'cut-off');

@@ -28,7 +28,7 @@ import { InconclusiveError, type Verdict } from '../../core/outcome.ts';
 type Chain = ReturnType<typeof chainOf>;
 
 export const duplicity: RepositoryFormat = {
-  title: () => 'Duplicity backup of files',
+  title: () => 'Duplicity backup',
   marks: {
     folder: /\/duplicity-(?:full|inc|new)[.-][^/]+$/u,
     members: /\/duplicity-[^/]+$/u,
@@ -69,13 +69,13 @@ async function withDuplicity<T>(spec: BackupSpec, context: BackupContext, work: 
   const at = localRepositoryPath(spec, 'Duplicity chain', context);
   const sets = findBackupSets(at);
   if (sets.length === 0)
-    return backupFailed('missing', `There is no Duplicity chain at ${at}.`, nothingProven(spec, at));
+    return backupFailed('missing', `No Duplicity chain was found at ${at}.`, nothingProven(spec, at));
   return work(
     { ...spec, at },
     {
       program: 'duplicity',
       noun: 'set',
-      intact: 'every volume of the chain is there, and has the checksum that its manifest gives',
+      intact: 'all volumes of the chain are present and match their manifest checksums',
       list: async () => sets.map((set) => ({ name: set.name, size: set.size, madeMs: timeOfSet(set), series: [] })),
       open: async ({ name }) => openChain(at, chainOf(name, sets), context),
     },
@@ -85,17 +85,17 @@ async function withDuplicity<T>(spec: BackupSpec, context: BackupContext, work: 
 function openChain(folder: string, chain: Chain, context: BackupContext): OpenedSnapshot {
   const files = chain.flatMap(({ manifest, volumes }) => [manifest, ...volumes.values()]);
   const empty = files.find((file) => statSync(join(folder, file)).size === 0);
-  if (empty !== undefined) throw new FaultError(`its file ${empty} is empty`, 'cut-off');
+  if (empty !== undefined) throw new FaultError(`the file ${empty} is empty`, 'cut-off');
   const sealed = files.find((file) => file.endsWith('.gpg'));
   if (sealed !== undefined && detectEncryption(join(folder, sealed))?.needs === 'key')
     throw new InconclusiveError(
       'unsupported',
-      'Blackstart cannot open a Duplicity chain that is encrypted to a public key. Test it with: duplicity verify',
+      'Duplicity chains encrypted with a public key are not supported. Test this chain with: duplicity verify',
     );
   const passphrase =
     sealed === undefined
       ? null
-      : requireSecret(context, context.passwordSecret ?? BACKUP_SECRET, 'the chain cannot be opened');
+      : requireSecret(context, context.passwordSecret ?? BACKUP_SECRET, 'the chain cannot be decrypted');
   return {
     size: chain.reduce((sum, { size }) => sum + size, 0),
     restore: (target, guarded) =>
@@ -123,7 +123,7 @@ async function restoreChain(home: string, passphrase: Uint8Array | undefined, co
   if (program === null)
     throw new InconclusiveError(
       'tool-missing',
-      'The backup is a Duplicity chain, and this laptop does not have the program duplicity. Install the package duplicity.',
+      'The backup is a Duplicity chain, but duplicity is not installed on this laptop. Install the duplicity package.',
     );
   const { ok, stdout, stderr } = await runProgram(context, {
     argv: [
@@ -144,21 +144,21 @@ async function restoreChain(home: string, passphrase: Uint8Array | undefined, co
   const text = `${stderr.text}\n${stdout.text}`;
   if (saysDiskFull(text)) throw diskFull();
   // After these errors, Duplicity skips the file and still exits with 0.
-  if (/^Error '.*' patching /mu.test(text)) throw new FaultError('it is damaged: an increment does not fit its file');
+  if (/^Error '.*' patching /mu.test(text)) throw new FaultError('the chain is corrupt: an incremental patch does not apply to its file');
   if (ok) return;
-  if (/Bad session key/iu.test(text)) throw new FaultError('the passphrase does not open it', 'wrong-key');
+  if (/Bad session key/iu.test(text)) throw new FaultError('the passphrase is incorrect', 'wrong-key');
   if (/Permission denied/u.test(text))
     throw new InconclusiveError(
       'no-permission',
-      'Your account may not read some files of the chain. Allow it, or check as root.',
+      'Permission denied for some files in the chain. Grant your account read access, or run as root.',
     );
   const found =
     /hash mismatch|manipulated|invalid packet|no valid OpenPGP data|decryption failed|ManifestError|VolumeInfoError|No backup chains/iu.exec(
       text,
     );
   throw found === null
-    ? new InconclusiveError('unsupported', 'Duplicity failed on this laptop. To see why, run: duplicity verify')
-    : new FaultError(`it is damaged: Duplicity reports "${found[0]}"`);
+    ? new InconclusiveError('unsupported', 'Duplicity failed on this laptop. For details, run: duplicity verify')
+    : new FaultError(`the chain is corrupt: Duplicity reports "${found[0]}"`);
 }
 
 /**
@@ -170,9 +170,9 @@ function compareWithManifest(set: Chain[number], cache: string): void {
   if (text === null)
     throw new InconclusiveError(
       'unsupported',
-      'Duplicity did not show the manifests of the chain on this laptop. To see why, run: duplicity verify',
+      'Duplicity did not produce the manifests of the chain on this laptop. For details, run: duplicity verify',
     );
   const listed = text.match(/^Volume \d+:/gmu)?.length ?? 0;
   if (listed > set.volumes.size) throw volumeMissing(set);
-  if (listed < set.volumes.size) throw new FaultError(`the manifest of the set ${set.name} is cut off`, 'cut-off');
+  if (listed < set.volumes.size) throw new FaultError(`the manifest of set ${set.name} is truncated`, 'cut-off');
 }

@@ -17,7 +17,7 @@ export interface BoltEntry {
   value: Buffer;
 }
 
-const damaged = (): FaultError => new FaultError('the snapshot is damaged: a page of its database cannot be read');
+const damaged = (): FaultError => new FaultError('the snapshot is corrupt: a database page cannot be read');
 
 /** All methods throw FaultError if the file is corrupt or truncated. */
 export class BoltFile {
@@ -29,7 +29,7 @@ export class BoltFile {
   constructor(file: number) {
     const first = readAt(file, 0, META_BYTES);
     if (first.length < META_BYTES || !BOLT_MARK.test(first.toString('latin1')))
-      throw new FaultError('the file is not a snapshot of etcd: it does not begin as a Bolt database does');
+      throw new FaultError('the file is not an etcd snapshot: it has no Bolt database header');
     this.#file = file;
     this.#pageSize = first.readUInt32LE(24);
     if (this.#pageSize < 512) throw damaged();
@@ -40,7 +40,7 @@ export class BoltFile {
     this.#root = Number(meta.readBigUInt64LE(32));
     this.#pages = Number(meta.readBigUInt64LE(56));
     if (fstatSync(file).size < this.#pages * this.#pageSize)
-      throw new FaultError('the snapshot is cut off: it has fewer pages than its header says', 'cut-off');
+      throw new FaultError('the snapshot is truncated: it has fewer pages than its header declares', 'cut-off');
   }
 
   /** Returns the top-level buckets by name. Pass a value to `entries` to read that bucket. */

@@ -41,9 +41,9 @@ export const etcd: FileFormat = {
     if (/[/\\]snap[/\\]db$/u.test(path))
       throw new InconclusiveError(
         'unsupported',
-        "This is the database of etcd's data folder, not a snapshot. Make the backup with: etcdctl snapshot save",
+        "This file is the database from an etcd data directory, not a snapshot. Create the backup with: etcdctl snapshot save",
       );
-    return { listed: levelProven('header', 'the buckets of etcd are there'), intact: await checkHash(path, context) };
+    return { listed: levelProven('header', 'etcd buckets found'), intact: await checkHash(path, context) };
   },
 
   async restore(path, context) {
@@ -51,10 +51,10 @@ export const etcd: FileFormat = {
     if (program === null)
       throw new InconclusiveError(
         'tool-missing',
-        'Only the checksum of the etcd snapshot was checked. To restore it, install etcdutl or etcdctl (Debian: etcd-client).',
+        'Only the checksum of the etcd snapshot was verified. To restore it, install etcdutl or etcdctl (Debian: etcd-client).',
       );
     return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
-      context.progress('restoring into a new data folder');
+      context.progress('restoring into a new data directory');
       // Read the pages first, because the tool exits without an explanation on a corrupt page.
       const counts = countKeys(path);
       const outcome = await runProgram(context, {
@@ -66,9 +66,9 @@ export const etcd: FileFormat = {
       if (!outcome.ok)
         throw new InconclusiveError(
           'unsupported',
-          `The snapshot is intact, but ${program} did not restore it: ${lastErrorLine(outcome)}. Install the etcdutl of your cluster's version.`,
+          `The snapshot is intact, but ${program} failed to restore it: ${lastErrorLine(outcome)}. Install the etcdutl version that matches your cluster.`,
         );
-      return { query: queryKeyCounts(counts), stop: async () => {}, detail: 'into a new data folder of etcd' };
+      return { query: queryKeyCounts(counts), stop: async () => {}, detail: 'into a new etcd data directory' };
     });
   },
 };
@@ -80,7 +80,7 @@ function changesIn(bolt: BoltFile): Buffer {
   if (changes !== undefined && buckets.has('meta')) return changes;
   throw new InconclusiveError(
     'unsupported',
-    'This is a Bolt database of another program, not a snapshot of etcd. Only that program can test it.',
+    'This file is a Bolt database from another application, not an etcd snapshot. Test it with that application.',
   );
 }
 
@@ -90,14 +90,14 @@ async function checkHash(path: string, { signal }: BackupContext): Promise<Level
     return levelFailed(
       'SHA-256',
       faultCutOff(
-        'the checksum at its end is missing, so etcd will not restore it. It is cut off, or it was copied from the data folder. Make the backup with: etcdctl snapshot save',
+        'the trailing checksum is missing, so etcd will not restore the snapshot. The file is truncated or was copied from the data directory. Create the backup with: etcdctl snapshot save',
       ),
     );
   const hash = createHash('sha256');
   await pipeline(createReadStream(path, { end: end - 1 }), hash, { signal });
   return withFile(openSync(path, 'r'), (file) => readAt(file, end, HASH_BYTES)).equals(hash.digest())
-    ? levelProven('SHA-256', 'the checksum at its end is correct')
-    : levelFailed('SHA-256', faultDamaged('the snapshot is damaged: it does not match the checksum at its end'));
+    ? levelProven('SHA-256', 'the trailing checksum matches')
+    : levelFailed('SHA-256', faultDamaged('the snapshot is corrupt: checksum mismatch'));
 }
 
 /**
@@ -111,7 +111,7 @@ function countKeys(path: string): KeyCounts {
       const bolt = new BoltFile(file);
       for (const { key: revision, value } of bolt.entries(changesIn(bolt))) {
         const key = readEntryKey(value)?.toString('latin1');
-        if (key === undefined) throw new FaultError('the snapshot is damaged: one of its entries has no key');
+        if (key === undefined) throw new FaultError('the snapshot is corrupt: an entry has no key');
         if (revision.length > REVISION_BYTES) keys.delete(key);
         else keys.add(key);
       }

@@ -13,7 +13,7 @@ import { createRepository, gitIn, type GitRunner, PrerequisitesMissing } from '.
 
 const MOST_HEADER_BYTES = 64 * 1024 * 1024;
 const HEAD_REF = 'refs/bundle-head';
-const MISSING = 'it is an incremental bundle, and an earlier bundle with the commits that it builds on is missing';
+const MISSING = 'the bundle is incremental, and an earlier bundle with its prerequisite commits is missing';
 
 interface BundleHeader {
   prerequisites: Set<string>;
@@ -133,7 +133,7 @@ async function openBundle(
     if ('fault' in read) return read;
   }
   const header = readBundleHeader(path);
-  return header === null ? faultDamaged('it does not start with a bundle header') : { backup, path, header };
+  return header === null ? faultDamaged('the file has no bundle header') : { backup, path, header };
 }
 
 /** A bundle does not record that the branch `a` was deleted before `a/b` was created. */

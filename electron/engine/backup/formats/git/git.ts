@@ -42,7 +42,7 @@ export const gitBundle: FileFormat = {
     if (header?.isFiltered === true)
       throw new InconclusiveError(
         'unsupported',
-        'The bundle was made with --filter, so it lacks some objects. Test a bundle that `git bundle create FILE --all` made.',
+        'The bundle was created with --filter, so some objects are missing. Test a bundle created with `git bundle create FILE --all`.',
       );
     await createRepository(git, header?.isSha256 === true);
     await fetchBundle(git, path, header);
@@ -65,22 +65,22 @@ export const gitBare: FileFormat = {
   },
   content: COMMITS,
   ...restoredByGit(async (path, git, folder, context) => {
-    if (!isFolder(path)) throw new RestoreFailed('it is a file, and a bare repository is a folder');
+    if (!isFolder(path)) throw new RestoreFailed('expected a bare repository folder but found a file');
     const config = tryReadText(join(path, 'config')) ?? '';
     if (/^\s*(?:refstorage\s*=\s*reftable|partialclone\s*=|promisor\s*=\s*true)/imu.test(config))
       throw new InconclusiveError(
         'unsupported',
-        'Blackstart cannot open a partial clone, or a repository with a reftable. Test it with: git fsck',
+        'Partial clones and reftable repositories are not supported. Test this repository with: git fsck',
       );
     const head = tryReadText(join(path, 'HEAD')) ?? '';
     if (!/^(?:ref: refs\/|[0-9a-f]{40})/u.test(head))
-      throw new RestoreFailed('it is damaged: its file HEAD is missing or names no branch');
+      throw new RestoreFailed('the repository is corrupt: HEAD is missing or does not point to a branch');
     await createRepository(git, /^\s*objectformat\s*=\s*sha256/imu.test(config));
     await copyFiles(path, folder, context.signal, DATA);
     // A working copy can have staged files without a commit, or a commit without a branch.
     const needsReference = !isOfWorkingCopy(path) && listFiles(join(folder, 'objects')).length > 0;
     if (needsReference && (await git('for-each-ref', '--count=1')) === '')
-      throw new RestoreFailed('it is damaged: it has objects, but no branch or tag that leads to them');
+      throw new RestoreFailed('the repository is corrupt: it has objects but no branches or tags');
     const branch = /^ref: (refs\/\S+)/u.exec(head)?.[1];
     const isBranchMissing = branch !== undefined && (await git('for-each-ref', '--count=1', branch)) === '';
     const checked = await git(
@@ -92,7 +92,7 @@ export const gitBare: FileFormat = {
       if (!(thrown instanceof RestoreFailed) || !existsSync(join(path, 'objects/info/alternates'))) throw thrown;
       throw new InconclusiveError(
         'unsupported',
-        'The repository borrows objects from another one, and is not whole by itself. Back it up as a bundle, or after `git repack -a`.',
+        'The repository is not self-contained: it borrows objects from another repository. Back it up as a bundle, or run `git repack -a` first.',
       );
     });
     const kind = isOfWorkingCopy(path) ? 'working-copy' : /^\s*mirror\s*=\s*true/imu.test(config) ? 'mirror' : 'bare';
@@ -104,11 +104,11 @@ export const gitBare: FileFormat = {
     // Either condition alone is normal in a healthy repository: a default branch that was never pushed, or abandoned
     // commits.
     if (isBranchMissing && /^dangling commit /mu.test(checked))
-      return 'Its default branch is missing, and it has commits that no branch leads to. Check that the backup takes packed-refs and all of refs';
+      return 'The default branch is missing, and some commits are not reachable from any branch. Check that the backup includes packed-refs and all of refs';
     // Applications are often deployed as shallow clones.
     const isShallow = !isOfWorkingCopy(path) && (await git('rev-parse', '--is-shallow-repository')) === 'true';
     return isShallow
-      ? 'It is a shallow clone, so it lacks the older history. Clone with --mirror, and without --depth'
+      ? 'The repository is a shallow clone, so older history is missing. Clone with --mirror and without --depth'
       : lfsWarning;
   }),
 };

@@ -14,7 +14,7 @@ import type { GitRunner } from './scratch-repository.ts';
 
 const MOST_SEARCHED_REFS = 50;
 const PACKED_STORE = /(?:^|[/._-])lfs[^/]*\.(?:tar|tgz|zip|7z)[^/]*$/iu;
-const REMEDY = 'Run `git lfs fetch --all` before the backup, and include the folder lfs/objects';
+const REMEDY = 'Run `git lfs fetch --all` before the backup, and include the lfs/objects folder';
 
 interface Repository {
   kind: 'bundle' | 'mirror' | 'bare' | 'working-copy';
@@ -49,13 +49,13 @@ export async function checkLfsObjects(
   if (missing === 0) return null;
   // GitLab stores LFS objects in a separate archive, which is checked against its database.
   if (around.some(({ name }) => PACKED_STORE.test(name)))
-    return isPart ? null : 'It uses Git LFS, and its objects were not checked because they are in a separate archive';
+    return isPart ? null : 'The Git LFS objects were not checked because they are in a separate archive';
   const objects = (count: number): string => countOf(count, 'Git LFS object', 'Git LFS objects');
-  if (needed === 0) return `Its tags or older commits need ${objects(missing)} that the backup lacks. ${REMEDY}`;
-  const problem = `current files need ${objects(needed)} that the backup lacks. ${REMEDY}`;
+  if (needed === 0) return `The backup is missing ${objects(missing)} referenced by tags or older commits. ${REMEDY}`;
+  const problem = `current files reference ${objects(needed)} missing from the backup. ${REMEDY}`;
   // A git server may keep the objects in an object store, and a working copy contains the checked-out files.
-  if (kind === 'working-copy' || (isPart && kind !== 'mirror')) return `Its ${problem}`;
-  throw new RestoreFailed(`its ${problem}`);
+  if (kind === 'working-copy' || (isPart && kind !== 'mirror')) return `The ${problem}`;
+  throw new RestoreFailed(`the ${problem}`);
 }
 
 async function usesLfs(git: GitRunner): Promise<boolean> {
@@ -83,7 +83,7 @@ async function verifyOwnObjects(
     const oid = toSlashes(file.path).split('/').at(-1) ?? '';
     if (!wanted.has(oid)) continue;
     if ((await hashWithProgress(file.path, context)) !== oid)
-      throw new RestoreFailed(`the Git LFS object ${oid.slice(0, 12)} is truncated or corrupt`);
+      throw new RestoreFailed(`Git LFS object ${oid.slice(0, 12)} is truncated or corrupt`);
     found.add(oid);
   }
   return found;

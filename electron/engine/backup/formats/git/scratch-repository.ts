@@ -54,8 +54,8 @@ export const isOfWorkingCopy = (path: string): boolean => basename(path) === '.g
 /** git verifies every object while `fill` restores it. There is no cheaper way to check integrity. */
 export function restoredByGit(fill: Fill): Pick<BackupReader, 'preview' | 'inspect' | 'restore'> {
   const whole: BackupInspection = {
-    listed: levelProven('git', 'every branch and tag has its whole history'),
-    intact: levelProven('git', 'every object has the checksum that names it'),
+    listed: levelProven('git', 'all branches and tags have complete history'),
+    intact: levelProven('git', 'all objects match their hashes'),
   };
   const restore = (path: string, context: BackupContext): Promise<RestoredBackup> => restoreBy(fill, path, context);
   return {
@@ -79,7 +79,7 @@ export function gitIn(folder: string, context: BackupContext): GitRunner {
   if (program === null)
     throw new InconclusiveError(
       'tool-missing',
-      'The backup is a git repository, and this laptop does not have the program git. Install the package git.',
+      'The backup is a git repository, but git is not installed on this laptop. Install the git package.',
     );
   const start = [program, `--git-dir=${folder}`, '-c', 'gc.auto=0', '-c', 'maintenance.auto=false'];
   const run = async (args: readonly string[], first?: readonly string[]): Promise<string> => {
@@ -121,13 +121,13 @@ async function restoreBy(fill: Fill, path: string, context: BackupContext): Prom
 function errorOfGit(text: string, hasExited: boolean): Error {
   if (saysDiskFull(text)) return diskFull();
   if (!hasExited || /out of memory/iu.test(text))
-    return new InconclusiveError('no-memory', 'git was stopped, perhaps for lack of memory. Check again.');
-  if (/lacks these prerequisite commits/u.test(text)) return new PrerequisitesMissing('it needs an earlier bundle');
-  if (/early EOF/u.test(text)) return new RestoreFailed('it is cut off: it ends in the middle', 'cut-off');
+    return new InconclusiveError('no-memory', 'git was killed, possibly because it ran out of memory. Try again.');
+  if (/lacks these prerequisite commits/u.test(text)) return new PrerequisitesMissing('an earlier bundle is required');
+  if (/early EOF/u.test(text)) return new RestoreFailed('the backup is truncated: unexpected end of file', 'cut-off');
   const found = /missing (?:blob|tree|commit|tag)|corrupt|is empty|invalid sha1 pointer|bad object|mismatch/iu.exec(
     text,
   );
-  return new RestoreFailed(`it is damaged: ${found === null ? 'git refuses it' : `git reports "${found[0]}"`}`);
+  return new RestoreFailed(`the backup is corrupt: ${found === null ? 'git rejected it' : `git reports "${found[0]}"`}`);
 }
 
 /**
@@ -138,7 +138,7 @@ async function ask(git: GitRunner, question: string): Promise<string> {
   const [, verb, reference = '--all'] = /^\s*(commits|newest)(?:\s+(\w\S*))?\s*$/u.exec(question) ?? [];
   if (verb === undefined)
     throw new QueryFailed(
-      `"${question}" is not a query of a git repository: ask commits or newest, perhaps with a branch`,
+      `"${question}" is not a valid git query: use "commits" or "newest", optionally followed by a branch`,
     );
   const words = verb === 'commits' ? ['rev-list', '--count'] : ['log', '-1', '--format=%cI'];
   return git(...words, reference, '--').catch((thrown: unknown) => {

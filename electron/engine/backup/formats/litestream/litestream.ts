@@ -19,7 +19,7 @@ import { RestoreFailed } from '../../core/restored.ts';
 const RESTORE_MS = 6 * 3_600_000;
 
 export const litestream: FileFormat = {
-  title: () => 'Litestream replica of SQLite',
+  title: () => 'Litestream SQLite replica',
   marks: { folder: REPLICA_FILE },
   content: SQLITE_TABLES,
   stockCommands: ({ input, database }) => [{ run: ['litestream', 'restore', '-o', database, `file://${input.file}`] }],
@@ -31,16 +31,16 @@ export const litestream: FileFormat = {
     if (chain.files[0] !== undefined && detectEncryption(chain.files[0].path) !== null)
       throw new InconclusiveError(
         'encrypted',
-        'The replica is encrypted. Restore it with `litestream restore` and its key, and prove that database.',
+        'The replica is encrypted. Restore it with `litestream restore` and its key, then test the restored database.',
       );
     return {
-      listed: levelProven('the names of its files', `${pluralize(chain.files.length, 'file', 'files')} without a gap`),
-      intact: levelUnprovable('the format', 'its checksums are tested as it is restored'),
+      listed: levelProven('the names of its files', `${pluralize(chain.files.length, 'file', 'files')}, no gaps`),
+      intact: levelUnprovable('the format', 'checksums are verified during the restore'),
     };
   },
 
   restore: (path, context) =>
-    restoreSqlite(context, 'up to its last change', async (folder) => {
+    restoreSqlite(context, 'to the latest transaction', async (folder) => {
       const [chain, copy] = [findChain(path), join(folder, 'copy.sqlite')];
       if ('fault' in chain) throw new RestoreFailed(chain.detail, chain.fault);
       await (chain.layout === 'wal' ? replayLogs(chain, copy, context) : restoreByProgram(chain.files, copy, context));
@@ -68,7 +68,7 @@ async function replayLogs(
   if (answer.said !== 'replayed') throw new RestoreFailed(faultText(answer));
   const broken = logs[answer.whole]?.[0];
   if (broken !== undefined)
-    throw new RestoreFailed(`a segment of the WAL that begins with ${basename(broken.path)} is missing or damaged`);
+    throw new RestoreFailed(`a segment of the WAL starting at ${basename(broken.path)} is missing or corrupt`);
 }
 
 async function unpack(path: string, unpackTo: string, what: string, context: BackupContext): Promise<void> {
@@ -82,7 +82,7 @@ async function restoreByProgram(files: readonly ReplicaFile[], copy: string, con
   if (program === null)
     throw new InconclusiveError(
       'tool-missing',
-      'Only the names of the files of this Litestream replica were checked. To restore it, install litestream 0.5 or newer.',
+      'Only the file names of this Litestream replica were checked. To restore it, install litestream 0.5 or later.',
     );
   const replica = join(dirname(copy), 'replica');
   for (const { path, level = '0' } of files) {
@@ -96,9 +96,9 @@ async function restoreByProgram(files: readonly ReplicaFile[], copy: string, con
   await rm(replica, { recursive: true });
   if (outcome.ok) return;
   if (/checksum|\bEOF\b|lz4|invalid (?:ltx|page|size)|corrupt/iu.test(`${outcome.stderr.text}${outcome.stdout.text}`))
-    throw new RestoreFailed(`Litestream finds a damaged file: ${lastErrorLine(outcome)}`);
+    throw new RestoreFailed(`Litestream found a corrupt file: ${lastErrorLine(outcome)}`);
   throw new InconclusiveError(
     'unsupported',
-    `${program} did not restore the replica: ${lastErrorLine(outcome)}. Check that it is as new as the Litestream that wrote it.`,
+    `${program} failed to restore the replica: ${lastErrorLine(outcome)}. Check that it is not older than the Litestream version that wrote the replica.`,
   );
 }

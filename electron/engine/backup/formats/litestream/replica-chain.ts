@@ -42,15 +42,15 @@ export function findChain(folder: string): ReplicaChain | FoundFault {
   const [files] = [...Map.groupBy(listReplica(folder), ({ generation = '' }) => generation).values()].toSorted(
     (a, b) => newestTime(b) - newestTime(a),
   );
-  if (files === undefined) return faultEmpty('the replica is empty: it has no file of Litestream');
+  if (files === undefined) return faultEmpty('the replica is empty: it contains no Litestream files');
   const chain = files[0]?.generation === undefined ? chainOfTransactions(files) : chainOfLogs(files);
   const empty = 'fault' in chain ? undefined : chain.files.find(({ size }) => size === 0);
-  return empty === undefined ? chain : faultDamaged(`the replica is damaged: ${basename(empty.path)} has 0 bytes`);
+  return empty === undefined ? chain : faultDamaged(`the replica is corrupt: ${basename(empty.path)} is empty`);
 }
 
 const NO_SNAPSHOT = faultDamaged('the replica has no snapshot, so its changes cannot be restored');
 const gapAt = (what: string): FoundFault =>
-  faultDamaged(`the replica has a gap: ${what} is missing, so no later change can be restored`);
+  faultDamaged(`the replica has a gap: ${what} is missing, so later changes cannot be restored`);
 
 function chainOfLogs(all: readonly ReplicaFile[]): ReplicaChain | FoundFault {
   const sorted = all.toSorted((a, b) => a.first - b.first || a.second - b.second);
@@ -59,7 +59,7 @@ function chainOfLogs(all: readonly ReplicaFile[]): ReplicaChain | FoundFault {
   const segments = sorted.filter(({ path, first }) => path.endsWith('.wal.lz4') && first >= snapshot.first);
   const logs = [...Map.groupBy(segments, ({ first }) => first).values()];
   const gap = logs.findIndex(([start], index) => start?.first !== snapshot.first + index || start.second !== 0);
-  if (gap >= 0) return gapAt(`the beginning of WAL ${(snapshot.first + gap).toString(16).padStart(8, '0')}`);
+  if (gap >= 0) return gapAt(`the start of WAL ${(snapshot.first + gap).toString(16).padStart(8, '0')}`);
   return { layout: 'wal', files: [snapshot, ...segments], snapshot, logs };
 }
 

@@ -42,28 +42,28 @@ export async function readFacts(path: string, context: BackupContext): Promise<B
   const names = [...sizes.keys()];
   if (names.some((name) => /\.(?:qp|xbcrypt|zst|lz4)$/u.test(name)))
     refuse(
-      'The files of this backup are compressed or encrypted one by one. Run --decompress on a copy, and prove that.',
+      'The files in this backup are individually compressed or encrypted. Run --decompress on a copy, then test the copy.',
     );
   const value = (name: string): string => new RegExp(`^${name} = (.*)$`, 'mu').exec(text)?.[1]?.trim() ?? '';
   if (value('server_version') === '' || value('backup_type') === '')
     throw new FaultError(
-      'the backup did not finish: the files that mariabackup writes at its end are missing',
+      'the backup did not finish: the files that mariabackup writes last are missing',
       'cut-off',
     );
   const server = parseServerVersion(value('server_version'));
   if (server.kind !== 'MariaDB')
-    refuse('Blackstart cannot start a backup of MySQL by XtraBackup. Test it with: xtrabackup --prepare');
+    refuse('XtraBackup backups of MySQL are not supported. Test this backup with: xtrabackup --prepare');
   if (value('backup_type') === 'incremental')
     refuse(
-      'This backup is an increment. Apply it to a copy of its full backup (--prepare --incremental-dir), and prove that.',
+      'This backup is incremental. Apply it to a copy of its full backup (--prepare --incremental-dir), then test the result.',
     );
   if (value('partial') === 'Y')
     refuse(
-      'This backup has only some tables, so no server can start from it. Test it with: mariabackup --prepare --export',
+      'This is a partial backup with only some tables, so a server cannot start from it. Test it with: mariabackup --prepare --export',
     );
   if (names.some((name) => name.endsWith('.isl')))
     refuse(
-      'A table of this backup has a DATA DIRECTORY of its own, which a server would open on this laptop. Test it with: mariabackup --prepare',
+      'A table in this backup has its own DATA DIRECTORY, which the server would open on this laptop. Test the backup with: mariabackup --prepare',
     );
   const size = [...sizes.values()].reduce((sum, bytes) => sum + bytes, 0);
   return { server, files: sizes.size, size, endedMs: Date.parse(value('end_time').replace(' ', 'T')) };

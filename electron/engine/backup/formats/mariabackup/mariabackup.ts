@@ -43,7 +43,7 @@ const MARK = /\/backup-my\.cnf(?:\.(?:qp|xbcrypt|zst|lz4))*$/u;
 const TABLES_PER_QUERY = 50;
 
 export const mariabackup: FileFormat = {
-  title: ({ series }) => `mariabackup of MariaDB ${series}`,
+  title: ({ series }) => `MariaDB ${series} backup (mariabackup)`,
   marks: {
     bytes: new RegExp(`^${XBSTREAM_MARK}`, 'u'),
     folder: MARK,
@@ -52,13 +52,13 @@ export const mariabackup: FileFormat = {
   stockCommands: ({ input, isFolder, folder }) => [
     isFolder ? copyFolder(input.file, folder) : feed(input, ['mbstream', '--extract', `--directory=${folder}`]),
     { run: ['mariabackup', '--prepare', `--target-dir=${folder}`] },
-    { comment: 'Give the folder to the account of MariaDB, and start the server with it as its datadir.' },
+    { comment: 'Make the MariaDB account the owner of the folder, then start the server with it as the datadir.' },
   ],
   async writeOut(path, { folder }, context) {
     await writeFiles(path, { dataDir: folder, account: null }, context);
     return null;
   },
-  noteOnFolder: 'The files are not prepared yet. Run mariabackup --prepare on them before a server starts.',
+  noteOnFolder: 'The files are not prepared yet. Run mariabackup --prepare on them before you start a server.',
   mayHoldDatabases: true,
 
   async inspect(path, context) {
@@ -67,14 +67,14 @@ export const mariabackup: FileFormat = {
       return {
         listed: levelProven(
           'its own records',
-          `a finished backup: ${countOf(files, 'file', 'files')} with ${formatBytes(size)}`,
+          `completed backup: ${countOf(files, 'file', 'files')}, ${formatBytes(size)}`,
         ),
         intact: isFolder(path)
-          ? levelUnprovable('the format', 'mariabackup keeps no checksums of the files in a folder; give `sums`')
-          : levelProven('CRC-32', 'the checksum of every chunk is correct'),
+          ? levelUnprovable('the format', 'mariabackup stores no file checksums for a folder backup; set `sums`')
+          : levelProven('CRC-32', 'all chunk checksums match'),
         restoredSize: size,
         dumpedFrom: { name: 'MariaDB', series: serverSeries(server).slice('MariaDB '.length) },
-        ...(Number.isNaN(endedMs) ? {} : { madeAt: { at: endedMs, by: 'its own records', local: true } }),
+        ...(Number.isNaN(endedMs) ? {} : { madeAt: { at: endedMs, by: 'the backup metadata', local: true } }),
       };
     } catch (thrown) {
       if (thrown instanceof FaultError) return notListed(thrown);
@@ -105,7 +105,7 @@ export const mariabackup: FileFormat = {
         stop: () => server.stop(),
         isIsolated: server.isIsolated,
         exported: exportMariaDb(server, context, { database: inside, isNamed: true }),
-        detail: `prepared, and started in a scratch ${serverSeries(server.server)}; CHECK TABLE read ${countOf(checked, 'table', 'tables')}`,
+        detail: `prepared and started on a temporary ${serverSeries(server.server)} server; CHECK TABLE read ${countOf(checked, 'table', 'tables')}`,
       };
     } catch (thrown) {
       const log = scratch?.log() ?? '';
@@ -126,7 +126,7 @@ export const mariabackup: FileFormat = {
 /** The versions must match, because the redo log format differs between release series. */
 async function requireMariabackup(series: string, context: BackupContext): Promise<string> {
   const program = findProgramPath('mariadb-backup', context.env) ?? findProgramPath('mariabackup', context.env);
-  const advice = `Install the server and mariabackup of ${series} (packages mariadb-server and mariadb-backup).`;
+  const advice = `Install the server and mariabackup for ${series} (packages mariadb-server and mariadb-backup).`;
   if (program === null)
     throw new InconclusiveError('tool-missing', `mariabackup is not installed on this laptop. ${advice}`);
   const { stdout, stderr } = await runProgram(context, {
@@ -137,7 +137,7 @@ async function requireMariabackup(series: string, context: BackupContext): Promi
     parseServerVersion(/\d+\.\d+\S*/u.exec(`${stdout.text}${stderr.text}`.replace(program, ''))?.[0] ?? ''),
   );
   if (own !== series)
-    throw new InconclusiveError('version', `The backup is of ${series}, and this laptop has ${own}. ${advice}`);
+    throw new InconclusiveError('version', `The backup is from ${series}, but this laptop has ${own}. ${advice}`);
   return program;
 }
 
@@ -160,7 +160,7 @@ const prepareCopy =
     if (!outcome.ok)
       throw (
         laptopFault(outcome.stderr.text) ??
-        new RestoreFailed(`mariabackup cannot prepare it: ${lastErrorLine(outcome)}`)
+        new RestoreFailed(`mariabackup --prepare failed: ${lastErrorLine(outcome)}`)
       );
     return layout.map((line) => `--${line}`);
   };
@@ -171,7 +171,7 @@ function describeLostTables(dataDir: string): Pick<RestoredBackup, 'warning'> {
   if (undescribed.length === 0) return {};
   const names = listSome(undescribed.map((table) => table.replace('/', '.')));
   return {
-    warning: `${countOf(undescribed.length, 'table has', 'tables have')} a data file and no .frm file, and did not come back: ${names}. Check that all files of the backup are copied`,
+    warning: `${countOf(undescribed.length, 'table has', 'tables have')} a data file but no .frm file and could not be restored: ${names}. Check that all backup files were copied`,
   };
 }
 
@@ -197,7 +197,7 @@ async function checkTables(scratch: ScratchMariaDb, context: BackupContext): Pro
     const [, table] =
       /^([^\t\n]+)\tcheck\t(?:error\t|status\t(?!OK$|Table is already up to date))/imu.exec(answer) ?? [];
     if (table !== undefined)
-      throw laptopFault(answer) ?? new RestoreFailed(`the table ${forPeople(table)} is damaged or missing`);
+      throw laptopFault(answer) ?? new RestoreFailed(`table ${forPeople(table)} is corrupt or missing`);
   }
   return tables.length;
 }
@@ -209,6 +209,6 @@ function laptopFault(text: string): InconclusiveError | null {
 function needsPlugin(): InconclusiveError {
   return new InconclusiveError(
     'unsupported',
-    'The tables of this backup are encrypted or compressed by a plugin, which Blackstart does not load. Test it with: mariabackup --prepare',
+    'The tables in this backup are encrypted or compressed by a plugin that Blackstart does not load. Test the backup with: mariabackup --prepare',
   );
 }

@@ -35,10 +35,10 @@ export async function readXbstream(path: string, context: BackupContext, read: C
 }
 
 async function readChunks(source: ByteSource, read: ChunkReader): Promise<void> {
-  const cutOff = (): FaultError => new FaultError('the stream is cut off: it ends inside a file', 'cut-off');
-  const damaged = (why: string): FaultError => new FaultError(`the stream is damaged: ${why}`);
+  const cutOff = (): FaultError => new FaultError('the stream is truncated: it ends in the middle of a file', 'cut-off');
+  const damaged = (why: string): FaultError => new FaultError(`the stream is corrupt: ${why}`);
   const take = async (count: number, most = count): Promise<Buffer> => {
-    if (count > most) throw damaged('a chunk has an impossible length');
+    if (count > most) throw damaged('invalid chunk length');
     const bytes = await source.peek(count);
     if (!(await source.skip(count))) throw cutOff();
     return bytes;
@@ -47,7 +47,7 @@ async function readChunks(source: ByteSource, read: ChunkReader): Promise<void> 
   const unfinished = new Map<string, number>();
   while ((await source.peek(1)).length > 0) {
     const head = await take(14);
-    if (head.toString('latin1', 0, 8) !== XBSTREAM_MARK) throw damaged('a chunk lacks its mark');
+    if (head.toString('latin1', 0, 8) !== XBSTREAM_MARK) throw damaged('invalid chunk magic number');
     const type = head.toString('latin1', 9, 10);
     const name = (await take(head.readUInt32LE(10), LONGEST_PATH)).toString().replace(/^(?:\.?\/)+/u, '');
     if (name === '' || name.includes('\0') || name.split(/[/\\]/u).includes('..'))
@@ -60,14 +60,14 @@ async function readChunks(source: ByteSource, read: ChunkReader): Promise<void> 
     if (type !== 'P')
       throw new InconclusiveError(
         'unsupported',
-        'The stream has a kind of chunk that Blackstart does not read. Unpack it with mbstream -x, and prove that folder.',
+        'The stream contains an unsupported chunk type. Extract it with mbstream -x, then test the resulting folder.',
       );
     const place = await take(20);
     const bytes = await take(Number(place.readBigUInt64LE(0)), LONGEST_CHUNK);
-    if (crc32(bytes) !== place.readUInt32LE(16)) throw damaged('the checksum of a chunk is wrong');
+    if (crc32(bytes) !== place.readUInt32LE(16)) throw damaged('chunk checksum mismatch');
     // The checksum does not cover the offset. mbstream also rejects non-contiguous chunks.
     const offset = Number(place.readBigUInt64LE(8));
-    if (offset !== (unfinished.get(name) ?? 0)) throw damaged('a chunk of a file is missing or out of order');
+    if (offset !== (unfinished.get(name) ?? 0)) throw damaged('a chunk is missing or out of order');
     unfinished.set(name, offset + bytes.length);
     read(name, offset, bytes);
   }

@@ -17,21 +17,21 @@ export type BsonValue = string | bigint | boolean | null;
 
 /** Throws BsonFault if the length is truncated or invalid. */
 export function documentLength(bytes: Buffer, at = 0): number {
-  if (bytes.length < at + 4) throw new BsonFault('a document is cut off', 'cut-off');
+  if (bytes.length < at + 4) throw new BsonFault('a document is truncated', 'cut-off');
   const length = bytes.readInt32LE(at);
-  if (length < LEAST_BYTES || length > MOST_BYTES) throw new BsonFault(`a document says that it has ${length} bytes`);
+  if (length < LEAST_BYTES || length > MOST_BYTES) throw new BsonFault(`invalid document length (${length} bytes)`);
   return length;
 }
 
 /** Validates every element. Strings, integers and booleans are decoded, and all other types map to null. */
 export function readDocument(bytes: Buffer, depth = 0): Map<string, BsonValue> {
-  if (depth > MOST_DEPTH) throw new BsonFault('its documents are nested too deeply');
+  if (depth > MOST_DEPTH) throw new BsonFault('documents are nested too deeply');
   const end = documentLength(bytes) - 1;
-  if (end + 1 !== bytes.length || bytes[end] !== 0) throw new BsonFault('a document does not end where it says');
+  if (end + 1 !== bytes.length || bytes[end] !== 0) throw new BsonFault('a document does not match its declared length');
   const found = new Map<string, BsonValue>();
   for (let at = 4; at < end;) {
     const stop = bytes.indexOf(0, at + 1);
-    if (stop < 0 || stop >= end) throw new BsonFault('the name of an element has no end');
+    if (stop < 0 || stop >= end) throw new BsonFault('unterminated element name');
     const value = stop + 1;
     const type = bytes[at] ?? 0;
     const size = sizeOf(type, bytes, value, end, depth);
@@ -73,12 +73,12 @@ function sizeOf(type: number, bytes: Buffer, at: number, end: number, depth: num
     case 0x0f:
       return lengthAt(bytes, at, end, 14);
     default:
-      throw new BsonFault(`an element has the type ${type}, which BSON does not know`);
+      throw new BsonFault(`unknown BSON element type ${type}`);
   }
 }
 
 function lengthAt(bytes: Buffer, at: number, end: number, least: number): number {
-  if (at + 4 > end) throw new BsonFault('an element is cut off', 'cut-off');
+  if (at + 4 > end) throw new BsonFault('an element is truncated', 'cut-off');
   const length = bytes.readInt32LE(at);
   if (length < least || at + length > end) throw new BsonFault('an element is larger than its document');
   return length;
@@ -86,7 +86,7 @@ function lengthAt(bytes: Buffer, at: number, end: number, least: number): number
 
 function textSize(bytes: Buffer, at: number, end: number): number {
   const length = lengthAt(bytes, at, end, 1);
-  if (bytes[at + 3 + length] !== 0) throw new BsonFault('a text has no end');
+  if (bytes[at + 3 + length] !== 0) throw new BsonFault('unterminated string');
   return 4 + length;
 }
 
@@ -94,7 +94,7 @@ function textSize(bytes: Buffer, at: number, end: number): number {
 function expressionSize(bytes: Buffer, at: number, end: number): number {
   const second = bytes.indexOf(0, at) + 1;
   const after = second === 0 ? 0 : bytes.indexOf(0, second) + 1;
-  if (after === 0 || after > end) throw new BsonFault('a pattern has no end');
+  if (after === 0 || after > end) throw new BsonFault('unterminated regular expression');
   return after - at;
 }
 
@@ -161,6 +161,6 @@ export class DocumentStream {
 
   /** Throws BsonFault if the last document is incomplete. */
   end(): void {
-    if (this.#rest.length > 0) throw new BsonFault('it ends inside a document', 'cut-off');
+    if (this.#rest.length > 0) throw new BsonFault('the last document is incomplete', 'cut-off');
   }
 }

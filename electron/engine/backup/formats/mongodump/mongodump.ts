@@ -25,7 +25,7 @@ import type { BackupFacts } from '../../../../contract/backup-facts.ts';
 import { writeMongodump } from './write-mongodump.ts';
 import { loadedByClient } from '../../stock/load-commands.ts';
 
-const CAUTION = 'The dump names its own databases, and adds to what they hold. Use an empty server.';
+const CAUTION = 'The dump specifies its own database names and adds to any existing data. Use an empty server.';
 const ARCHIVE = loadedByClient(({ input }) => ({ into: 'mongodb', form: 'archive', input, caution: CAUTION }));
 
 const PART = /\.(?:bson|metadata\.json)(?:\.gz)?$/u;
@@ -71,7 +71,7 @@ async function inspectArchive(path: string, context: BackupContext): Promise<Bac
   const { wrapped, reading } = read;
   return listedOf(reading, () =>
     reading.checksummed
-      ? levelProven('CRC-64', 'the CRC-64 of every collection is the one that mongodump recorded')
+      ? levelProven('CRC-64', 'all collections match the CRC-64 recorded by mongodump')
       : intactByCompression(wrapped, 'this archive has no checksums'),
   );
 }
@@ -101,7 +101,7 @@ async function inspectFolder(path: string, context: BackupContext): Promise<Back
       !BARE.test(name) &&
       !['', '.gz'].some((end) => existsSync(file.path.replace(/\.bson(?:\.gz)?$/u, `.metadata.json${end}`)))
     )
-      return notListed(faultDamaged(`${name} has no file with its metadata: the dump is incomplete`), 'metadata');
+      return notListed(faultDamaged(`the dump is incomplete: the metadata file for ${name} is missing`), 'metadata');
     const read = await readDump(() => readCollection(file.path, file.size, context), context);
     if ('fault' in read) return notListed(prefixFault(name, read));
     reading.collections.set(name.replace(/\.bson(?:\.gz)?$/u, '').replace('/', '.'), read.collection);
@@ -109,10 +109,10 @@ async function inspectFolder(path: string, context: BackupContext): Promise<Back
   }
   const bare = levelUnprovable(
     'the format',
-    'BSON has no checksum, so a changed byte would not be noticed; give `sums`, or dump with --gzip or --archive',
+    'BSON has no checksum, so corruption could go undetected; set `sums`, or dump with --gzip or --archive',
   );
   return listedOf(reading, () =>
-    reading.checksummed ? levelProven('gzip checksum', 'the checksum inside every gzip file is correct') : bare,
+    reading.checksummed ? levelProven('gzip checksum', 'all gzip checksums match') : bare,
   );
 }
 
@@ -127,9 +127,9 @@ function listedOf(reading: MongoReading, intact: () => NonNullable<BackupInspect
   };
   const counted = pluralize(collections.length, 'collection', 'collections');
   if (collections.length === 0)
-    return { ...notListed(faultEmpty('the dump is empty: it contains no collection')), facts };
-  if (documents === 0) return { ...notListed(faultEmpty(`the dump is empty: ${counted} without a document`)), facts };
-  const listed = levelProven('every document read', `${counted} with ${pluralize(documents, 'document', 'documents')}`);
+    return { ...notListed(faultEmpty('the dump is empty: it contains no collections')), facts };
+  if (documents === 0) return { ...notListed(faultEmpty(`the dump is empty: ${counted}, no documents`)), facts };
+  const listed = levelProven('every document read', `${counted}, ${pluralize(documents, 'document', 'documents')}`);
   return { listed, intact: intact(), facts, dumpedFrom: { name: 'MongoDB', series: mongoSeries(reading.version) } };
 }
 
@@ -155,7 +155,7 @@ async function readMetadata(path: string, context: BackupContext): Promise<Mongo
   let size = 0;
   const take = (chunk: Buffer): void => {
     size += chunk.length;
-    if (size > METADATA_BYTES) throw new BsonFault('it is too large to be metadata');
+    if (size > METADATA_BYTES) throw new BsonFault('a metadata file is too large');
     chunks.push(chunk);
   };
   await readCompressed(path, { take }, context);
@@ -169,7 +169,7 @@ async function readDump<T>(read: () => Promise<T>, context: BackupContext): Prom
     return await readOrDescribeFault(read, context.signal);
   } catch (thrown) {
     if (thrown instanceof BsonFault)
-      return prefixFault(`the dump is ${thrown.fault === 'cut-off' ? 'cut off' : 'damaged'}`, thrown);
+      return prefixFault(`the dump is ${thrown.fault === 'cut-off' ? 'truncated' : 'corrupt'}`, thrown);
     throw thrown;
   }
 }

@@ -50,12 +50,12 @@ export class MongoArchive {
   /** Throws BsonFault if the archive is truncated or a checksum does not match. */
   end(): MongoReading {
     this.#stream.end();
-    if (this.#place !== 'segment') throw new BsonFault('it is cut off: it ends before its collections do', 'cut-off');
+    if (this.#place !== 'segment') throw new BsonFault('the archive ends before all collections are complete', 'cut-off');
     const hasEnded = (name: string): boolean => (this.#namespaces.get(name)?.said ?? null) !== null;
     const open =
       [...this.#namespaces.keys()].find((name) => !hasEnded(name)) ??
       this.#announced.find((names) => names.length > 0 && !names.some(hasEnded))?.at(-1);
-    if (open !== undefined) throw new BsonFault(`it is cut off: the end of ${open} is missing`, 'cut-off');
+    if (open !== undefined) throw new BsonFault(`the end of ${open} is missing`, 'cut-off');
     const sums = [...this.#namespaces.values()].filter(({ documents }) => documents > 0);
     const none = sums.every(({ said }) => said === 0n);
     const wrong = none
@@ -63,14 +63,14 @@ export class MongoArchive {
       : [...this.#namespaces].find(
           ([, { crc, said, documents }]) => documents > 0 && BigInt.asUintN(64, said ?? 0n) !== crc.value(),
         );
-    if (wrong !== undefined) throw new BsonFault(`the CRC-64 of ${wrong[0]} is not the one that mongodump recorded`);
+    if (wrong !== undefined) throw new BsonFault(`${wrong[0]} does not match the CRC-64 recorded by mongodump`);
     return { collections: this.#namespaces, checksummed: !none && sums.length > 0, version: this.#version };
   }
 
   #between(bytes: Buffer): number {
     const word = bytes.readInt32LE(0);
     if (this.#place === 'magic') {
-      if (word >>> 0 !== ARCHIVE_MAGIC) throw new BsonFault('it is not an archive of mongodump');
+      if (word >>> 0 !== ARCHIVE_MAGIC) throw new BsonFault('the file is not a mongodump archive');
       this.#place = 'header';
       return 4;
     }
@@ -94,16 +94,16 @@ export class MongoArchive {
       case 'documents':
         return this.#take(document);
       case 'magic':
-        throw new BsonFault('it is not an archive of mongodump');
+        throw new BsonFault('the file is not a mongodump archive');
     }
   }
 
   #announce(header: Map<string, BsonValue>): void {
     const [database, collection, text, type] = ['db', 'collection', 'metadata', 'type'].map((name) => header.get(name));
     if (typeof database !== 'string' || typeof collection !== 'string')
-      throw new BsonFault('a header names no collection');
+      throw new BsonFault('a header has no collection name');
     const metadata = typeof text === 'string' && text !== '' ? parseMongoMetadata(text) : {};
-    if (metadata === null) throw new BsonFault(`the metadata of ${database}.${collection} are not valid JSON`);
+    if (metadata === null) throw new BsonFault(`the metadata of ${database}.${collection} is not valid JSON`);
     this.#announced.push(
       dataFileNames(collection, typeof type === 'string' && type !== '' ? { ...metadata, type } : metadata).map(
         (name) => `${database}.${name}`,
@@ -115,7 +115,7 @@ export class MongoArchive {
     const namespace = this.#namespaceOf(header);
     const crc = header.get('CRC');
     if (header.get('EOF') === true) namespace.said = typeof crc === 'bigint' ? crc : 0n;
-    else if (namespace.said !== null) throw new BsonFault('documents follow the end of their collection');
+    else if (namespace.said !== null) throw new BsonFault('unexpected documents after the end of a collection');
     this.#current = namespace;
     this.#place = 'documents';
   }
@@ -123,7 +123,7 @@ export class MongoArchive {
   #take(document: Buffer): void {
     const namespace = this.#current;
     if (namespace === null || namespace.said !== null)
-      throw new BsonFault('documents follow the end of their collection');
+      throw new BsonFault('unexpected documents after the end of a collection');
     readDocument(document);
     namespace.crc.update(document);
     namespace.documents += 1;
@@ -133,7 +133,7 @@ export class MongoArchive {
   #namespaceOf(header: Map<string, BsonValue>): Namespace {
     const [database, collection] = [header.get('db'), header.get('collection')];
     if (typeof database !== 'string' || typeof collection !== 'string')
-      throw new BsonFault('a header names no collection');
+      throw new BsonFault('a header has no collection name');
     const name = `${database}.${collection}`;
     const namespace = this.#namespaces.get(name) ?? {
       documents: 0,

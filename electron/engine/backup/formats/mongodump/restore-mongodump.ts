@@ -21,14 +21,14 @@ export async function restoreMongodump(
   context: BackupContext,
   { dumpedFrom }: RestoreOptions,
 ): Promise<RestoredBackup> {
-  context.progress('starting a scratch server');
+  context.progress('starting a temporary server');
   const scratch = await startScratchMongoDb(context, isFolder(path) ? [path] : []);
   try {
     const command = mongoCommands(scratch.socket, context.signal);
     const series = mongoSeries(
       z.object({ version: z.string() }).parse(await command('admin', { buildInfo: 1 })).version,
     );
-    context.progress('restoring into a scratch server');
+    context.progress('restoring into a temporary server');
     const { ok, stderr } = await (isFolder(path)
       ? scratch.mongorestore(folderOptions(path))
       : withUnpackedFile(path, context, (plain) =>
@@ -40,13 +40,13 @@ export async function restoreMongodump(
     if (/\s0 document\(s\) restored|don't know what to do with file .*\.bson\b/u.test(stderr.text))
       throw new InconclusiveError(
         'unsupported',
-        'mongorestore skipped documents of the dump. Name the folder as mongodump wrote it, with all files in gzip or none.',
+        'mongorestore skipped some documents. Specify the folder exactly as mongodump wrote it, with either all files gzipped or none.',
       );
     return {
       query: (question) => queryMongo(command, question),
       stop: scratch.stop,
       isIsolated: scratch.isIsolated,
-      detail: `into a scratch MongoDB ${series}`,
+      detail: `into a temporary MongoDB ${series} server`,
     };
   } catch (thrown) {
     await scratch.stop();
@@ -72,14 +72,14 @@ export function folderOptions(path: string): string[] {
 
 /** Cuts the message at the first brace, because the rest contains document data. */
 export const mongoComplaint = (printed: string): string =>
-  /(?:Failed|error connecting to host): ([^{\n]*)/u.exec(printed)?.[1]?.replace(/[\s:]+$/u, '') ?? 'it gave no reason';
+  /(?:Failed|error connecting to host): ([^{\n]*)/u.exec(printed)?.[1]?.replace(/[\s:]+$/u, '') ?? 'no error message';
 
 /** Only a duplicate key error indicates a bad dump regardless of the server version. */
 function explainFailure(printed: string, laptop: string | null, dump: string | null): Error {
   const why = mongoComplaint(printed);
   const duplicate = /E11000 .*?(?= dup key|$)/u.exec(why)?.[0];
-  if (duplicate !== undefined) return new RestoreFailed(`MongoDB refuses it: ${duplicate}`);
+  if (duplicate !== undefined) return new RestoreFailed(`MongoDB rejected the dump: ${duplicate}`);
   const advice =
-    dump === null || dump === laptop ? 'Try mongorestore on a test server' : `Install MongoDB ${dump} and check again`;
+    dump === null || dump === laptop ? 'Try mongorestore on a test server' : `Install MongoDB ${dump} and try again`;
   return new InconclusiveError('refused', `mongorestore failed on MongoDB ${laptop}: ${why.slice(0, 250)}. ${advice}.`);
 }

@@ -38,7 +38,7 @@ export class JoinedFiles {
       const database = databases.get(file.database);
       if (database === undefined)
         throw new FaultError(
-          `the dump is not whole: no file creates the database of ${forPeople(file.name)}`,
+          `the dump is incomplete: no file creates the database for ${forPeople(file.name)}`,
           'cut-off',
         );
       yield Buffer.from(`\nUSE ${database};\n`, 'latin1');
@@ -76,6 +76,6 @@ export class JoinedFiles {
     }
     if (tail === '' && kind === 'rows') this.empty.push(name);
     else if (!/;\r?\n\s*$/u.test(tail))
-      throw new FaultError(`the dump is cut off: ${shown} does not end with a whole statement`, 'cut-off');
+      throw new FaultError(`the dump is truncated: ${shown} ends with an incomplete statement`, 'cut-off');
   }
 }

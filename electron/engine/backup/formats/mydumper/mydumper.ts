@@ -22,7 +22,7 @@ const CREATES_DATABASE = /\/[^/]+-schema-create\.sql(?:\.(?:gz|zst))?$/u;
 const QUOTED_NAME = "concat('`', table_schema, '`.`', table_name, '`')";
 
 export const mydumper: FileFormat = {
-  title: () => 'mydumper folder of MySQL or MariaDB',
+  title: () => 'MySQL or MariaDB dump (mydumper)',
   marks: {
     folder: CREATES_DATABASE,
     likeness: (names) =>
@@ -33,18 +33,18 @@ export const mydumper: FileFormat = {
   stockCommands: ({ input }) => [{ run: ['myloader', `--directory=${input.file}`] }],
 
   async inspect(path, context) {
-    if (!isFolder(path)) return notListed(faultDamaged('it is a file, and a dump of mydumper is a folder'));
+    if (!isFolder(path)) return notListed(faultDamaged('expected a mydumper folder but found a file'));
     const { finishedAt } = readMetadata(path);
     if (finishedAt === null)
-      return notListed(faultCutOff('the dump is cut off: no file `metadata` says that mydumper has finished'));
+      return notListed(faultCutOff('the dump is truncated: the `metadata` file is missing or has no completion marker'));
     if (readdirSync(path).some((name) => /\.dat(?:\.(?:gz|zst))?$/u.test(name)))
       throw new InconclusiveError(
         'unsupported',
-        'This dump of mydumper has its rows in .dat files (--load-data or --csv), which Blackstart does not load. Test it with myloader.',
+        'This mydumper dump stores rows in .dat files (--load-data or --csv), which are not supported. Test it with myloader.',
       );
     const files = listDumpFiles(path);
     const tables = files.filter(({ kind }) => kind === 'table').length;
-    if (tables === 0) return notListed(faultEmpty('the dump is empty: no file creates a table'));
+    if (tables === 0) return notListed(faultEmpty('the dump is empty: it contains no tables'));
     const joined = new JoinedFiles(path, context);
     let restoredSize = 0;
     try {
@@ -53,15 +53,15 @@ export const mydumper: FileFormat = {
       if (thrown instanceof FaultError) return notListed(thrown);
       throw thrown;
     }
-    const content = `${pluralize(files.length, 'file', 'files')}, and the line with which mydumper ends a dump`;
-    const warning = `Files for rows are empty: ${listSome(joined.empty)}. mydumper writes such files only with --build-empty-files`;
+    const content = `${pluralize(files.length, 'file', 'files')}, mydumper completion marker found`;
+    const warning = `Some data files are empty: ${listSome(joined.empty)}. mydumper only writes empty files with --build-empty-files`;
     return {
       listed: { ...levelProven('reading to the end', content), ...(joined.empty.length === 0 ? {} : { warning }) },
       intact: joined.isChecksummed
-        ? levelProven('the compression', 'the checksum inside every file is correct')
-        : levelUnprovable('the format', 'plain SQL carries no checksum, so a changed byte would not be noticed'),
+        ? levelProven('the compression', 'all compressed files match their checksums')
+        : levelUnprovable('the format', 'plain SQL has no checksum, so corruption could go undetected'),
       restoredSize,
-      madeAt: { at: finishedAt, by: 'the metadata of the dump', local: true },
+      madeAt: { at: finishedAt, by: 'the dump metadata', local: true },
     };
   },
 
@@ -86,7 +86,7 @@ export const mydumper: FileFormat = {
       await requireStatedRows(metadata, restored);
       const lost = metadata.counts.length === 0 ? await findEmptiedTables(restored) : [];
       if (lost.length === 0) return restored;
-      const warning = `These tables have had rows, and have none now: ${listSome(lost)}. Their files of rows may be missing`;
+      const warning = `These tables once had rows but are now empty: ${listSome(lost)}. Their data files may be missing`;
       return { ...restored, warning: restored.warning === undefined ? warning : `${restored.warning}. ${warning}` };
     } catch (thrown) {
       await restored.stop();
@@ -117,7 +117,7 @@ async function requireStatedRows({ counts }: DumpMetadata, restored: RestoredBac
   const tables = new Set((await restored.query(`SELECT ${QUOTED_NAME} FROM information_schema.tables`)).split('\n'));
   const absent = counts.find(({ table }) => !tables.has(table));
   if (absent !== undefined)
-    throw new RestoreFailed(`its metadata lists the table ${absent.table}, which no file creates`, 'cut-off');
+    throw new RestoreFailed(`table ${absent.table} is listed in the metadata, but no file creates it`, 'cut-off');
   const sql = counts.map(({ table }, index) => `SELECT ${index}, count(*) FROM ${table}`).join(' UNION ALL ');
   const answer = await restored.query(sql);
   for (const line of answer.split('\n')) {
@@ -125,7 +125,7 @@ async function requireStatedRows({ counts }: DumpMetadata, restored: RestoredBac
     const stated = counts[index];
     if (stated !== undefined && found < stated.rows)
       throw new RestoreFailed(
-        `its metadata states ${stated.rows} rows for ${stated.table}, but its files hold ${found}`,
+        `expected ${stated.rows} rows in ${stated.table} according to the metadata, but found ${found}`,
         'cut-off',
       );
   }

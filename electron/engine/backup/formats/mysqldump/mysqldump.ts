@@ -28,7 +28,7 @@ export const mysqldump: FileFormat = {
   content: MYSQL_TABLES,
   ...loadedByClient(({ input }) => ({
     ...{ into: 'mysql', form: 'sql', input },
-    caution: 'A dump with a line USE overwrites the database that it names there.',
+    caution: 'A dump with a USE statement overwrites the database named in that statement.',
   })),
   async writeAllDatabases(path, file, context) {
     const { createdDatabases: databases, definers } = await readMysqlDump(path, file, context);
@@ -46,7 +46,7 @@ export const mysqldump: FileFormat = {
     return {
       dumpedFrom: dumpedFrom(reading),
       ...listedBy(reading),
-      intact: intactByCompression(reading, 'plain SQL carries no checksum'),
+      intact: intactByCompression(reading, 'plain SQL has no checksum'),
       ...madeAt,
     };
   },
@@ -69,21 +69,21 @@ function listedBy({
   filteredTables,
 }: MysqlReading): Pick<BackupInspection, 'listed' | 'facts'> {
   const by = 'reading to the end';
-  const content = `${tables} tables, ${inserts === 0 ? 'no row' : `${inserts} statements with rows`}`;
+  const content = `${tables} tables, ${inserts === 0 ? 'no rows' : `${inserts} INSERT statements`}`;
   if (isOfXorm) return listedXormText(content);
   if (parts.length > 0 || adminer.isSeen) {
-    const writer = adminer.isSeen ? 'Adminer' : parts[0]?.hasComments === true ? 'mysqldump' : 'the program';
-    const filtered = `It says that it has only some of the rows of ${pluralize(filteredTables, 'table', 'tables')}. Dump without --where`;
+    const writer = adminer.isSeen ? 'Adminer' : parts[0]?.hasComments === true ? 'mysqldump' : 'dump';
+    const filtered = `The dump contains only a subset of the rows of ${pluralize(filteredTables, 'table', 'tables')}. Dump without --where`;
     const warning = filteredTables === 0 ? adminer.warning : { warning: filtered };
     return {
-      listed: { ...levelProven(by, `${content}, and the line with which ${writer} ends a dump`), ...warning },
+      listed: { ...levelProven(by, `${content}, ${writer} completion marker found`), ...warning },
     };
   }
   return {
     listed: {
-      ...levelUnprovable(by, `${content}, but nothing in it marks the end of the dump`),
+      ...levelUnprovable(by, `${content}, no completion marker`),
       warning:
-        'Nothing in the file marks the end of the dump, so a missing part would not be noticed. Make dumps with mysqldump, without --compact',
+        'The dump has no completion marker, so truncation could go undetected. Create dumps with mysqldump, without --compact',
     },
   };
 }
@@ -91,28 +91,28 @@ function listedBy({
 /** A file with several dumps is dated by the oldest one. */
 function timeOf(parts: readonly DumpPart[]): { madeAt?: StatedBackupTime } {
   const times = parts.flatMap(({ finishedAt }) => finishedAt ?? []);
-  return times.length === 0 ? {} : { madeAt: { at: Math.min(...times), by: 'the last line of the dump', local: true } };
+  return times.length === 0 ? {} : { madeAt: { at: Math.min(...times), by: 'the dump footer', local: true } };
 }
 
 /** Returns the fault found by reading the whole dump, or null if there is none. */
 function faultOf({ parts, tables, inserts, message, endsInside, adminer }: MysqlReading): FoundFault | null {
-  if (adminer.cutOff !== null) return faultCutOff(`the dump is cut off: ${adminer.cutOff}`);
+  if (adminer.cutOff !== null) return faultCutOff(`the dump is truncated: ${adminer.cutOff}`);
   const isWhole = parts.length > 0 && parts.every(({ complete }) => complete);
   if (message !== null && !isWhole)
-    return faultCutOff(`the dump is cut off: mysqldump stopped, and says why in line ${message.line}: ${message.text}`);
+    return faultCutOff(`the dump is truncated: mysqldump stopped with the message on line ${message.line}: ${message.text}`);
   if (parts.length === 0 && !adminer.isSeen && tables === 0 && inserts === 0)
-    return faultDamaged('the file is not a dump of mysqldump or mariadb-dump: its first lines are different');
+    return faultDamaged('the file is not a mysqldump or mariadb-dump file: unrecognised header');
   const cut = parts.findIndex(({ complete }) => !complete);
-  const which = parts.length === 1 ? 'the dump' : `part ${cut + 1} of the ${parts.length} dumps in this file`;
+  const which = parts.length === 1 ? 'the dump' : `dump ${cut + 1} of ${parts.length} in this file`;
   if (cut >= 0)
     return faultCutOff(
-      `${which} is cut off: the ${parts[cut]?.hasComments === true ? 'line' : 'statements'} with which mysqldump ends a dump ${parts[cut]?.hasComments === true ? 'is' : 'are'} missing`,
+      `${which} is truncated: the mysqldump ${parts[cut]?.hasComments === true ? 'completion marker is' : 'closing statements are'} missing`,
     );
-  if (endsInside) return faultCutOff('the dump is cut off: it ends inside a statement');
+  if (endsInside) return faultCutOff('the dump is truncated: it ends in the middle of a statement');
   if (message !== null)
     return faultDamaged(
-      `the dump is damaged: line ${message.line} is a message of mysqldump, not SQL (${message.text}). Delete that line, and make dumps without \`2>&1\``,
+      `the dump is corrupt: line ${message.line} is a mysqldump message, not SQL (${message.text}). Delete that line, and create dumps without \`2>&1\``,
     );
-  if (tables === 0 && inserts === 0) return faultEmpty('the dump is empty: it has no table and no row');
+  if (tables === 0 && inserts === 0) return faultEmpty('the dump is empty: it contains no tables or rows');
   return null;
 }

@@ -44,7 +44,7 @@ export async function restoreMysqlText(
   const folder = createTemporaryFolder(context.scratchDir);
   let stop = async (): Promise<void> => rmSync(folder, { recursive: true, force: true });
   try {
-    context.progress('starting a scratch server');
+    context.progress('starting a temporary server');
     const scratch = await startScratchMariaDb(context, context.scratchDir, {
       mysql: dumpedFrom?.name === 'MySQL' ? findMySqlFor(dumpedFrom.series, context) : null,
     });
@@ -70,7 +70,7 @@ export async function restoreMysqlText(
       stop,
       isIsolated: scratch.isIsolated,
       exported: exportMariaDb(scratch, context, { database: inside, isNamed: (await scratch.databases()).length > 1 }),
-      detail: `into a scratch ${server}`,
+      detail: `into a temporary ${server} server`,
       ...(warnings.length === 0 ? {} : { warning: warnings.join('. ') }),
       ...(mysql === undefined ? {} : { note: describeStandIn(scratch.server, mysql, text) }),
     };
@@ -89,7 +89,7 @@ async function feed(file: string, text: MysqlText, scratch: ScratchMariaDb, cont
     databases.map((name) => `CREATE DATABASE IF NOT EXISTS ${name} DEFAULT CHARACTER SET utf8mb4;`).join('\n'),
     'mysql',
   );
-  context.progress('restoring into a scratch server');
+  context.progress('restoring into a temporary server');
   const outcome = await withLoadProgress(scratch, file, context, scratch.feed({ file }, OWN_DATABASE));
   if (!outcome.ok)
     throw (
@@ -105,7 +105,7 @@ async function feed(file: string, text: MysqlText, scratch: ScratchMariaDb, cont
 async function findServerEnded(scratch: ScratchMariaDb, { signal }: BackupContext): Promise<InconclusiveError | null> {
   const answer = await scratch.query('SELECT 1', 'information_schema').catch(() => null);
   signal.throwIfAborted();
-  return answer === null ? serverEnded('it no longer answers') : null;
+  return answer === null ? serverEnded('it no longer responds') : null;
 }
 
 const isStandIn = (laptop: MysqlServer, server: MysqlServer): boolean =>
@@ -115,15 +115,15 @@ function describeStandIn(laptop: MysqlServer, mysql: MysqlServer, { indexesOnExp
   const without =
     left === 0 || laptop.kind === 'MySQL'
       ? ''
-      : ` It left out ${pluralize(left, 'index', 'indexes')} on an expression.`;
-  return `${serverSeries(laptop)} stood in for ${serverSeries(mysql)}.${without}`;
+      : ` It skipped ${pluralize(left, 'functional index', 'functional indexes')}.`;
+  return `${serverSeries(laptop)} was used instead of ${serverSeries(mysql)}.${without}`;
 }
 
 function findRefusedByMysql(printed: string): string[] {
   const tables = new Set([...printed.matchAll(GENERATED_VALUE)].map(([, table = '']) => table));
   if (tables.size === 0) return [];
   return [
-    `MySQL refuses this dump (error 3105), because it has values for generated columns of ${listSome([...tables])}. Make it with MySQL's own mysqldump`,
+    `MySQL rejects this dump (error 3105) because it contains values for generated columns in ${listSome([...tables])}. Create the dump with MySQL's own mysqldump`,
   ];
 }
 
@@ -140,7 +140,7 @@ async function refusal(
   if (tables === 0 && /^ERROR 1146 /u.test(complaint)) {
     return new InconclusiveError(
       'incomplete',
-      `The dump contains only rows, without their tables (${complaint}). It can only be restored together with a dump of the tables. Check a dump that was made without --no-create-info.`,
+      `The dump contains rows but no table definitions (${complaint}). It can only be restored together with a schema dump. Test a dump created without --no-create-info.`,
     );
   }
   const foreign = servers.find((server) => !canRestoreDumpOf(laptop, server));
@@ -152,7 +152,7 @@ async function refusal(
   const advice = `Restore it on a machine with ${serverSeries(foreign)}${foreign.kind === laptop.kind ? ', or install that version here' : ''}.`;
   return new InconclusiveError(
     'server-missing',
-    `The dump comes from ${serverSeries(foreign)}, but this laptop only has ${serverSeries(laptop)}, which refused a part of it: ${complaint}. ${added ?? advice}`,
+    `The dump is from ${serverSeries(foreign)}, but this laptop only has ${serverSeries(laptop)}, which rejected part of it: ${complaint}. ${added ?? advice}`,
   );
 }
 
@@ -174,7 +174,7 @@ export async function listDatabases(
   const own = Number(await scratch.query(countTables, 'mysql')) > 0;
   const names = (await scratch.databases()).filter((name) => name !== OWN_DATABASE);
   if (wanted !== undefined && names.length > 0 && !names.includes(wanted))
-    throw new RestoreFailed(`the dump has no database ${wanted}, only ${names.join(', ')}`);
+    throw new RestoreFailed(`database ${wanted} was not found in the dump (available: ${names.join(', ')})`);
   if (own && names.length === 0) return { database: OWN_DATABASE, databases: [] };
   // A check without `database` uses the rows that are not assigned to a database.
   const databases = [...(own ? [OWN_DATABASE] : []), ...(await largestFirst(scratch, names))].map(
@@ -184,7 +184,7 @@ export async function listDatabases(
       query: (sql) => scratch.query(sql, name),
     }),
   );
-  if (databases[0] === undefined) throw new RestoreFailed('it created no table and no database', 'empty');
+  if (databases[0] === undefined) throw new RestoreFailed('the dump created no tables or databases', 'empty');
   return { database: wanted ?? databases[0].name, databases };
 }
 

@@ -62,8 +62,8 @@ async function readStanzas(
   const stanza = source.stanza ?? stanzas[0] ?? '';
   const index = indexes[stanzas.indexOf(stanza)];
   if (index === undefined)
-    throw new EngineError('not-found', `The repository has no stanza ${stanza}.`, {
-      hint: `Name one of these: ${stanzas.join(', ')}.`,
+    throw new EngineError('not-found', `Stanza ${stanza} was not found in the repository.`, {
+      hint: `Specify one of: ${stanzas.join(', ')}.`,
     });
   const isEncrypted = await removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
     await place.copyBeginning(index, 16, join(folder, 'index'));

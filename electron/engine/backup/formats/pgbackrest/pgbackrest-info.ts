@@ -46,7 +46,7 @@ export interface RepositoryInfo {
   walMax: string | null;
 }
 
-const UNREADABLE = 'its index cannot be read: the passphrase is wrong or missing, or the index is damaged';
+const UNREADABLE = 'the repository index cannot be read: the passphrase is incorrect or missing, or the index is corrupt';
 
 /** `restore.set` selects a backup by label and defaults to the latest. */
 export function parsePgBackRestInfo(
@@ -63,17 +63,17 @@ export function parsePgBackRestInfo(
     stanza === undefined ? (stanzas.length === 1 ? stanzas[0] : undefined) : stanzas.find((one) => one.name === stanza);
   if (found === undefined)
     return stanzas.length > 1
-      ? faultUnproven(`the repository has several stanzas (${names}): name one of them in the check, with \`stanza\``)
-      : faultEmpty('the repository contains no stanza');
+      ? faultUnproven(`the repository has several stanzas (${names}): set \`stanza\` in the check to select one`)
+      : faultEmpty('the repository contains no stanzas');
   // With a wrong passphrase, the index decrypts to garbage, which the message then quotes.
   if (found.repo.some((one) => /FormatError|CryptoError|unable to flush|cipher/iu.test(one.status.message)))
     return unreadable;
   if (found.backup.length === 0)
-    return faultEmpty(`the stanza ${found.name} contains no backup that can be read (${found.status.message})`);
-  if (found.status.code !== 0) return faultDamaged(`the stanza ${found.name} has a problem: ${found.status.message}`);
+    return faultEmpty(`stanza ${found.name} contains no readable backup (${found.status.message})`);
+  if (found.status.code !== 0) return faultDamaged(`stanza ${found.name} reports an error: ${found.status.message}`);
   const backup = set === undefined ? found.backup.at(-1) : found.backup.find((one) => one.label === set);
-  if (backup === undefined) return { fault: 'missing', detail: `the repository contains no backup ${set ?? ''}` };
-  if (backup.error === true) return faultDamaged(`the backup ${backup.label} was taken with page checksum errors`);
+  if (backup === undefined) return { fault: 'missing', detail: `backup ${set ?? ''} was not found in the repository` };
+  if (backup.error === true) return faultDamaged(`backup ${backup.label} was taken with page checksum errors`);
   const version = found.db.find((one) => one.id === backup.database.id)?.version ?? '';
   const archive = found.archive.find((one) => one.database.id === backup.database.id);
   const { start, stop } = backup.archive ?? {};

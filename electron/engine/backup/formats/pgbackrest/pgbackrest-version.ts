@@ -22,7 +22,7 @@ export async function requirePgBackRestVersion(path: string, call: CallPgBackRes
   if (own === null || wrote === null || !gt(wrote, own)) return;
   throw new InconclusiveError(
     'tool-too-old',
-    `The repository was written by pgBackRest ${formatVersion(wrote)}, and this laptop has ${formatVersion(own)}, which cannot read all of it. Put pgBackRest ${formatVersion(wrote)} into the kit's toolbox.`,
+    `The repository was written by pgBackRest ${formatVersion(wrote)}, but this laptop has ${formatVersion(own)}, which cannot fully read it. Add pgBackRest ${formatVersion(wrote)} to the kit's toolbox.`,
     { written_by: formatVersion(wrote), tool: formatVersion(own) },
   );
 }

@@ -61,7 +61,7 @@ async function withRepository<T>(
 ): Promise<T | Verdict> {
   const path = context.resolve(spec.at);
   if (!isFolder(path))
-    return backupFailed('missing', `There is no pgBackRest repository at ${path}.`, nothingProven(spec, path));
+    return backupFailed('missing', `No pgBackRest repository was found at ${path}.`, nothingProven(spec, path));
   const { account, folder } = makeScratchPlace(context);
   try {
     return await work(withProgram({ spec, context, path, account, folder }));
@@ -83,7 +83,7 @@ async function readRepository(repository: Repository, task: ReadTask): Promise<n
   }
   reading.label = `The ${info.type} backup ${info.label}`;
   reading.note(factsOfBackup(info, context.clock.now()));
-  reading.set('seen', levelProven('pgbackrest info', `${info.backups} backups, newest ${info.label}`));
+  reading.set('seen', levelProven('pgbackrest info', `${info.backups} backups, latest ${info.label}`));
   const detail = `${info.type} backup ${info.label} of PostgreSQL ${info.version}, WAL up to ${info.walMax ?? 'none'}`;
   reading.set('listed', levelProven('pgbackrest info', detail));
   let replayedMs: number | null = null;
@@ -153,7 +153,7 @@ async function askInfo({ call, spec, account }: Repository): Promise<RepositoryI
   if (/Permission denied/u.test(`${outcome.stderr.text}${outcome.stdout.text}`)) {
     throw new InconclusiveError(
       'no-permission',
-      `The repository cannot be read${account === null ? '' : ` by the account ${account.name}, under which PostgreSQL's programs run here`}: ${lastErrorLine(outcome)}.`,
+      `The repository cannot be read${account === null ? '' : ` by the account ${account.name}, which runs the PostgreSQL tools on this laptop`}: ${lastErrorLine(outcome)}.`,
     );
   }
   if (!outcome.ok) return faultDamaged(`the repository cannot be read: ${lastErrorLine(outcome)}`);
@@ -170,7 +170,7 @@ async function verify(repository: Repository, info: RepositoryInfo): Promise<Lev
   const isElsewhere = spec.restore?.config !== undefined && segments.size === 0;
   const gap = info.wal === null || isElsewhere ? null : findWalGap(segments.keys(), info.wal, isToTheEnd);
   if (gap !== null) return levelFailed('the names in the archive', gap);
-  context.progress('verifying every file of the repository');
+  context.progress('verifying the repository files');
   const outcome = await call('verify', ['--output=text', '--verbose'], info.stanza);
   if (!outcome.ok)
     return levelFailed(
@@ -179,14 +179,14 @@ async function verify(repository: Repository, info: RepositoryInfo): Promise<Lev
     );
   const text = outcome.stdout.text;
   if (/^status: ok$/mu.test(text) && /total valid files: [1-9]/u.test(text))
-    return levelProven('pgbackrest verify', 'the checksum of every file and WAL segment is correct');
+    return levelProven('pgbackrest verify', 'all file and WAL segment checksums match');
   const faults = [...text.matchAll(/(missing|checksum invalid|size invalid|other): ([1-9]\d*)/gu)].map(
     (match) => `${match[2] ?? ''} ${match[1] ?? ''}`,
   );
   return levelFailed(
     'pgbackrest verify',
     faultDamaged(
-      `the repository is damaged: ${faults.length === 0 ? 'verify does not call it ok' : `files ${faults.join(', ')}`}`,
+      `the repository is corrupt: ${faults.length === 0 ? 'verify did not report status ok' : `files ${faults.join(', ')}`}`,
     ),
   );
 }
@@ -195,7 +195,7 @@ async function restore(repository: Repository, info: RepositoryInfo): Promise<St
   const { spec, context, account, folder, program, call } = repository;
   const cluster = withPrograms(repository, info.major, context);
   const target = spec.restore?.target;
-  context.progress('restoring into a scratch server');
+  context.progress('restoring into a temporary server');
   const outcome = await call(
     'restore',
     [
@@ -264,9 +264,9 @@ function cipherLines(spec: BackupSpec, context: BackupContext): string {
   if (spec.cipher.answer?.kind !== 'openssl-enc')
     throw new InconclusiveError(
       'refused',
-      'The check names a wrong cipher. A pgBackRest repository is encrypted with openssl-enc (aes-256-cbc).',
+      'The check specifies the wrong cipher. pgBackRest repositories are encrypted with openssl-enc (aes-256-cbc).',
     );
-  const secret = requireSecret(context, spec.cipher.secret, 'the encrypted repository cannot be opened');
+  const secret = requireSecret(context, spec.cipher.secret, 'the repository cannot be decrypted');
   return `repo1-cipher-type=${spec.cipher.answer.cipher}\nrepo1-cipher-pass=${Buffer.from(secret.bytes()).toString('utf8')}\n`;
 }
 

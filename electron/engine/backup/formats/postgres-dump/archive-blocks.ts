@@ -42,7 +42,7 @@ export async function* customBlocks(
     const kind = await bytes.takeByte();
     const entry = kind === ROWS || kind === LARGE_OBJECTS ? pending.get(await bytes.takeInt()) : undefined;
     if (entry === undefined)
-      throw new DumpDamaged('the dump cannot be read to its end: the header of a data block is damaged');
+      throw new DumpDamaged('the dump cannot be fully read: a data block header is corrupt');
     pending.delete(entry.id);
     if (kind === ROWS) {
       yield {
@@ -58,7 +58,7 @@ export async function* customBlocks(
         entry,
         oid,
         skip,
-        data: unpackBlock(bytes.takeBlock(), head.compression, `the large object ${oid}`, context),
+        data: unpackBlock(bytes.takeBlock(), head.compression, `large object ${oid}`, context),
       };
     }
   }
@@ -84,12 +84,12 @@ export async function* folderBlocks(
     !/[/\\\0]/u.test(name) && !opened.has(name) && attempt(() => statSync(join(folder, name)).isFile()) === true;
   const open = async function* (name: string, of: string, isCopy = false): AsyncGenerator<Buffer> {
     const found = ENDINGS.find(([ending]) => isOwnFile(`${name}${ending}`));
-    if (found === undefined) throw new DataLost(`the dump is incomplete: its file ${name} with ${of} is missing`);
+    if (found === undefined) throw new DataLost(`the dump is incomplete: the file ${name} (${of}) is missing`);
     const [ending, compression] = found;
     const path = join(folder, `${name}${ending}`);
     opened.add(`${name}${ending}`);
     if (endsEarly(path, compression, isCopy))
-      throw new DataLost(`the dump is cut off: its file ${name}${ending} with ${of} has no end`, 'cut-off');
+      throw new DataLost(`the dump is truncated: the file ${name}${ending} (${of}) is incomplete`, 'cut-off');
     yield* unpackBlock(buffersOf(createReadStream(path, { highWaterMark: 256 * 1024 })), compression, of, context);
   };
   for (const entry of entries) {
@@ -99,9 +99,9 @@ export async function* folderBlocks(
       continue;
     }
     const list = head.version < 16 ? 'blobs.toc' : entry.file;
-    if (!isOwnFile(list)) throw new DataLost(`the dump is incomplete: its file ${list} is missing`);
+    if (!isOwnFile(list)) throw new DataLost(`the dump is incomplete: the file ${list} is missing`);
     for (const { oid, file } of readObjectList(await readFile(join(folder, list), 'utf8')))
-      yield { entry, oid, data: open(file, `the large object ${oid}`) };
+      yield { entry, oid, data: open(file, `large object ${oid}`) };
   }
 }
 
@@ -130,8 +130,8 @@ async function* tellTarDamage<T>(read: AsyncIterable<T>, Damage = DumpDamaged): 
   } catch (thrown) {
     if (!(thrown instanceof Error) || thrown.constructor !== Error || 'code' in thrown) throw thrown;
     throw /end of data/iu.test(thrown.message)
-      ? new Damage('the dump is cut off: it ends in the middle of a file', 'cut-off')
-      : new Damage('the dump cannot be read to its end: the tar around its files is damaged');
+      ? new Damage('the dump is truncated: it ends in the middle of a file', 'cut-off')
+      : new Damage('the dump cannot be fully read: the tar archive is corrupt');
   }
 }
 
@@ -155,14 +155,14 @@ async function* readTar(
       if (/(?:^|\/)(?:toc|\d+|blob_\d+)\.dat(?:\.\w+)?$/u.test(name) && name !== 'toc.dat')
         throw new InconclusiveError(
           'unsupported',
-          'The file is a tar archive of a dump in directory format (`pg_dump -Fd`). Unpack it, and name the folder with toc.dat in the check.',
+          'The file is a tar archive of a directory-format dump (`pg_dump -Fd`). Extract it, and point the check at the folder that contains toc.dat.',
         );
       if (member.header.type === 'directory') {
         member.resume();
         continue;
       }
       if (name !== 'toc.dat')
-        throw new DumpDamaged('the file is a tar archive, but not a dump of pg_dump: it does not begin with toc.dat');
+        throw new DumpDamaged('the file is a tar archive but not a pg_dump archive: its first member is not toc.dat');
       entries = await readContents(buffersOf(member));
     } else if (/^blobs.*\.toc$/u.test(name)) {
       for (const { file } of readObjectList(await textOf(buffersOf(member)))) listed.add(file);
@@ -179,7 +179,7 @@ async function* readTar(
   const missing = [...listed].find((name) => !seen.has(name));
   // pg_dump writes restore.sql last.
   if (missing !== undefined || !seen.has('restore.sql'))
-    throw new DumpDamaged(`the dump is cut off: ${missing ?? 'its last file, restore.sql,'} is missing`, 'cut-off');
+    throw new DumpDamaged(`the dump is truncated: ${missing ?? 'the last file, restore.sql,'} is missing`, 'cut-off');
 }
 
 /** Each line has the OID and the file name of one large object. */
@@ -190,7 +190,7 @@ function readObjectList(text: string): { oid: number; file: string }[] {
     .map((line) => {
       const match = /^(\d+) (blob_\d+\.dat)$/u.exec(line);
       if (match?.[1] === undefined || match[2] === undefined)
-        throw new DataLost('the list of large objects is damaged');
+        throw new DataLost('the list of large objects is corrupt');
       return { oid: Number(match[1]), file: match[2] };
     });
 }

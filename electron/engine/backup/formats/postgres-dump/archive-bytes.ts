@@ -31,7 +31,7 @@ export class ArchiveBytes {
 
   async take(count: number): Promise<Buffer> {
     if (this.#bytes.length - this.#at < count && !(await this.#fill(count)))
-      throw new DumpDamaged('the dump is cut off: it ends in the middle', 'cut-off');
+      throw new DumpDamaged('the dump is truncated: unexpected end of file', 'cut-off');
     this.#at += count;
     return this.#bytes.subarray(this.#at - count, this.#at);
   }
@@ -52,7 +52,7 @@ export class ArchiveBytes {
   async takeText(): Promise<Buffer | null> {
     const length = await this.takeInt();
     if (length < 0) return null;
-    if (length > LONGEST_TEXT) throw new DumpDamaged('the table of contents is damaged: a text in it is too long');
+    if (length > LONGEST_TEXT) throw new DumpDamaged('the table of contents is corrupt: a string is too long');
     return Buffer.from(await this.take(length));
   }
 
@@ -78,7 +78,7 @@ export class ArchiveBytes {
       const length = toInt(this.#takeRead(1 + this.intSize) ?? (await this.take(1 + this.intSize)));
       if (length === 0) break;
       if (length < 0 || length > LONGEST_TEXT)
-        throw new DumpDamaged('the dump is damaged: a block of its data has an impossible length');
+        throw new DumpDamaged('the dump is corrupt: a data block has an invalid length');
       // Read in slices, because a corrupt length could otherwise buffer a gigabyte in memory.
       for (let left = length; left > 0; left -= wanted) {
         const count = Math.min(left, wanted);

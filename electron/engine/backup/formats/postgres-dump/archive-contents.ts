@@ -30,7 +30,7 @@ const MOST_ENTRIES = 50_000_000;
 
 export async function readArchiveContents(bytes: ArchiveBytes, head: ArchiveHead): Promise<ArchiveEntry[]> {
   const count = await bytes.takeInt();
-  if (count < 0 || count > MOST_ENTRIES) throw new DumpDamaged('the table of contents is damaged');
+  if (count < 0 || count > MOST_ENTRIES) throw new DumpDamaged('the table of contents is corrupt');
   const entries: ArchiveEntry[] = [];
   for (let index = 0; index < count; index += 1) entries.push(await readEntry(bytes, head));
   for (const { sql, type, name } of entries) refuseLongStatement(sql, `the ${type.toLowerCase()} ${name}`);
@@ -45,7 +45,7 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
   await bytes.takeText(); // Catalog table OID and object OID on the source server.
   await bytes.takeText();
   const [name, type] = [await text(), await text()];
-  if (id <= 0 || type === null) throw new DumpDamaged('the table of contents is damaged');
+  if (id <= 0 || type === null) throw new DumpDamaged('the table of contents is corrupt');
   if (version >= 11) await bytes.takeInt(); // Section, which the entry order already implies.
   const sql = (await bytes.takeText()) ?? EMPTY;
   await bytes.takeText(); // DROP statement.
@@ -62,7 +62,7 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
   requireFittingType(type, hasDumper);
   // pg_restore would silently leave the table empty.
   if (type === 'TABLE DATA' && copy.length > 0 && !hasData)
-    throw new DataLost(`the table of contents is damaged: it does not say where the data of ${name ?? 'a table'} are`);
+    throw new DataLost(`the table of contents is corrupt: the data location of ${name ?? 'a table'} is missing`);
   return {
     id,
     type,
@@ -81,13 +81,13 @@ async function readEntry(bytes: ArchiveBytes, { version, kind, offsetSize }: Arc
 /** Without this check, one corrupt byte in the BLOBS entry would hide all large objects. */
 function requireFittingType(type: string, hasDumper: boolean): void {
   const isFitting = hasDumper ? ['TABLE DATA', 'BLOBS', 'BLOB COMMENTS'].includes(type) : type !== 'BLOBS';
-  if (!isFitting) throw new DataLost('the table of contents is damaged: the type of an entry does not fit its data');
+  if (!isFitting) throw new DataLost('the table of contents is corrupt: an entry type does not match its data');
 }
 
 /** The offset is ignored, because the archive is read sequentially. State 3 means that the entry has no data. */
 async function readPlace(bytes: ArchiveBytes, offsetSize: number): Promise<{ hasData: boolean }> {
   const state = await bytes.takeByte();
   await bytes.take(offsetSize);
-  if (state < 1 || state > 3) throw new DumpDamaged('the table of contents is damaged');
+  if (state < 1 || state > 3) throw new DumpDamaged('the table of contents is corrupt');
   return { hasData: state !== 3 };
 }

@@ -33,11 +33,11 @@ export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Pro
   const [major, stated] = [await bytes.takeByte(), await bytes.takeByte()];
   if (major !== 1 || stated > NEWEST_ARCHIVE_MINOR)
     throw new UnknownLayout(
-      `This version of Blackstart cannot read dumps of such a new pg_dump (archive version ${major}.${stated}). Use a newer version of Blackstart, or restore the dump with its own pg_restore.`,
+      `The dump format is too new for this version of Blackstart (archive version ${major}.${stated}). Upgrade Blackstart, or restore the dump with a matching pg_restore.`,
     );
   if (stated < OLDEST_ARCHIVE_MINOR)
     throw new UnknownLayout(
-      `Blackstart cannot read dumps from before 2005 (archive version ${major}.${stated}). Restore it with pg_restore.`,
+      `Dumps from before 2005 are not supported (archive version ${major}.${stated}). Restore this dump with pg_restore.`,
     );
   const version = layout ?? stated;
   await bytes.takeByte(); // Revision.
@@ -45,11 +45,11 @@ export async function readArchiveHead(bytes: ArchiveBytes, layout?: number): Pro
   const offsetSize = await bytes.takeByte();
   const format = await bytes.takeByte();
   if (![4, 8].includes(bytes.intSize) || ![4, 8].includes(offsetSize) || ![1, 3, 5].includes(format))
-    throw new DumpDamaged('the header of the dump is damaged');
+    throw new DumpDamaged('the dump header is corrupt');
   const compression =
     version >= 15 ? COMPRESSIONS[await bytes.takeByte()] : (await bytes.takeInt()) === 0 ? 'none' : 'zlib';
   if (compression === undefined)
-    throw new DumpDamaged('the header of the dump is damaged: it names no known compression');
+    throw new DumpDamaged('the dump header is corrupt: unknown compression method');
   const madeAt = await readLocalTime(bytes);
   await bytes.takeText(); // Database name.
   const [server, writer] = [await bytes.takeText(), await bytes.takeText()];

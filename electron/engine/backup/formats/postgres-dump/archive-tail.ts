@@ -6,7 +6,7 @@ import { DataLost } from './dump-item.ts';
 const HEADER = Buffer.from('PGDMP\u0001', 'latin1');
 
 export const secondDump = (): DataLost =>
-  new DataLost('the file contains two dumps, and pg_restore reads only the first one: keep each in a file of its own');
+  new DataLost('the file contains two dumps, and pg_restore reads only the first: store each dump in a separate file');
 
 /**
  * When it finishes, pg_dump seeks back and rewrites the table of contents with the data offsets. If the file is in

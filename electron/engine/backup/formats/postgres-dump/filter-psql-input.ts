@@ -69,7 +69,7 @@ export async function* filterPsqlInput(
 function refuseVariables(piece: SqlPiece): void {
   if (piece.type !== 'command' && piece.type !== 'statement' && piece.type !== 'copy') return;
   if (UNSAFE_VARIABLE.test(piece.type === 'command' ? piece.text : piece.sql.toString('latin1')))
-    throw new DumpDamaged(`line ${piece.line} uses a psql variable, which a rehearsal does not expand. Update psql`);
+    throw new DumpDamaged(`line ${piece.line} uses a psql variable, which is not expanded in a rehearsal. Update psql`);
 }
 
 function needsSuperuser({ sql, line }: Extract<SqlPiece, { type: 'statement' }>): boolean {
@@ -83,5 +83,5 @@ function allowedCommand({ text, line }: Extract<SqlPiece, { type: 'command' }>):
   const database = connectedTo(text);
   if (database !== null && !/\p{Cc}/u.test(database)) return POSTGRES_CLIENT.useDatabase(database);
   const name = /^\\(?:\w{1,20}|[!-~])?/u.exec(text)?.[0] ?? '';
-  throw new DumpDamaged(`line ${line} contains the psql command ${name}, which a rehearsal does not run`);
+  throw new DumpDamaged(`line ${line} contains the psql command ${name}, which is not allowed in a rehearsal`);
 }

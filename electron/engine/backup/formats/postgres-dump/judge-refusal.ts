@@ -37,60 +37,60 @@ export function explainRefusal(refusal: StatementRefusal): InconclusiveError | R
   if (code === STAND_IN_CALLED)
     return new InconclusiveError(
       'extension-missing',
-      `The restore needs ${message}, which a check does not run (${place}). To prove the dump, restore it on a separate server.`,
+      `The restore requires ${message}, which is not run in a restore test (${place}). To test the dump, restore it on a separate server.`,
     );
   if (code === '42501')
     return new InconclusiveError(
       'refused',
-      `The dump tries to do something that a check does not allow, such as reading files or running programs (${place}: ${message}). Look at that place in the dump, and restore it yourself on a separate machine.`,
+      `The dump attempts an operation that is not allowed in a restore test, such as reading files or running programs (${place}: ${message}). Inspect that statement, and restore the dump manually on a separate machine.`,
     );
   if (missingExtension !== null)
     return new InconclusiveError(
       'extension-missing',
-      `The backup needs the PostgreSQL extension ${missingExtension}, which is not installed on this laptop (${place}: ${message}). Install it and check again.${postgresImageAdvice(writtenBy ?? server)}`,
+      `The backup requires the PostgreSQL extension ${missingExtension}, which is not installed on this laptop (${place}: ${message}). Install it and try again.${postgresImageAdvice(writtenBy ?? server)}`,
       { extension: missingExtension },
     );
   if (missingLocale !== null && /^23|^22P/u.test(code))
     return new InconclusiveError(
       'locale-missing',
-      `The backup needs the locale ${missingLocale}, which is not installed on this laptop (${place}: ${message}). Install it and check again.`,
+      `The backup requires the locale ${missingLocale}, which is not installed on this laptop (${place}: ${message}). Install it and try again.`,
       { locale: missingLocale },
     );
   if (leftOut !== null)
     return new InconclusiveError(
       'incomplete',
-      `The dump needs ${leftOut}, which it does not contain (${place}). A dump of some tables, or only of rows, cannot be restored alone. Check a dump of the whole database.`,
+      `The dump references ${leftOut} but does not contain it (${place}). A partial or data-only dump cannot be restored on its own. Test a dump of the whole database.`,
     );
   if (writtenBy !== null && writtenBy !== server && OTHER_VERSION.has(code)) {
     return new InconclusiveError(
       'version',
-      `The dump comes from PostgreSQL ${writtenBy}, but this laptop has PostgreSQL ${server}, which refuses ${place}: ${message}. ${postgresAdvice(writtenBy)} Then check again.`,
+      `The dump is from PostgreSQL ${writtenBy}, but this laptop has PostgreSQL ${server}, which rejected ${place}: ${message}. ${postgresAdvice(writtenBy)} Then try again.`,
       { postgres: writtenBy },
     );
   }
   if (code === NOT_SUPPORTED)
     return new InconclusiveError(
       'version',
-      `The PostgreSQL ${server} of this laptop lacks a feature that the dump needs (${place}: ${message}). Another build may have it. ${installPostgresAdvice(server)} Then check again.`,
+      `The PostgreSQL ${server} build on this laptop lacks a feature that the dump requires (${place}: ${message}). Another build may support it. ${installPostgresAdvice(server)} Then try again.`,
       { postgres: server },
     );
   const advice = adviseOnRefusal(fault, refusal.head);
-  return new RestoreFailed(`PostgreSQL refuses ${place}: ${message}${advice === null ? '' : `. ${advice}`}`);
+  return new RestoreFailed(`PostgreSQL rejected ${place}: ${message}${advice === null ? '' : `. ${advice}`}`);
 }
 
 function noRoom(code: string, message: string): InconclusiveError {
   if (code === '53200')
     return new InconclusiveError(
       'no-memory',
-      'This laptop has too little memory for the restore. Close other programs and check again.',
+      'The restore ran out of memory on this laptop. Close other programs and try again.',
     );
   if (code === '53100' || code === '58030')
     return new InconclusiveError(
       'no-space',
-      'The disk of this laptop is full, so the restore stopped. Free some space and check again.',
+      'The restore stopped because the disk on this laptop is full. Free up space and try again.',
     );
   return new InconclusiveError(
     'no-room',
-    `The scratch server ran out of resources: ${message}. Close other programs and check again.`,
+    `The temporary server ran out of resources: ${message}. Close other programs and try again.`,
   );
 }

@@ -26,7 +26,7 @@ export async function judgeUsable(
   const notes = [...found.notes, ...(hasTimescale ? [TIMESCALE_NOTE] : [])];
   if (missingLocale !== null)
     notes.push(
-      `This laptop lacks the locale ${forPeople(missingLocale)}, so text was sorted by its bytes. A restore with psql needs a server that has this locale.`,
+      `The locale ${forPeople(missingLocale)} is not installed on this laptop, so text was sorted in byte order. A restore with psql requires a server with this locale.`,
     );
   return {
     ...unproven,
@@ -37,7 +37,7 @@ export async function judgeUsable(
 
 function findFileWarnings(opened: OpenedDump): string[] {
   if (opened.warning !== undefined) return [opened.warning];
-  const advice = 'Check that the backup job neither appends to the file nor truncates it';
+  const advice = 'Check that the backup job does not append to or truncate the file';
   if ('notes' in opened) {
     const { lacksLastKey, encoding } = opened.notes;
     const lastLine = `The dump is complete, but its last line, \\unrestrict, is missing. ${advice}`;

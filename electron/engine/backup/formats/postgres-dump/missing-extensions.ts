@@ -55,10 +55,10 @@ export class MissingExtensions {
   judge(major: number, image?: string): Pick<RestoredBackup, 'unproven'> & { warnings: string[] } {
     const [extension] = this.#names;
     if (extension === undefined) return { warnings: [] };
-    const missing = `${image === undefined ? 'This laptop' : `The image ${image}`} lacks the PostgreSQL ${this.#names.size === 1 ? 'extension' : 'extensions'} ${listSome([...this.#names])}`;
+    const missing = `${image === undefined ? 'This laptop' : `The image ${image}`} does not have the PostgreSQL ${this.#names.size === 1 ? 'extension' : 'extensions'} ${listSome([...this.#names])}`;
     if (this.#tables.length > 0) {
       const tables = `${pluralize(this.#tables.length, 'table', 'tables')} (${listSome(this.#tables)})`;
-      const message = `${missing}, so ${tables} could not be restored. All other tables were restored.${this.#areAllInDump ? '' : ' The dump does not create the extension either, as with pg_dump --schema: run CREATE EXTENSION before a restore.'}${image === undefined ? ' Install what is missing and check again.' : ''}${postgresImageAdvice(major)}`;
+      const message = `${missing}, so ${tables} could not be restored. All other tables were restored.${this.#areAllInDump ? '' : ' The dump also does not create the extension, as happens with pg_dump --schema: run CREATE EXTENSION before a restore.'}${image === undefined ? ' Install the missing extensions and try again.' : ''}${postgresImageAdvice(major)}`;
       return {
         warnings: [],
         unproven: { reason: 'extension-missing', message, isPartial: true, facts: { extension } },
@@ -66,8 +66,8 @@ export class MissingExtensions {
     }
     const leftOut =
       this.#statements === 0
-        ? 'No table needs what is missing'
-        : `The tables that the dump creates were restored, without ${pluralize(this.#statements, 'statement', 'statements')} for views, indexes, functions or the extension's own tables.${postgresImageAdvice(major)}`.slice(
+        ? 'No tables are affected'
+        : `The tables that the dump creates were restored, but the restore skipped ${pluralize(this.#statements, 'statement', 'statements')} for views, indexes, functions or the extension's own tables.${postgresImageAdvice(major)}`.slice(
             0,
             -1,
           );

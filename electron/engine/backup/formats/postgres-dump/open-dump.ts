@@ -43,7 +43,7 @@ export async function openDump(path: string, context: BackupContext): Promise<Op
   if (statSync(path).isDirectory()) {
     const archive = await openArchive(path, null, context, jobsFor(path));
     return archive === null
-      ? faultDamaged('the folder is not a dump of pg_dump: it has no table of contents (toc.dat)')
+      ? faultDamaged('the folder is not a pg_dump archive: the table of contents (toc.dat) is missing')
       : { archive, items: archive.items, wrapped: { wrapping: 'none', checksummed: false } };
   }
   const wrapped = await openContent(path, context);

@@ -71,7 +71,7 @@ export class OutsideObjects {
     const isDiscourse =
       this.#hasDiscourseFunctions || (await this.#cluster.session.run(`SELECT ${tables.join(' AND ')}`)).text === 't';
     if (isDiscourse) {
-      const note = `Discourse's restore provides extensions and trigger functions that its dump leaves out, and so did this test. Restore the backup with Discourse, not with psql alone.`;
+      const note = `Discourse dumps omit extensions and trigger functions that the Discourse restore provides, so this test created them. Restore the backup with Discourse, not with psql alone.`;
       return { warnings: [], notes: [note] };
     }
     const warning = `The dump uses extensions that it does not create: ${listSome([...this.#extensions])}. Run CREATE EXTENSION before a restore, or add --extension='*' to pg_dump --schema`;

@@ -53,7 +53,7 @@ export async function withDump<T>(
 }
 
 const describeOverruled = ({ detail }: DumpDamaged): string =>
-  `pg_restore restores the dump completely, but the file is not as pg_dump writes it (${detail}). Check the backup job and the storage`;
+  `pg_restore can restore the dump completely, but the file differs from normal pg_dump output (${detail}). Check the backup job and the storage`;
 
 /** pg_restore opens any path in the table of contents, including paths outside the directory. */
 async function mayLeaveFolder(folder: string): Promise<boolean> {

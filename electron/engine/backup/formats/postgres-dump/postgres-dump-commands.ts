@@ -4,7 +4,7 @@ import { through } from '../../stock/layer-commands.ts';
 import { loadedByClient } from '../../stock/load-commands.ts';
 
 const into = 'postgres';
-const caution = 'The roles that own objects in the dump must exist.';
+const caution = 'The roles that own objects in the dump must already exist.';
 
 /** A directory cannot be piped, so pg_restore converts it to SQL. */
 export const ARCHIVE_COMMANDS = loadedByClient(({ input, isFolder }) =>
@@ -33,6 +33,6 @@ const FOR_NEW_SERVER = [
 
 export const SERVER_COMMANDS = loadedByClient(({ input }) => ({
   ...{ into, form: 'sql', isWholeServer: true },
-  caution: 'The dump names its own databases and would overwrite them. Use an empty server.',
+  caution: 'The dump specifies its own database names and would overwrite those databases. Use an empty server.',
   input: through(input, FOR_NEW_SERVER),
 }));

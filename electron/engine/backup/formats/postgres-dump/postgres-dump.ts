@@ -54,7 +54,7 @@ const SUPERUSER = 'blackstart_scratch';
 const TAR_HEADER_BYTES = 512;
 
 const formatOf = (scope: DumpScope): Omit<FileFormat, 'marks' | 'stockCommands'> => ({
-  title: ({ major }) => `PostgreSQL ${major} dump${scope === 'cluster' ? ' of a whole server' : ''}`,
+  title: ({ major }) => `PostgreSQL ${major}${scope === 'cluster' ? ' cluster' : ''} dump`,
   content: POSTGRES_TABLES,
   mayHoldDatabases: scope === 'cluster',
   origin: originBy(/^-- (?:Dumped from database version|Adminer\S* \S+ PostgreSQL) (\d[\w.-]*)/mu),
@@ -137,8 +137,8 @@ async function previewText(path: string, context: BackupContext): Promise<Backup
   if (series === null || !isUsual) return null;
   return {
     dumpedFrom: { name: 'PostgreSQL', series: String(series) },
-    listed: levelProven('reading to the end', 'its statements, and the line with which pg_dump ends a dump'),
-    intact: intactByCompression(wrapped, 'plain SQL carries no checksum'),
+    listed: levelProven('reading to the end', 'all statements read, pg_dump completion marker found'),
+    intact: intactByCompression(wrapped, 'plain SQL has no checksum'),
   };
 }
 
@@ -168,30 +168,30 @@ async function inspectOpened(opened: OpenedDump | FoundFault, of: DumpScope): Pr
       ? listedXormText(`${opened.notes.statements} statements`)
       : { listed: listedBy(opened.notes) }),
     ...(opened.notes.dropsFirst ? { facts: { drops_first: true } } : {}),
-    intact: intactByCompression(opened.wrapped, 'plain SQL carries no checksum'),
-    ...(madeAt === null ? {} : { madeAt: { at: madeAt, by: 'the time in the dump itself', local: true } }),
+    intact: intactByCompression(opened.wrapped, 'plain SQL has no checksum'),
+    ...(madeAt === null ? {} : { madeAt: { at: madeAt, by: 'the timestamp in the dump', local: true } }),
   };
 }
 
-const ONLY_GLOBALS = 'only the roles and tablespaces of a server, as `pg_dumpall --globals-only` writes them';
+const ONLY_GLOBALS = 'only roles and tablespaces, as written by `pg_dumpall --globals-only`';
 
 function listedBy({ statements, dumps, hasDatabase, hasLastKey, adminer }: SqlDumpNotes): LevelResult {
   const by = 'reading to the end';
   if (adminer.isSeen)
     return {
-      ...levelProven(by, `${statements} statements, and the line with which Adminer ends a dump`),
+      ...levelProven(by, `${statements} statements, Adminer completion marker found`),
       ...adminer.warning,
     };
   const [first] = dumps;
   if (first !== undefined) {
-    const intact = levelProven(by, `${statements} statements, and the line with which ${first.writer} ends a dump`);
-    return hasDatabase ? intact : { ...intact, warning: `It contains no database, ${ONLY_GLOBALS}` };
+    const intact = levelProven(by, `${statements} statements, ${first.writer} completion marker found`);
+    return hasDatabase ? intact : { ...intact, warning: `The dump contains no database, ${ONLY_GLOBALS}` };
   }
-  if (hasLastKey) return levelProven(by, `${statements} statements, and the key with which pg_dump ends a dump`);
+  if (hasLastKey) return levelProven(by, `${statements} statements, closing pg_dump \\unrestrict key found`);
   return {
-    ...levelUnprovable(by, `${statements} statements, but no line that marks the end of a dump of pg_dump`),
+    ...levelUnprovable(by, `${statements} statements, no pg_dump completion marker`),
     warning:
-      'Nothing in the file marks the end of the dump, so a missing part would not be noticed. Keep the comments of pg_dump in it',
+      'The dump has no completion marker, so truncation could go undetected. Do not strip the pg_dump comments',
   };
 }
 
@@ -201,43 +201,43 @@ function faultOf({ command, cutOff, dumps, statements, hasDatabase }: SqlDumpNot
     return faultQuotingFile(
       `line ${command.line} contains the psql command`,
       command.text,
-      ', which could run programs; pg_dump never writes such a line',
+      ', which could run programs and is never written by pg_dump',
     );
   const isOfServer = dumps.some(({ writer }) => writer === 'pg_dumpall');
   if (of === 'cluster' && !isOfServer)
     return faultDamaged(
-      'the file is not a dump of pg_dumpall: its first lines are different. For a dump of one database, use the engine postgres-plain',
+      'the file is not a pg_dumpall dump: unrecognised header. For a single-database dump, use the postgres-plain engine',
     );
-  if (cutOff !== null) return faultCutOff(`the dump is cut off: ${cutOff}`);
+  if (cutOff !== null) return faultCutOff(`the dump is truncated: ${cutOff}`);
   if (of === 'database' && isOfServer && !hasDatabase)
     return faultEmpty(`the file contains no database, ${ONLY_GLOBALS}`);
-  return statements === 0 ? faultEmpty('the dump is empty: it contains no statement') : null;
+  return statements === 0 ? faultEmpty('the dump is empty: it contains no statements') : null;
 }
 
 function inspectArchive({ format, head, entries }: Archive, wrapped: CompressionFacts): BackupInspection | FoundFault {
   if (entries.every(({ type }) => ['ENCODING', 'STDSTRINGS', 'SEARCHPATH', 'DATABASE'].includes(type)))
-    return faultEmpty('the dump is empty: its table of contents lists nothing');
+    return faultEmpty('the dump is empty: its table of contents lists no objects');
   return {
     listed: levelProven(
       'reading to the end',
-      `${entries.length} entries of a dump in ${format} format, read to the end`,
+      `${entries.length} entries in ${format} format, read in full`,
     ),
     dumpedFrom: { name: 'PostgreSQL', series: majorVersion(head.server ?? '')?.toString() ?? null },
     intact: wrapped.checksummed ? intactByCompression(wrapped, '') : intactByBlocks(head.compression, format),
     ...(head.madeAt === null
       ? {}
-      : { madeAt: { at: head.madeAt.getTime(), by: 'the time in the dump itself', local: true } }),
+      : { madeAt: { at: head.madeAt.getTime(), by: 'the timestamp in the dump', local: true } }),
   };
 }
 
 function intactByBlocks(compression: Archive['head']['compression'], format: Archive['format']): LevelResult {
   if (compression === 'zlib' && format !== 'tar')
-    return levelProven('zlib checksums', 'the checksum of every compressed block is correct');
+    return levelProven('zlib checksums', 'all compressed blocks match their checksums');
   const why =
     compression === 'none' || format === 'tar'
       ? 'the dump is not compressed'
-      : `${compression} blocks in a dump carry no checksum`;
-  return levelUnprovable('the format', `${why}, so a changed byte would not be noticed; give \`sums\` or \`sha256\``);
+      : `${compression} blocks in a dump have no checksum`;
+  return levelUnprovable('the format', `${why}, so corruption could go undetected; set \`sums\` or \`sha256\``);
 }
 
 /** Throws RestoreFailed if the backup is at fault, or InconclusiveError for a local problem. */
@@ -263,7 +263,7 @@ async function restoreOpened(
   { database, dumpedFrom }: RestoreOptions,
 ): Promise<RestoredBackup> {
   const own = of === 'cluster' ? SUPERUSER : (database ?? 'restored');
-  context.progress('starting a scratch server');
+  context.progress('starting a temporary server');
   const major = dumpedFrom?.series == null ? undefined : Number(dumpedFrom.series);
   const image = await chooseImage(
     findImagesForDump(context, major),
@@ -282,7 +282,7 @@ async function restoreOpened(
   const items = await readAhead(opened.items, starting);
   const scratch = await starting;
   try {
-    context.progress('restoring into a scratch server');
+    context.progress('restoring into a temporary server');
     const restored = await restoreDump(
       reportTables(items, context.tracker),
       scratch,
@@ -296,7 +296,7 @@ async function restoreOpened(
     const leftOut =
       restored.leftOut.length === 0
         ? ''
-        : `, without ${restored.leftOut.slice(0, 3).join(', ')}${restored.leftOut.length > 3 ? ' and others' : ''}`;
+        : `, excluding ${restored.leftOut.slice(0, 3).join(', ')}${restored.leftOut.length > 3 ? ' and others' : ''}`;
     return {
       query: (sql) => askRestored(scratch, sql, inside),
       databases,
@@ -307,7 +307,7 @@ async function restoreOpened(
         isNamed: of === 'cluster' || inside !== own || restored.filled.length > 1,
         findMissing: (name) => findStandIns(scratch, name, restored),
       }),
-      detail: `into a scratch PostgreSQL ${scratch.programs.major}${image === undefined ? '' : ` in the image ${image.image}`}${leftOut}`,
+      detail: `into a temporary PostgreSQL ${scratch.programs.major} server${image === undefined ? '' : ` (image ${image.image})`}${leftOut}`,
       ...(await judgeUsable(scratch, opened, restored, major, image)),
     };
   } catch (thrown) {
@@ -325,7 +325,7 @@ async function findStandIns(
   database: string,
   restored: RestoredDump,
 ): Promise<string | null> {
-  if (!restored.missingExtensions.isEmpty) return 'what needs an extension that this laptop does not have';
+  if (!restored.missingExtensions.isEmpty) return 'objects that require an extension missing on this laptop';
   const sql = `SELECT 'functions in an untrusted language' FROM pg_proc WHERE prosrc LIKE '%${STAND_IN_CALLED}%'
     UNION SELECT 'its foreign tables' FROM pg_foreign_data_wrapper`;
   return restored.leftOut[0] ?? ((await scratch.query(sql, database)).split('\n')[0] || null);
@@ -354,7 +354,7 @@ async function askRestored(scratch: ScratchPostgres, sql: string, database: stri
     if ([STAND_IN_CALLED, '55000', '42501'].includes(code) || code.startsWith('HV'))
       throw new InconclusiveError(
         'refused',
-        `A query of the check needs rows or programs from outside the dump, which a check does not use: ${cause instanceof Error ? cause.message : ''}.`,
+        `A query in the check requires data or programs from outside the dump, which is not allowed: ${cause instanceof Error ? cause.message : ''}.`,
       );
     throw thrown;
   }

@@ -105,7 +105,7 @@ async function openTar(bytes: ArchiveBytes): Promise<Archive | null> {
     const contents = await readContentsFile(toc);
     if (contents === null)
       throw new DumpDamaged(
-        'the file is a tar archive, but not a dump of pg_dump: its toc.dat does not begin with PGDMP',
+        'the file is a tar archive but not a pg_dump archive: toc.dat does not start with PGDMP',
       );
     found.push(contents);
     return contents.entries;
@@ -151,7 +151,7 @@ async function readContents(bytes: ArchiveBytes): Promise<Contents | null> {
     ) {
       if (await isLaidOutAs(next, layout))
         throw new UnknownLayout(
-          'The dump names a version that does not fit its table of contents. Restore it with the pg_restore of the PostgreSQL that wrote it.',
+          'The archive version in the dump header does not match its table of contents. Restore the dump with pg_restore from the PostgreSQL installation that created it.',
         );
     }
     throw thrown;
@@ -200,9 +200,9 @@ async function* readItems(
   }
   const [missing] = [...open].filter(({ type }) => type !== 'BLOBS');
   if (missing !== undefined)
-    throw new DumpDamaged(`the dump is cut off: the data of ${missing.name} are missing`, 'cut-off');
+    throw new DumpDamaged(`the dump is truncated: the data of ${missing.name} is missing`, 'cut-off');
   const [oid] = openObjects;
-  if (oid !== undefined) throw new DumpDamaged(`the dump is cut off: the large object ${oid} is missing`, 'cut-off');
+  if (oid !== undefined) throw new DumpDamaged(`the dump is truncated: large object ${oid} is missing`, 'cut-off');
   yield* statements.upTo(entries.length);
   yield* statements.last();
 }

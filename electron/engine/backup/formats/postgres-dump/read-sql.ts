@@ -80,6 +80,6 @@ export function connectedTo(command: string): string | null {
   const name = /^"((?:[^"]|"")*)"/u.exec(words)?.[1]?.replaceAll('""', '"') ?? words.split(/\s/u)[0] ?? '';
   const inString = /^dbname='((?:[^'\\]|\\.)*)'/su.exec(name)?.[1] ?? /^dbname=(\S+)/u.exec(name)?.[1];
   if (name === '-') return null;
-  if (name === '') throw new DumpDamaged('a \\connect in it names no database');
+  if (name === '') throw new DumpDamaged('a \\connect command has no database name');
   return inString?.replace(/\\(.)/gsu, '$1') ?? name;
 }

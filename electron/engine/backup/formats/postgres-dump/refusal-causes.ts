@@ -20,13 +20,13 @@ const CAUSES: readonly Cause[] = [
     code: UNDEFINED_OBJECT,
     where: /SQL function "(?:ll_to_earth|earth_\w+|latitude|longitude)"/u,
     advice:
-      'A restore runs with an empty search_path, in which earthdistance 1.1 cannot find its own types. The rows are intact. Restore into a current PostgreSQL 16 or later, or set search_path to "public, pg_catalog" in the set_config line at the top of the SQL',
+      'A restore runs with an empty search_path, so earthdistance 1.1 cannot find its own types. The rows are intact. Restore into an up-to-date PostgreSQL 16 or later, or set search_path to "public, pg_catalog" in the set_config line at the top of the SQL',
   },
   {
     code: UNDEFINED_OBJECT,
     where: /SQL function /u,
     advice:
-      'A function that an index, a constraint or a view calls uses a name without its schema, and a restore runs with an empty search_path. On the source, run ALTER FUNCTION … SET search_path, and dump again. To load this dump, set search_path in the set_config line at the top of the SQL',
+      'A function called by an index, constraint or view uses a name that is not schema-qualified, and a restore runs with an empty search_path. On the source, run ALTER FUNCTION … SET search_path, and dump again. To load this dump, set search_path in the set_config line at the top of the SQL',
   },
   {
     code: /^23505$/u,
@@ -36,32 +36,32 @@ const CAUSES: readonly Cause[] = [
   },
   {
     code: /^23505$/u,
-    advice: 'The file loads the same rows twice. Check that the backup job does not append to an older dump',
+    advice: 'The file loads the same rows twice. Check that the backup job does not append to an existing dump',
   },
   {
     code: /^23503$/u,
     advice:
-      'Rows refer to rows that the dump does not contain. Either the job excludes table data (--exclude-table-data), or the source has orphaned rows from writes with triggers disabled. Fix that, and dump again',
+      'Some rows reference rows that are not in the dump. Either the job excludes table data (--exclude-table-data), or the source has orphaned rows from writes with triggers disabled. Fix the cause, and dump again',
   },
   {
     code: /^23514$/u,
     advice:
-      'The source probably has rows that no longer pass this constraint, because it depends on the time, on other tables or on a function that was changed. Fix the rows or mark the constraint NOT VALID there, and dump again',
+      'The source probably has rows that now violate this constraint, because it depends on the current time, other tables or a modified function. On the source, fix the rows or mark the constraint NOT VALID, and dump again',
   },
   {
     code: /^(?:22021|22P05)$/u,
     advice:
-      'The text is not in the encoding that the dump declares. Either a program recoded the file, or the source has invalid text. Let pg_dump write the file itself (--file)',
+      'The text does not match the encoding declared in the dump. Either the file was re-encoded, or the source contains invalid text. Have pg_dump write the file directly (--file)',
   },
   {
     code: /^22(?:P04|P02|007|008)$/u,
     head: /^copy /u,
     advice:
-      'pg_dump does not write such a row, so the file was changed or has other output mixed in. Let pg_dump write the file itself (--file), without 2>&1 or docker exec -t',
+      'This row is not valid pg_dump output, so the file was modified or has other output mixed in. Have pg_dump write the file directly (--file), without 2>&1 or docker exec -t',
   },
   {
     code: /^42P07$/u,
-    advice: 'The file creates the same object twice. Check that the backup job does not append to an older dump',
+    advice: 'The file creates the same object twice. Check that the backup job does not append to an existing dump',
   },
 ];
 

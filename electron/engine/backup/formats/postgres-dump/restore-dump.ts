@@ -109,7 +109,7 @@ class DumpRestore {
     await this.#flush();
     await this.#finishParallelWork();
     if (this.#cluster.session.isInTransaction)
-      throw new RestoreFailed('the dump is cut off: it begins a transaction and never ends it', 'cut-off');
+      throw new RestoreFailed('the dump is truncated: a transaction is never committed', 'cut-off');
     const { filled, leftOut, missingExtensions, hidesRows, timescale, outside, programs } = this.#runner;
     await timescale.end({ hasAllTables: missingExtensions.isEmpty });
     const { warnings, notes } = await outside.end();
@@ -208,7 +208,7 @@ class DumpRestore {
       await this.#cluster.connect(database);
     } catch (thrown) {
       if (isDatabaseError(thrown) && thrown.code === '3D000')
-        throw new RestoreFailed(`it connects to the database ${database}, which it does not create`);
+        throw new RestoreFailed(`the dump connects to database ${database} but does not create it`);
       throw thrown;
     }
   }

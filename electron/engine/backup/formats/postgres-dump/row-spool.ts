@@ -45,7 +45,7 @@ export class RowSpool {
 
   async *read(): AsyncGenerator<Buffer> {
     while (this.#state === 'open' || this.#read < this.#written) {
-      if (this.#state === 'closed') throw new Error('The restore has ended before these rows were loaded.');
+      if (this.#state === 'closed') throw new Error('The restore ended before these rows were loaded.');
       const at = this.#read % this.#capacity;
       const length = Math.min(CHUNK_BYTES, this.#capacity - at, this.#written - this.#read);
       if (length === 0) {

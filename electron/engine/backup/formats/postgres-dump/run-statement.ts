@@ -156,7 +156,7 @@ export class StatementRunner {
     if (isIgnorable(fault, statement)) return false;
     if (head.startsWith('refresh materialized view') && needsOtherServers(fault)) {
       const view = words.slice(3).map(({ value }) => value);
-      this.leftOut.push(`the rows of the materialized view ${view.join('')}, which come from elsewhere`);
+      this.leftOut.push(`the externally sourced rows of materialized view ${view.join('')}`);
       return false;
     }
     if (head.startsWith('create collation')) {
@@ -284,7 +284,7 @@ export class StatementRunner {
     if (stands)
       throw new InconclusiveError(
         'extension-missing',
-        `The dump creates functions in the language ${language}, which this laptop does not have (${formatDumpPosition(at)}: ${fault.message}). To prove the dump, restore it on a separate server.`,
+        `The dump creates functions in the language ${language}, which is not installed on this laptop (${formatDumpPosition(at)}: ${fault.message}). To test the dump, restore it on a separate server.`,
       );
     await this.#handleRefusal(fault, statement);
   }

@@ -157,7 +157,7 @@ export class ScratchCluster {
         'latin1',
       ),
     );
-    if (second.fault === null) this.missingLocale = locale ?? 'of its server';
+    if (second.fault === null) this.missingLocale = locale ?? 'of the source server';
     return second.fault;
   }
 
@@ -223,5 +223,5 @@ export class ScratchCluster {
 
 function orThrow({ fault }: SqlResult): void {
   if (fault !== null)
-    throw new EngineError('bad', `The scratch PostgreSQL server could not be prepared: ${fault.message}.`);
+    throw new EngineError('bad', `The temporary PostgreSQL server could not be prepared: ${fault.message}.`);
 }

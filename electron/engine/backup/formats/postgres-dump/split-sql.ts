@@ -111,7 +111,7 @@ export class SqlSplitter {
     refuseLongStatement(sql, line);
     if (sql.length > LONGEST_STATEMENT)
       throw new DumpDamaged(
-        `the statement in line ${line} is longer than 1 GB, which is the most that PostgreSQL takes. Make the dump without --inserts, or with fewer rows in a statement`,
+        `the statement on line ${line} exceeds the PostgreSQL limit of 1 GB. Create the dump without --inserts, or with fewer rows per statement`,
       );
   }
 

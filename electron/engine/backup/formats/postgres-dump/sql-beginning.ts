@@ -18,20 +18,20 @@ export function faultInBeginning(head: Buffer): FoundFault | null {
     .toString('utf8')
     .replace(/^\ufeff/u, '')
     .trimStart();
-  if (text === '') return faultEmpty('the backup is empty: nothing was written into it');
+  if (text === '') return faultEmpty('the backup is empty: no data was written to it');
   const message = messageBeforeDump(text);
   if (message !== null)
     return faultQuotingFile(
-      'the file begins with the message of a program instead of SQL:',
+      'the file starts with program output instead of SQL:',
       shorten(message),
-      '. Delete that message, and let pg_dump write the file itself (`--file`)',
+      '. Delete that output, and have pg_dump write the file directly (`--file`)',
     );
   if (SQL.test(text)) return null;
   // A dump tool's message is stored in the test result, so cut it before any rows that follow.
   const beginning = /^(?:pg_|mysql|mariadb-|mongo)dump.*/u.exec(text)?.[0] ?? text;
   return /[\0\ufffd]/u.test(text.slice(0, SHOWN))
-    ? faultDamaged('the file is not a dump of pg_dump: it begins neither with PGDMP nor with SQL')
-    : faultQuotingFile('the file is not a dump of pg_dump: it begins with', shorten(beginning));
+    ? faultDamaged('the file is not a pg_dump file: it does not start with PGDMP or SQL')
+    : faultQuotingFile('the file is not a pg_dump file: it starts with', shorten(beginning));
 }
 
 /** Users may prepend comments, psql commands or SQL to a dump. Only stray tool output lacks a terminating semicolon. */

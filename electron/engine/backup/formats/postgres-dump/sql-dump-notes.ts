@@ -95,13 +95,13 @@ export class SqlDumpNotes {
   end(): void {
     const [open] = this.#open;
     if (this.#rowsOf !== null)
-      this.cutOff ??= `it ends in the middle of the rows that begin in line ${this.#rowsOf.line}`;
+      this.cutOff ??= `it ends in the middle of the COPY data that starts on line ${this.#rowsOf.line}`;
     this.cutOff ??= this.adminer.cutOff;
     if (this.isOfXorm && this.endsInside) this.cutOff ??= 'it ends in the middle of a statement';
-    if (open !== undefined) this.cutOff ??= `the line with which ${open.writer} ends a dump is missing`;
+    if (open !== undefined) this.cutOff ??= `the ${open.writer} completion marker is missing`;
     if (this.#restrictedBy === null) return;
     this.lacksLastKey = this.dumps.length > 0 && !this.#hasBrokenKey;
-    if (!this.lacksLastKey) this.cutOff ??= 'its last line, \\unrestrict, is missing or not whole';
+    if (!this.lacksLastKey) this.cutOff ??= 'the last line, \\unrestrict, is missing or incomplete';
   }
 
   #readCommand(text: string, line: number): void {
@@ -145,7 +145,7 @@ export class SqlDumpNotes {
     if (writer === 'pg_dump') this.hasDatabase = true;
     const around = this.#open.at(-1);
     if (around !== undefined && (around.writer === 'pg_dump' || writer === 'pg_dumpall')) {
-      this.cutOff ??= `the dump that begins in line ${around.line} has no end; in line ${line} another one begins`;
+      this.cutOff ??= `the dump that starts on line ${around.line} is incomplete, and another dump starts on line ${line}`;
       this.#open.length = 0;
     }
     if (this.#open.length === 0) this.dumps.push({ writer, line });
@@ -154,7 +154,7 @@ export class SqlDumpNotes {
 
   #end(writer: Writer): void {
     if (this.#open.at(-1)?.writer === writer) this.#open.pop();
-    else this.cutOff ??= `a dump of ${writer} ends in it that never began`;
+    else this.cutOff ??= `it contains a ${writer} completion marker without a matching header`;
   }
 
   #lookIntoRows(bytes: Buffer): void {
@@ -162,7 +162,7 @@ export class SqlDumpNotes {
     if (rows === null || !rows.hasColumns) return;
     const joint = Buffer.concat([this.#tail, bytes.subarray(0, SWALLOWED_BYTES)]);
     if (holdsBeginning(joint) || holdsBeginning(bytes))
-      this.cutOff ??= `it ends in the middle of the rows that begin in line ${rows.line}, and another dump follows`;
+      this.cutOff ??= `it ends in the middle of the COPY data that starts on line ${rows.line}, and another dump follows`;
     this.#tail = Buffer.from((bytes.length < SWALLOWED_BYTES ? joint : bytes).subarray(-SWALLOWED_BYTES));
   }
 }

@@ -58,8 +58,8 @@ export const isLeftOut = ({ head }: Statement): boolean => LEFT_OUT.test(head);
  * test.
  */
 export function nameOfLeftOut({ head, words }: Statement): string | null {
-  if (head.startsWith('create subscription')) return `the subscription ${words[2]?.value ?? ''}`;
-  return head.startsWith('create event trigger') ? `the event trigger ${words[3]?.value ?? ''}` : null;
+  if (head.startsWith('create subscription')) return `subscription ${words[2]?.value ?? ''}`;
+  return head.startsWith('create event trigger') ? `event trigger ${words[3]?.value ?? ''}` : null;
 }
 
 export const mayHaveAllRights = ({ head }: Statement): boolean =>

@@ -29,10 +29,10 @@ const LONGEST_PARSED_MIB = 64;
 export function refuseLongStatement(sql: Buffer, at: string | number): void {
   if (sql.length <= LONGEST_PARSED_MIB * 1024 * 1024 || isInsert(sql)) return;
   const place = formatDumpPosition(at);
-  if (sql.includes(0)) throw new DumpDamaged(`the dump is damaged: the statement in ${place} contains NUL bytes`);
+  if (sql.includes(0)) throw new DumpDamaged(`the dump is corrupt: the statement in ${place} contains NUL bytes`);
   throw new InconclusiveError(
     'too-large',
-    `The statement in ${place} is longer than ${LONGEST_PARSED_MIB} MiB, the limit for statements other than INSERT. pg_dump does not normally write such a statement. Inspect the dump, and restore it with psql on a separate server.`,
+    `The statement in ${place} exceeds ${LONGEST_PARSED_MIB} MiB, the limit for statements other than INSERT. pg_dump does not normally write statements of this size. Inspect the dump, and restore it with psql on a separate server.`,
   );
 }
 

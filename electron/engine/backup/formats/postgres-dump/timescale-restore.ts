@@ -13,7 +13,7 @@ import { InconclusiveError } from '../../core/outcome.ts';
 import { RestoreFailed } from '../../core/restored.ts';
 
 export const TIMESCALE_NOTE =
-  'On a real server, create the extension timescaledb in the same version and call timescaledb_pre_restore() before the restore, and timescaledb_post_restore() after it.';
+  'For a real restore, create the same version of the timescaledb extension, call timescaledb_pre_restore() before the restore, and call timescaledb_post_restore() afterwards.';
 
 const OTHER_VERSION = `SELECT value, extversion FROM _timescaledb_catalog.metadata, pg_catalog.pg_extension
   WHERE key = 'timescaledb_version' AND extname = 'timescaledb' AND value <> extversion AND value ~ '^[0-9a-z.-]{1,20}$'`;
@@ -53,7 +53,7 @@ export class TimescaleRestore {
       const [dumped, here] = (await this.#cluster.session.run(OTHER_VERSION)).text.split('\t');
       if (here !== undefined)
         throw this.#otherVersion(
-          `The dump comes from TimescaleDB ${dumped ?? ''}, but the scratch server has ${here}.`,
+          `The dump is from TimescaleDB ${dumped ?? ''}, but the temporary server has ${here}.`,
         );
       if (hasAllTables) await this.#requireWholeHypertables();
       await this.#cluster.setInDatabase('timescaledb.restoring = off');
@@ -66,12 +66,12 @@ export class TimescaleRestore {
     const missing = Number((await session.run(MISSING_CHUNKS)).text);
     if (missing > 0)
       throw new RestoreFailed(
-        `it lacks ${pluralize(missing, 'chunk', 'chunks')} in which TimescaleDB keeps the rows of hypertables. Dump the whole database`,
+        `the dump is missing ${pluralize(missing, 'chunk', 'chunks')} of TimescaleDB hypertable data. Dump the whole database`,
       );
     if ((await session.run(CATALOG_IS_MISSING)).text === 't')
       throw new InconclusiveError(
         'incomplete',
-        'The dump has chunks of TimescaleDB, but not the catalog that makes hypertables of them. Check a dump of the whole database.',
+        'The dump contains TimescaleDB chunks but not the catalog that defines their hypertables. Test a dump of the whole database.',
       );
   }
 
@@ -83,7 +83,7 @@ export class TimescaleRestore {
     const mayBeCause = isMissing(fault) || /^(?:copy|insert into) "?_timescaledb_(?:catalog|config)\b/u.test(head);
     if (!mayBeCause || !this.#databases.has(this.#cluster.session.database)) return null;
     return this.#otherVersion(
-      `The dump may come from another version of TimescaleDB (${place}: ${postgresMessageWithoutValues(fault)}).`,
+      `The dump may be from a different TimescaleDB version (${place}: ${postgresMessageWithoutValues(fault)}).`,
     );
   }
 

@@ -66,8 +66,8 @@ async function* throughStream(chunks: AsyncIterable<Buffer>, stream: Duplex): As
 function asDamage(thrown: unknown, of: string): unknown {
   const code = errorCode(thrown);
   if (code === 'Z_BUF_ERROR' || (thrown instanceof ContentFault && thrown.kind === 'cut-off'))
-    return new DataLost(`the dump cannot be read to its end: ${of} ends in the middle`, 'cut-off');
+    return new DataLost(`the dump cannot be fully read: ${of} is truncated`, 'cut-off');
   if (code.startsWith('Z_') || code.startsWith('ZSTD_') || thrown instanceof ContentFault)
-    return new DataLost(`the dump cannot be read to its end: ${of} is damaged`);
+    return new DataLost(`the dump cannot be fully read: ${of} is corrupt`);
   return thrown;
 }

@@ -50,7 +50,7 @@ export async function writeOwnedDump(
   if ('archive' in opened) return writeArchive(opened.archive, dump.path, file, context);
   const sections = await readSections(opened.items);
   const filled = [...sections].filter(([, { hasTables }]) => hasTables).map(([name]) => name);
-  if (filled.length === 0) throw new RestoreFailed('it has no table', 'empty');
+  if (filled.length === 0) throw new RestoreFailed('the dump contains no tables', 'empty');
   const name = wanted.find((one) => filled.includes(one)) ?? (filled.length === 1 ? filled[0] : undefined);
   const roles = name === undefined ? undefined : sections.get(name);
   const again = roles === undefined ? null : await openOrFail(dump.open);

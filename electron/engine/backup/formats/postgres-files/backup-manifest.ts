@@ -35,7 +35,7 @@ export class ManifestCheck {
     const manifest = Manifest.safeParse(parseJson(bytes.toString('utf8'))).data;
     const summed = bytes.subarray(0, bytes.lastIndexOf('\n', -2) + 1);
     if (manifest?.['Manifest-Checksum'] !== createHash('sha256').update(summed).digest('hex'))
-      throw new FaultError('its file backup_manifest is damaged or cut off');
+      throw new FaultError('backup_manifest is corrupt or truncated');
     const files = manifest.Files.filter(({ Path }) => Path !== undefined && !MAY_CHANGE.test(Path));
     this.#unseen = new Map(files.map((entry) => [entry.Path ?? '', entry]));
     this.count = files.length;
@@ -65,9 +65,9 @@ export class ManifestCheck {
   /** Call after all files have been read. Throws FaultError if a file differs or is missing. */
   finish(): void {
     if (this.#changed !== null)
-      throw new FaultError(`${forPeople(this.#changed)} is damaged: it differs from what backup_manifest says of it`);
+      throw new FaultError(`${forPeople(this.#changed)} is corrupt: it does not match backup_manifest`);
     const [missing] = this.#unseen.keys();
     if (missing !== undefined)
-      throw new FaultError(`${forPeople(missing)} is missing, although backup_manifest lists it`);
+      throw new FaultError(`${forPeople(missing)} is listed in backup_manifest but is missing`);
   }
 }

@@ -35,7 +35,7 @@ export function findTarPieces(folder: string): DataPiece[] {
       if (/(?:^|\.)(?:snappy|br|gpg|pgp|age|enc)$/u.test(ending))
         throw new InconclusiveError(
           'unsupported',
-          `Blackstart cannot open ${name} as a part of a backup of PostgreSQL. Unpack or decrypt the archives into another folder, and prove that.`,
+          `Blackstart cannot open ${name} as part of a PostgreSQL backup. Extract or decrypt the archives into another folder, then test that folder.`,
         );
       if (isPiece === undefined || !/^(?:gz|zstd?|lz4|bz2|xz)$/u.test(ending)) return [];
       const into = wal === undefined ? (tablespace === undefined ? '' : `pg_tblspc/${tablespace}/`) : 'pg_wal/';
@@ -58,7 +58,7 @@ export function findLinkedPieces(folder: string, mayFollow: boolean): DataPiece[
       return [{ path, into: `${name}/`, isTar: false }];
     throw new InconclusiveError(
       'linked-folder',
-      `${name} of this data folder is a link to ${path}, which is not a part of the backup. Copy what it leads to in place of the link, or use pg_basebackup -Ft.`,
+      `${name} in this data directory is a symlink to ${path}, which is not part of the backup. Replace the link with a copy of its target, or use pg_basebackup -Ft.`,
     );
   });
 }

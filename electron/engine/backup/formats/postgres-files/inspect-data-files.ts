@@ -57,17 +57,17 @@ export class TellingFiles {
   facts(): DataFolderFacts {
     const [version, label, control] = [...TELLING_FILES].map((name) => Buffer.concat(this.#chunks.get(name) ?? []));
     const major = Number(/^(\d{1,2})(?:\.\d)?\s*$/u.exec(version?.toString() ?? '')?.[1]);
-    if (Number.isNaN(major)) throw new FaultError('its file PG_VERSION is missing or damaged');
-    if (control?.length !== CONTROL_BYTES) throw new FaultError(`its file ${CONTROL_FILE} is missing or damaged`);
+    if (Number.isNaN(major)) throw new FaultError('PG_VERSION is missing or corrupt');
+    if (control?.length !== CONTROL_BYTES) throw new FaultError(`${CONTROL_FILE} is missing or corrupt`);
     const labelText = label?.toString() ?? '';
     if (labelText.includes('\nINCREMENTAL FROM LSN:'))
       throw new InconclusiveError(
         'unsupported',
-        'This is an incremental backup of PostgreSQL. Join it with the backups before it (pg_combinebackup), and prove the result.',
+        'This is an incremental PostgreSQL backup. Combine it with the earlier backups (pg_combinebackup), then test the result.',
       );
     const firstSegment = /^START WAL LOCATION: \S+ \(file ([0-9A-F]{24})\)/u.exec(labelText)?.[1] ?? null;
     if (firstSegment === null && this.#chunks.has('backup_label'))
-      throw new FaultError('its file backup_label is damaged');
+      throw new FaultError('backup_label is corrupt');
     // The offsets of these pg_control fields have not changed since PostgreSQL 9.
     const [catalog, state, seconds] = [control.readUInt32LE(12), control.readUInt32LE(16), control.readUInt32LE(24)];
     const isDated = state === SHUT_DOWN || (state === IN_PRODUCTION && firstSegment !== null);
@@ -109,12 +109,12 @@ export async function inspectDataFiles(
     ...facts,
     size,
     ownSegments,
-    detail: `${countOf(files, 'data file', 'data files')} of PostgreSQL ${facts.major} with ${formatBytes(size)}`,
+    detail: `PostgreSQL ${facts.major}, ${countOf(files, 'data file', 'data files')}, ${formatBytes(size)}`,
     intact:
       manifest?.hasChecksums === true
-        ? levelProven('backup_manifest', `the checksums of all ${manifest.count} files are correct`)
+        ? levelProven('backup_manifest', `all ${manifest.count} files match their checksums`)
         : isChecksummed
-          ? levelProven('the compression', 'the checksum inside each compressed archive is correct')
-          : levelUnprovable('the format', 'no manifest has checksums of its files; give `sums`'),
+          ? levelProven('the compression', 'all compressed archives match their checksums')
+          : levelUnprovable('the format', 'the backup has no manifest with file checksums; set `sums`'),
   };
 }

@@ -6,7 +6,7 @@ import { namesInFolder } from '../../../base/files/file-access.ts';
 export function postgresFilesCommands({ input, folder }: StockPlaces): StockCommand[] {
   const start = { run: ['pg_ctl', `--pgdata=${folder}`, 'start'] };
   if (!namesInFolder(input.file).some((name) => name.startsWith('base.tar'))) {
-    const advice = { comment: 'If the folder holds base.tar, unpack that in its place, and pg_wal.tar into pg_wal.' };
+    const advice = { comment: 'If the folder contains base.tar, extract it instead, and extract pg_wal.tar into pg_wal.' };
     const copy = [copyFolder(input.file, folder), { run: ['chmod', '700', folder] }, start];
     // A directory inside an archive or on a remote host cannot be inspected here.
     return existsSync(input.file) ? copy : [advice, ...copy];
@@ -18,7 +18,7 @@ export function postgresFilesCommands({ input, folder }: StockPlaces): StockComm
   return [
     unpack('base.tar', folder),
     unpack('pg_wal.tar', `${folder}/pg_wal`),
-    { comment: 'Unpack each further tar, if there is one, where the file tablespace_map says.' },
+    { comment: 'Extract any other tar files to the locations listed in tablespace_map.' },
     start,
   ];
 }

@@ -23,7 +23,7 @@ import { InconclusiveError } from '../../core/outcome.ts';
 const MARK = /\/(?:global\/pg_(?:control|filenode\.map)|backup_manifest|pg_wal\.tar(?:\.\w+)*)$/u;
 
 const UNANNOUNCED =
-  'this data folder was copied while its server ran. That is safe only with an atomic snapshot: rows may be missing although it starts. Use pg_basebackup or pg_dump';
+  'this data directory was copied while the server was running, which is only safe with an atomic snapshot. Rows may be missing even though the server starts. Use pg_basebackup or pg_dump';
 
 export const postgresFiles: FileFormat = {
   title: ({ major }) => `PostgreSQL ${major} data files`,
@@ -40,7 +40,7 @@ export const postgresFiles: FileFormat = {
       if (firstSegment !== null && !found.ownSegments.includes(firstSegment))
         return notListed(
           faultDamaged(
-            `PostgreSQL cannot start from it: the WAL segment ${firstSegment} is not with it. If pg_wal.tar lies beside it, name their folder; else run pg_basebackup with -X stream`,
+            `PostgreSQL cannot start from the backup: WAL segment ${firstSegment} is missing. If pg_wal.tar is next to the backup, specify the folder that contains both. Otherwise, run pg_basebackup with -X stream`,
           ),
         );
       return {
@@ -49,7 +49,7 @@ export const postgresFiles: FileFormat = {
         restoredSize: found.size,
         facts: { data_files: true },
         dumpedFrom: { name: 'PostgreSQL', series: String(found.major) },
-        ...(madeMs === null ? {} : { madeAt: { at: madeMs, by: 'its file pg_control' } }),
+        ...(madeMs === null ? {} : { madeAt: { at: madeMs, by: 'pg_control' } }),
       };
     } catch (thrown) {
       if (thrown instanceof FaultError) return notListed(thrown);
@@ -80,7 +80,7 @@ function findPieces(folder: string, { scratchDir }: BackupContext): DataPiece[] 
   if (isFile(folder))
     throw new InconclusiveError(
       'refused',
-      'Data files of PostgreSQL are proven as a folder. Name the folder around this file.',
+      'PostgreSQL data files must be tested as a folder. Specify the folder that contains this file.',
     );
   if (['global', 'PG_VERSION'].some((name) => existsSync(join(folder, name)))) {
     // Links extracted from an archive must not be followed to local files.
@@ -92,9 +92,9 @@ function findPieces(folder: string, { scratchDir }: BackupContext): DataPiece[] 
   const renamed = namesInFolder(folder).find(
     (name) => /\.t(?:ar|gz)\b/u.test(name) && !/^(?:pg_wal|\d+)\.tar/u.test(name),
   );
-  if (renamed === undefined) throw new FaultError('its data is missing: there is no base.tar');
+  if (renamed === undefined) throw new FaultError('the backup data is missing: base.tar was not found');
   throw new InconclusiveError(
     'unsupported',
-    `There is no base.tar beside ${renamed}. Keep the names that pg_basebackup gave, with one folder for each backup.`,
+    `No base.tar was found next to ${renamed}. Keep the original pg_basebackup file names, and use one folder per backup.`,
   );
 }

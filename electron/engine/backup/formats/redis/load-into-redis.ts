@@ -33,7 +33,7 @@ export async function loadIntoRedis(
   if (program === undefined || process.platform === 'win32')
     throw new InconclusiveError(
       'server-missing',
-      'Only the end and the checksum of the Redis snapshot were checked. To restore it, install redis-server or valkey-server, on Linux or macOS.',
+      'Only the end marker and checksum of the Redis snapshot were checked. To restore it, install redis-server or valkey-server on Linux or macOS.',
     );
   const account = serverAccount('Redis', ['nobody']);
   removeLeftoverScratchFolders(context.scratchDir);
@@ -81,17 +81,17 @@ function explainRefusal(log: string, program: string): Error {
   if (/Can't handle RDB format version|Wrong signature/u.test(log))
     return new InconclusiveError(
       'unsupported',
-      `${program} is too old for this snapshot. Install the version of Redis or Valkey that wrote it.`,
+      `${program} is too old for this snapshot. Install the Redis or Valkey version that created it.`,
     );
   if (/RDB file contains (?:AUX )?module data/u.test(log))
     return new InconclusiveError(
       'unsupported',
-      'The snapshot holds data of a module, such as RedisJSON. Only a server with that module can test it.',
+      'The snapshot contains data from a module such as RedisJSON. Test it on a server with that module.',
     );
   if (/Internal error in RDB reading|Wrong RDB checksum|Unexpected EOF reading RDB/u.test(log))
-    return new RestoreFailed('Redis finds it damaged. For details, run: redis-check-rdb FILE');
+    return new RestoreFailed('Redis reports that the snapshot is corrupt. For details, run: redis-check-rdb FILE');
   return new InconclusiveError(
     'server-failed',
-    `${program} ended or took too long before it had loaded the snapshot. It may lack memory. Test the file with: redis-check-rdb FILE`,
+    `${program} exited or timed out while loading the snapshot, possibly because it ran out of memory. Test the file with: redis-check-rdb FILE`,
   );
 }

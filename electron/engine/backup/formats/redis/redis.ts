@@ -51,31 +51,31 @@ export const redis: FileFormat = {
   async inspect(path, context) {
     const { size } = statSync(path);
     const head = readText(path, 0, HEAD_BYTES);
-    if (!MARK.test(head)) return notListed(faultDamaged('the file is not a snapshot of Redis'), 'header');
+    if (!MARK.test(head)) return notListed(faultDamaged('the file is not a Redis snapshot'), 'header');
     if (/\xfa(?:\x0caof-preamble|\x08aof-base)\xc0\x01/u.test(head))
       throw new InconclusiveError(
         'unsupported',
-        'This is the beginning of an append-only file of Redis, and Blackstart cannot read the changes since. Make a snapshot with "redis-cli --rdb dump.rdb", and prove that.',
+        'This is the base of a Redis append-only file, and Blackstart cannot read the later changes. Create a snapshot with "redis-cli --rdb dump.rdb", then test that file.',
       );
     const tail = readText(path, Math.max(0, size - TAIL_BYTES), TAIL_BYTES);
     const end = END.exec(tail);
     const extra = await findBytesAfterChecksum(path, size - tail.length, tail, context);
     if (extra === null && end === null)
-      return notListed(faultCutOff('the snapshot is cut off: its end mark is missing'), 'end mark');
+      return notListed(faultCutOff('the snapshot is truncated: the end marker is missing'), 'end mark');
     const warning = `The snapshot is complete, but the file ends with ${countOf(extra ?? 0, 'unexpected byte', 'unexpected bytes')}, which Redis ignores. Check that the backup job does not append to the file`;
     if (MARK.test(tail.slice(tail.length - (extra ?? 0))))
-      return notListed(faultDamaged('the file contains two snapshots, and Redis reads only the first one'), 'end mark');
+      return notListed(faultDamaged('the file contains two snapshots, and Redis reads only the first'), 'end mark');
     const isExact = extra === null || extra === (end?.[1]?.length ?? 0);
     const made = numberIn(head, 'ctime');
     return {
       listed: {
-        ...levelProven('header and end mark', 'it begins and ends as a snapshot does'),
+        ...levelProven('header and end mark', 'header and end marker found'),
         ...(isExact ? {} : { warning }),
       },
       intact:
         extra === null
           ? judgeWithoutMatch(end?.[0] ?? '')
-          : levelProven('CRC-64', 'the checksum at its end is correct'),
+          : levelProven('CRC-64', 'the trailing checksum matches'),
       ...(made === null ? {} : { madeAt: { at: made * 1000, by: 'the snapshot' } }),
     };
   },
@@ -87,7 +87,7 @@ export const redis: FileFormat = {
     if (process.platform === 'linux' && needed > freemem())
       throw new InconclusiveError(
         'no-memory',
-        `Redis needs ${formatBytes(needed)} of memory to load this snapshot, and this laptop has ${formatBytes(freemem())} free. Prove it on a larger machine.`,
+        `Redis requires ${formatBytes(needed)} of memory to load this snapshot, but this laptop has only ${formatBytes(freemem())} free. Test it on a machine with more memory.`,
       );
     const { counts, expired } = await loadIntoRedis(path, head.includes('valkey-ver'), context);
     const query = queryKeyCounts(counts);
@@ -136,6 +136,6 @@ async function findBytesAfterChecksum(
 /** @param end The end marker and all bytes after it. */
 function judgeWithoutMatch(end: string): LevelResult {
   return end.slice(1, 1 + CRC_BYTES) === '\0'.repeat(CRC_BYTES)
-    ? levelUnprovable('the format', 'not tested: the server writes no checksum (rdbchecksum no)')
-    : levelFailed('CRC-64', faultDamaged('the snapshot is damaged: it does not match the checksum at its end'));
+    ? levelUnprovable('the format', 'not checked: checksums are disabled on the server (rdbchecksum no)')
+    : levelFailed('CRC-64', faultDamaged('the snapshot is corrupt: checksum mismatch'));
 }

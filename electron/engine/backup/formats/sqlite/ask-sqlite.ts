@@ -37,19 +37,19 @@ export async function restoreSqlite(
   const stop = async (): Promise<void> => rmSync(folder, { recursive: true, force: true });
   try {
     const { copy, notes: earlier = [], advice } = await make(folder);
-    context.progress('checking the integrity of the database');
+    context.progress('checking database integrity');
     const answer = await askSqlite({ ask: 'integrity', path: copy }, context);
     if (answer.said !== 'integrity') throw new RestoreFailed(faultText(answer));
     if (answer.problems[0] !== undefined)
       throw new RestoreFailed(
-        `the integrity check found: ${answer.problems[0]}${advice === undefined ? '' : `. ${advice}`}`,
+        `the integrity check failed: ${answer.problems[0]}${advice === undefined ? '' : `. ${advice}`}`,
       );
     const notes = [...earlier, ...answer.notes];
     return {
       query: (sql) => rowsOf(copy, sql, context),
       stop,
       exported: { database: 'main', isNamed: false, write: (file, _, table) => writeCopy(copy, file, table, context) },
-      detail: `${how}, and SQLite finds no damage in it`,
+      detail: `${how}; SQLite found no corruption`,
       ...(notes.length === 0 ? {} : { warning: spokenNotes(notes) }),
     };
   } catch (thrown) {
@@ -65,12 +65,12 @@ async function writeCopy(path: string, into: string, table: string | null, conte
   if (answer.said !== 'rows')
     throw new InconclusiveError(
       'unsupported',
-      `The table cannot be copied alone (${faultText(answer)}). Restore the whole database.`,
+      `The table cannot be copied on its own (${faultText(answer)}). Restore the whole database.`,
     );
 }
 
 function spokenNotes([first = '', ...others]: readonly string[]): string {
-  return `${capitalize(first)}${others.length === 0 ? '' : ` (and ${others.length} more of this kind)`}`;
+  return `${capitalize(first)}${others.length === 0 ? '' : ` (and ${others.length} similar)`}`;
 }
 
 /** Throws QueryFailed with SQLite's error message. */
@@ -80,7 +80,7 @@ async function rowsOf(path: string, sql: string, context: BackupContext): Promis
   if (answer.said === 'fault' && answer.missing)
     throw new InconclusiveError(
       'unsupported',
-      `The query needs a function that only the application has (${answer.message}). Use a query that SQLite itself can answer.`,
+      `The query requires an application-defined function (${answer.message}). Use a query that runs on plain SQLite.`,
     );
   throw new QueryFailed(faultText(answer));
 }
@@ -98,7 +98,7 @@ export async function askSqlite(question: SqliteQuestion, context: BackupContext
   if (!outcome.ok)
     throw new EngineError(
       'internal',
-      `The program that reads the database ended without an answer: ${lastErrorLine(outcome)}.`,
+      `The SQLite reader process exited without a response: ${lastErrorLine(outcome)}.`,
     );
   return SqliteAnswer.parse(JSON.parse(outcome.stdout.text));
 }
@@ -106,5 +106,5 @@ export async function askSqlite(question: SqliteQuestion, context: BackupContext
 export function faultText(answer: SqliteAnswer): string {
   return answer.said === 'fault'
     ? answer.message
-    : 'the program that reads the database gave an answer to another question';
+    : 'the SQLite reader process returned an unexpected response';
 }

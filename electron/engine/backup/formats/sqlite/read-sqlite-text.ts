@@ -12,7 +12,7 @@ const PASSED_OVER = /^(?:;|(?:PRAGMA|ANALYZE|REINDEX|SELECT)\b|VACUUM\s*;$)/iu;
 /** `.dump` writes these comments when it cannot read part of the database. */
 const DUMP_ERROR = /\/\*{4,} (?:CORRUPTION )?ERROR/u;
 const SOURCE_DAMAGED =
-  'sqlite3 could not read all of the database when it wrote this dump, so rows are missing. Check the original with: sqlite3 FILE "PRAGMA integrity_check"';
+  'sqlite3 could not read the entire database when it created this dump, so rows are missing. Check the source database with: sqlite3 FILE "PRAGMA integrity_check"';
 
 /** Returns the number of tables that the dump creates. Throws FaultError if the dump is invalid or truncated. */
 export function readSqliteText(path: string, take: (statement: TextStatement) => void = () => {}): number {
@@ -22,19 +22,19 @@ export function readSqliteText(path: string, take: (statement: TextStatement) =>
     if (DUMP_ERROR.test(before) || /^ROLLBACK\b/iu.test(sql)) throw new FaultError(SOURCE_DAMAGED);
     if (sql === '') continue;
     if (!statement.isWhole && !sql.startsWith('.'))
-      throw new FaultError(`the dump is cut off: it ends in the middle of the statement in line ${line}`, 'cut-off');
+      throw new FaultError(`the dump is truncated: it ends in the middle of the statement on line ${line}`, 'cut-off');
     if (MAKES_DATABASE.test(sql)) {
       if (/^CREATE\s+(?:VIRTUAL\s+)?TABLE\b/iu.test(sql)) tables += 1;
       take(statement);
     } else if (/^(?:COMMIT|END)\b/iu.test(sql)) isInTransaction = false;
     else if (/^BEGIN\b/iu.test(sql)) {
-      if (isInTransaction) throw new FaultError(`the dump is cut off: another begins in line ${line}`, 'cut-off');
+      if (isInTransaction) throw new FaultError(`the dump is truncated: another dump starts on line ${line}`, 'cut-off');
       isInTransaction = true;
     } else if (!PASSED_OVER.test(sql))
       throw new FaultError(
-        `line ${line} does not belong into a dump: it makes neither tables nor rows. It was not run`,
+        `line ${line} is not allowed in a dump because it does not create tables or rows. It was not executed`,
       );
   }
-  if (isInTransaction) throw new FaultError('the dump is cut off: its last line (COMMIT) is missing', 'cut-off');
+  if (isInTransaction) throw new FaultError('the dump is truncated: the final COMMIT is missing', 'cut-off');
   return tables;
 }

@@ -68,7 +68,7 @@ function* splitAtSemicolons(path: string): Generator<TextStatement> {
     }
     held.push(Buffer.from(chunk.subarray(from)));
     heldBytes += chunk.length - from;
-    if (heldBytes > LONGEST_BYTES) throw new RangeError(`the statement after line ${firstLine} has more than 500 MiB`);
+    if (heldBytes > LONGEST_BYTES) throw new RangeError(`the statement after line ${firstLine} exceeds 500 MiB`);
   }
   yield toStatement(Buffer.concat(held), firstLine, false);
 }

@@ -107,9 +107,9 @@ function runStatement(database: Database.Database, statement: TextStatement): st
       : text.replace(/^near .*: (?=syntax error$)/su, '').replace(/\s*["':].*$/su, '');
     // The sqlite3 shell accepts double-quoted strings and invalid UTF-8, but this library does not.
     if (!isMissing(thrown) && statement.isUtf8 && !text.endsWith('string literal in single-quotes?'))
-      throw new FaultError(`SQLite refuses the statement in line ${line}: ${cause}`);
+      throw new FaultError(`SQLite rejected the statement on line ${line}: ${cause}`);
     if (!/^CREATE\s+(?:UNIQUE\s+)?INDEX\b/iu.test(sql)) throw new Error(`line ${line}: ${cause}`, { cause: thrown });
-    return [`the index in line ${line} could not be made: ${cause}; only its application can make it`];
+    return [`the index on line ${line} could not be created: ${cause}; only the source application can create it`];
   }
 }
 
@@ -195,7 +195,7 @@ function integrity(database: Database.Database): { lines: string[]; notes: strin
         if (!isMissing(thrown)) throw thrown;
         if (index === 0)
           notes.push(
-            `the indexes of ${table} could not be checked: ${errorMessage(thrown)}; only its application can check them`,
+            `the indexes of ${table} could not be checked: ${errorMessage(thrown)}; only the source application can check them`,
           );
       }
     }
@@ -211,7 +211,7 @@ function orphans(database: Database.Database): string[] {
       const count = countOf(database, 'pragma_foreign_key_check(?)', table);
       if (count === 0) return [];
       return [
-        `${count} ${count === 1 ? 'row' : 'rows'} of ${table} refer to rows that do not exist. This is normal if the application does not use foreign keys`,
+        `${table} has ${count} orphaned ${count === 1 ? 'row' : 'rows'} (the referenced rows do not exist). This is normal if the application does not enforce foreign keys`,
       ];
     } catch (thrown) {
       if (thrown instanceof Database.SqliteError && /^SQLITE_(?:CORRUPT|NOTADB|IOERR)/u.test(thrown.code)) throw thrown;
@@ -237,7 +237,7 @@ function query(database: Database.Database, sql: string): string {
   for (const row of statement.raw(true).safeIntegers(true).iterate()) {
     const line = Row.parse(row).map(printed).join('\t');
     text += text === '' ? line : `\n${line}`;
-    if (text.length > ANSWER_CHARACTERS) throw new Error('the answer to the query is too large (over 16 MiB)');
+    if (text.length > ANSWER_CHARACTERS) throw new Error('the query result is too large (over 16 MiB)');
   }
   return text;
 }

@@ -14,7 +14,7 @@ const HEADER_BYTES = 100;
  */
 const ROOT_PAGES: ReadonlySet<number> = new Set([2, 5, 10, 13]);
 const ENCRYPTED =
-  'The file is encrypted, so it was not checked. If the application encrypts it, for example with SQLCipher, make the backup with "sqlcipher_export". If nobody encrypted it on purpose, this may be the work of an attacker.';
+  'The file is encrypted and was not checked. If the application encrypts it, for example with SQLCipher, create the backup with "sqlcipher_export". If it was not encrypted intentionally, this may indicate an attack.';
 /** Number of bytes sampled to distinguish encryption from corruption. */
 const SAMPLE_BYTES = 16 * 1024;
 /** A read version above 2 means that an SQLite fork with its own file format wrote the file. */
@@ -29,14 +29,14 @@ export function checkSqliteHeader(path: string): FoundFault | null {
   const { bytes, size } = firstBytes(path);
   const isSqlite = bytes.toString('latin1', 0, MAGIC.length) === MAGIC;
   if (bytes.every((byte) => byte === 0))
-    return faultDamaged('the file contains only zeros: it was created, but never written');
+    return faultDamaged('the file contains only zeros: it was allocated but never written');
   if (!(isSqlite && ROOT_PAGES.has(bytes[HEADER_BYTES] ?? 0)) && looksEncrypted(bytes.subarray(HEADER_BYTES), size))
     throw new InconclusiveError('encrypted', ENCRYPTED);
-  if (!isSqlite) return faultDamaged('the file is not an SQLite database: it does not begin with "SQLite format 3"');
+  if (!isSqlite) return faultDamaged('the file is not an SQLite database: it does not start with "SQLite format 3"');
   if ((bytes[19] ?? 0) > NEWEST_READ_VERSION)
     throw new InconclusiveError(
       'unsupported',
-      'Blackstart cannot read the newer file format of this SQLite database. Make the backup as text (".dump").',
+      'This SQLite database uses a newer file format that is not supported. Create the backup as an SQL dump (".dump").',
     );
   return existsSync(`${path}-wal`) || existsSync(`${path}-journal`) ? null : missingPages(bytes, size);
 }
@@ -51,7 +51,7 @@ function missingPages(header: Buffer, size: number): FoundFault | null {
   const pages = header.readUInt32BE(24) === header.readUInt32BE(92) ? header.readUInt32BE(28) : 0;
   return size >= pages * pageSize
     ? null
-    : faultCutOff(`the file is cut off: it has ${Math.floor(size / pageSize)} of ${pages} database pages`);
+    : faultCutOff(`the file is truncated: it has ${Math.floor(size / pageSize)} of ${pages} database pages`);
 }
 
 /**

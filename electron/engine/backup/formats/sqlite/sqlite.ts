@@ -14,7 +14,7 @@ import { writePlain } from '../../stock/stock-command.ts';
 import type { RestoredBackup } from '../../core/restored.ts';
 
 const COPY_SAFELY =
-  'If it was copied while the application was running, copy its -wal and -journal files with it, or make the copy with: sqlite3 FILE ".backup COPY"';
+  'If the database was copied while the application was running, include its -wal and -journal files, or create the backup with: sqlite3 FILE ".backup COPY"';
 
 export const sqlite: FileFormat = {
   title: () => 'SQLite database',
@@ -22,7 +22,7 @@ export const sqlite: FileFormat = {
   content: SQLITE_TABLES,
   stockCommands: ({ input, database }) => [
     writePlain(input, database),
-    { comment: 'If a file with -wal or -journal behind its name lies beside the backup, copy that one too.' },
+    { comment: 'If there is a -wal or -journal file next to the backup, copy it too.' },
     { run: ['sqlite3', database, 'PRAGMA integrity_check'] },
   ],
   isRestoredFirst: true,
@@ -35,11 +35,11 @@ export const sqlite: FileFormat = {
     return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {
       const answer = await askSqlite({ ask: 'list', path: copySqliteFiles(path, folder) }, context);
       if (answer.said !== 'list')
-        return notListed(faultDamaged(`its schema cannot be read: ${faultText(answer)}`), 'schema');
-      if (answer.tables === 0) return notListed(faultEmpty('the database is empty: it has no table'), 'schema');
+        return notListed(faultDamaged(`the schema cannot be read: ${faultText(answer)}`), 'schema');
+      if (answer.tables === 0) return notListed(faultEmpty('the database is empty: it contains no tables'), 'schema');
       return {
         listed: levelProven('schema and page count', pluralize(answer.tables, 'table', 'tables')),
-        intact: levelUnprovable('the format', 'not tested: no checksum was saved with this backup'),
+        intact: levelUnprovable('the format', 'not checked: the backup has no checksum'),
       };
     });
   },
@@ -57,7 +57,7 @@ async function describeLog(path: string, signal: AbortSignal): Promise<Pick<Rest
   if (!(await hasLostCommits(`${path}-wal`, signal))) return {};
   return {
     warning:
-      'Its -wal file is damaged, so SQLite has left out the changes after the damage. Make the copy with: sqlite3 FILE ".backup COPY"',
+      'The -wal file is corrupt, so SQLite discarded the changes after the corrupt frame. Create the backup with: sqlite3 FILE ".backup COPY"',
   };
 }
 
@@ -68,8 +68,8 @@ async function describeLog(path: string, signal: AbortSignal): Promise<Pick<Rest
 function describeMissingLog(path: string): Pick<RestoredBackup, 'warning' | 'note'> {
   if (!usesWriteAheadLog(path)) return {};
   return existsSync(`${path}-shm`)
-    ? { warning: `Its -shm file is there, but the -wal file with the newest changes is missing. ${COPY_SAFELY}` }
+    ? { warning: `The -shm file is present, but the -wal file with the latest changes is missing. ${COPY_SAFELY}` }
     : {
-        note: 'If it was copied as a file while the application ran, the newest changes stayed behind in its -wal file.',
+        note: 'If the database file was copied while the application was running, the latest changes in its -wal file are not included.',
       };
 }

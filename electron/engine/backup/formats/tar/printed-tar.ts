@@ -20,12 +20,12 @@ export function passOverPrintedTar({ program, words, cwd, env, stdin }: TarPrint
     async function* printed(): AsyncGenerator<Buffer> {
       const input = new ByteSource(Readable.from(stdin === undefined ? [] : [stdin]));
       const { exitCode } = yield* pipeThroughProgram(input, program, words, { cwd, env, host: context });
-      if (exitCode !== 0) throw new NotStreamable('The program did not print every file.');
+      if (exitCode !== 0) throw new NotStreamable('The backup tool did not output all files.');
     }
-    context.progress('reading every file');
+    context.progress('reading all files');
     const source = new ByteSource(printed());
     try {
-      if (!(await readMembers(source, visit)).ended) throw new NotStreamable('The printed archive has no end.');
+      if (!(await readMembers(source, visit)).ended) throw new NotStreamable('The tar stream has no end-of-archive marker.');
     } finally {
       await source.close();
     }

@@ -79,7 +79,7 @@ export async function orTarFault<T>({ signal }: BackupContext, read: () => Promi
   } catch (thrown) {
     if (!(thrown instanceof TarFault)) throw thrown;
     return prefixFault(
-      `the archive is ${thrown.fault === 'cut-off' ? 'cut off' : 'damaged, or not a tar archive'}`,
+      `the archive is ${thrown.fault === 'cut-off' ? 'truncated' : 'corrupt or not a tar archive'}`,
       thrown,
     );
   }
@@ -88,13 +88,13 @@ export async function orTarFault<T>({ signal }: BackupContext, read: () => Promi
 export function describeTarFault({ members, files, unsafe, ended }: TarReading): FoundFault | null {
   if (unsafe !== null)
     return faultDamaged(
-      `its member "${unsafe.slice(0, 80)}" would be written outside the target folder; tar does not create such members by itself`,
+      `the member "${unsafe.slice(0, 80)}" would be extracted outside the target folder; tar does not normally create such members`,
     );
-  if (members === 0) return faultEmpty('the archive is empty: it has no member');
-  if (!ended) return faultCutOff('the archive is cut off: the empty blocks with which tar ends one are missing');
+  if (members === 0) return faultEmpty('the archive is empty: it has no members');
+  if (!ended) return faultCutOff('the archive is truncated: the end-of-archive marker is missing');
   if (files.size === 0)
     return faultEmpty(
-      `the archive contains no file, only ${members} ${members === 1 ? 'folder or link' : 'folders or links'}`,
+      `the archive contains no files, only ${members} ${members === 1 ? 'folder or link' : 'folders or links'}`,
     );
   return null;
 }

@@ -31,7 +31,7 @@ export function placeSparseContent(
   };
 }
 
-const wrongMap = (): TarFault => new TarFault('the map of a sparse file does not fit its content');
+const wrongMap = (): TarFault => new TarFault('the map of a sparse file does not match its content');
 
 /** Parses the region count followed by the offsets and lengths, padded to a full block. */
 class LeadingMap {

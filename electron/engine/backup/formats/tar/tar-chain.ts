@@ -80,7 +80,7 @@ async function traceBack(
     // Two consecutive archives that look full indicate that the job excludes the remaining files.
     const isSettled = archives.slice(length - 1).filter(isFull).length >= 2 && isExcludedByJob(later, wanted);
     if (later.level === 'full' || isSettled) break;
-    context.progress('finding the earlier archives');
+    context.progress('finding earlier archives');
     const path = await backup.open();
     const listings = typeof path === 'string' ? await readListings(path, context) : noListings(path);
     const supplies = new Map([...wanted].filter(([name]) => listings.packed.has(name)));
@@ -131,10 +131,10 @@ function judgeTrace(trace: Trace, series: readonly string[], source: ChainSource
   const missing = (hasFiles ? withoutUsualExclusions(unresolved, all) : unresolved).filter((name) => !isExcluded(name));
   if (missing.length === 0) {
     const excluded = countOf(unresolved.length, 'listed file was', 'listed files were');
-    const note = unresolved.length === 0 ? undefined : `${excluded} never packed, apparently because of --exclude.`;
+    const note = unresolved.length === 0 ? undefined : `${excluded} never archived, apparently because of --exclude.`;
     return { links, warning: describeGap(trace, series), note };
   }
-  const lost = `${countOf(missing.length, 'file that it lists is', 'files that it lists are')} in no archive`;
+  const lost = `${countOf(missing.length, 'listed file was', 'listed files were')} not found in any archive`;
   const packedKinds = new Set(all.flatMap(({ packed }) => [...packed].map(kindOf)));
   const mayBeExcluded =
     missing.every((name) => !packedKinds.has(kindOf(name))) &&
@@ -142,7 +142,7 @@ function judgeTrace(trace: Trace, series: readonly string[], source: ChainSource
   if (mayBeExcluded)
     return { links, warning: `${lost}. Unless the backup job excludes them, an earlier archive is missing` };
   const what = isFull(first) ? `an archive after ${first.name}` : 'its full archive';
-  return missingLink(source, `it is an increment, and ${what} is missing: ${lost}`);
+  return missingLink(source, `the archive is incremental, and ${what} is missing: ${lost}`);
 }
 
 /** A missing incremental archive that only modified files cannot be detected from the listings. */
@@ -152,5 +152,5 @@ function describeGap({ links, archives }: Trace, series: readonly string[]): str
   const gap = findGapInNames(series, series.indexOf(archives.at(-1)?.name ?? '') + 1);
   return gap === null
     ? undefined
-    : `The chain has a gap between ${gap[0]} and ${gap[1]}. If an archive was made in between, its changes are lost`;
+    : `The chain has a gap between ${gap[0]} and ${gap[1]}. If an archive was created in between, its changes are lost`;
 }

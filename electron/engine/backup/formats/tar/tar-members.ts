@@ -13,7 +13,7 @@ const EMPTY_BLOCK = Buffer.alloc(BLOCK);
 /** Long names and pax records are normally only a few kilobytes. */
 const MOST_HEADER = 16 * 1024 * 1024;
 
-const cutOff = (): TarFault => new TarFault('it ends inside a member', 'cut-off');
+const cutOff = (): TarFault => new TarFault('it ends in the middle of a member', 'cut-off');
 
 export interface Member extends PassedEntry {
   isSparse: boolean;
@@ -84,7 +84,7 @@ function readHeader(block: Buffer): Header {
   const said = numberIn(block, 148, 8);
   let sum = 0;
   for (let index = 0; index < BLOCK; index++) sum += index >= 148 && index < 156 ? 0x20 : (block[index] ?? 0);
-  if (sum !== said) throw new TarFault('the checksum of a header is wrong');
+  if (sum !== said) throw new TarFault('header checksum mismatch');
   const name = untilZero(block, 0, 100);
   const prefix = block.toString('latin1', 257, 263) === 'ustar\0' ? untilZero(block, 345, 500) : '';
   return {
@@ -106,7 +106,7 @@ function describe(header: Header, block: Buffer, records: Records): Member {
   const isSparse = flag === 'S' || real !== undefined;
   const size = flag === 'S' ? numberIn(block, 483, 12) : Number(real ?? stored);
   if (!Number.isSafeInteger(stored) || !Number.isSafeInteger(size) || stored < 0 || size < 0)
-    throw new TarFault(`${name} has no size`);
+    throw new TarFault(`${name} has an invalid size`);
   return {
     name,
     type,
@@ -152,7 +152,7 @@ function typeOf(flag: string, name: string): Member['type'] {
     case 'D':
       return 'folder';
     case 'M':
-      throw new TarFault('it is not the first of several volumes: join them first');
+      throw new TarFault('this is not the first volume of a multi-volume archive; join the volumes first');
     default:
       return 'other';
   }
@@ -187,7 +187,7 @@ async function passContent(source: ByteSource, size: number, take: ContentSink |
 }
 
 async function takeContent(source: ByteSource, size: number): Promise<Buffer> {
-  if (size > MOST_HEADER) throw new TarFault('a header is larger than any');
+  if (size > MOST_HEADER) throw new TarFault('a header is too large');
   const chunks: Buffer[] = [];
   await passContent(source, size, (chunk) => void chunks.push(Buffer.from(chunk)));
   return Buffer.concat(chunks);
@@ -230,7 +230,7 @@ function paxRecords(bytes: Buffer): Map<string, string> {
     const length = Number(bytes.toString('latin1', at, space));
     const equals = bytes.indexOf(0x3d, at);
     if (space < 0 || !Number.isInteger(length) || length < 5 || at + length > bytes.length || equals < 0)
-      throw new TarFault('a pax record has no end');
+      throw new TarFault('a pax record is malformed');
     const [key, value] = [
       bytes.toString('utf8', space + 1, equals),
       bytes.toString('utf8', equals + 1, at + length - 1),

@@ -35,7 +35,7 @@ import { extractTar } from './tar-commands.ts';
 import { type RestoredBackup, RestoreFailed } from '../../core/restored.ts';
 
 export const tar: FileFormat = {
-  title: () => 'tar archive of files',
+  title: () => 'tar archive',
   marks: { bytes: /^[^\0].{256}ustar[\0 ]/su },
   content: FILES,
   stockCommands({ input, earlier, folder }) {
@@ -90,7 +90,7 @@ async function restore(path: string, links: readonly TarLink[], context: BackupC
       query: (question) => queryFolder(files, question),
       stop,
       files,
-      detail: `${countOf(state.files.size, 'file', 'files')} with ${formatBytes(bytesOf(state))} into a folder`,
+      detail: `${countOf(state.files.size, 'file', 'files')} (${formatBytes(bytesOf(state))}) into a folder`,
     };
   } catch (thrown) {
     await stop();
@@ -104,9 +104,9 @@ function inspect(state: TarState | FoundFault): BackupInspection {
   return {
     listed: levelProven(
       'reading to the end',
-      `${countOf(state.files.size, 'file', 'files')} with ${formatBytes(size)}, and the empty blocks with which tar ends an archive`,
+      `${countOf(state.files.size, 'file', 'files')}, ${formatBytes(size)}, end-of-archive marker found`,
     ),
-    intact: intactByCompression(state, 'tar has checksums for its headers only'),
+    intact: intactByCompression(state, 'tar checksums cover only the headers'),
     restoredSize: size,
     // `newest_file` is only a hint, because unchanged data can be much older than its backup.
     facts: {
@@ -155,7 +155,7 @@ async function unpack(
   });
   if (end.exitCode === 0) return;
   if (saysDiskFull(end.words)) throw diskFull();
-  throw new RestoreFailed(mostTellingLine(end.words) ?? `tar ended with exit code ${end.exitCode ?? 'unknown'}`);
+  throw new RestoreFailed(mostTellingLine(end.words) ?? `tar exited with code ${end.exitCode ?? 'unknown'}`);
 }
 
 /** Verifies that the extracted files match the archive listing. Beyond that, an exit code of 0 from tar is trusted. */
@@ -165,8 +165,8 @@ function compare({ list }: RestoredFiles, { files }: TarReading): void {
   if (missing !== undefined)
     throw new RestoreFailed(
       found.has(missing[0])
-        ? `${missing[0]} has another size than the archive says`
-        : `${missing[0]} is listed, and was not restored`,
+        ? `the size of ${missing[0]} does not match the archive`
+        : `${missing[0]} is listed in the archive but was not restored`,
     );
 }
 

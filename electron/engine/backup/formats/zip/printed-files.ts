@@ -17,22 +17,22 @@ export async function passOverPrintedFiles(
   async function* printed(): AsyncGenerator<Buffer> {
     const input = new ByteSource(Readable.from([line]));
     const { exitCode } = yield* pipeThroughProgram(input, program, words, { ...place, host: context });
-    if (exitCode !== 0) throw new NotStreamable('7-Zip did not print every file.');
+    if (exitCode !== 0) throw new NotStreamable('7-Zip did not output all files.');
   }
-  context.progress('reading every file');
+  context.progress('reading all files');
   const source = new ByteSource(printed());
   try {
     for (const entry of entries) {
       const sink = visit(entry);
       for (let at = 0; at < entry.size;) {
         const chunk = await source.next();
-        if (chunk === null) throw new NotStreamable('7-Zip printed less than it listed.');
+        if (chunk === null) throw new NotStreamable('7-Zip output less data than it listed.');
         sink?.(chunk.subarray(0, entry.size - at), at);
         source.giveBack(chunk.subarray(entry.size - at));
         at += chunk.length;
       }
     }
-    if ((await source.next()) !== null) throw new NotStreamable('7-Zip printed more than it listed.');
+    if ((await source.next()) !== null) throw new NotStreamable('7-Zip output more data than it listed.');
   } finally {
     await source.close();
     line.fill(0);

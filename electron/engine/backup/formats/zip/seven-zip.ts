@@ -15,7 +15,7 @@ const PROGRAMS = ['7zz', '7z', '7za'];
 const HOW_TO_INSTALL =
   process.platform === 'win32'
     ? 'Install 7-Zip, and add its folder to the PATH.'
-    : "Install the package 7zip, or put 7zz into the kit's toolbox.";
+    : "Install the 7zip package, or add 7zz to the kit's toolbox.";
 /** Large enough for a listing of a million files. */
 const MOST_LISTED_BYTES = 400 * 1024 * 1024;
 
@@ -63,7 +63,7 @@ export function sevenZipCall(
   if (program === undefined)
     throw new InconclusiveError(
       'tool-missing',
-      `The backup is a ${type} archive, and this laptop does not have 7-Zip. ${HOW_TO_INSTALL}`,
+      `The backup is a ${type} archive, but 7-Zip is not installed on this laptop. ${HOW_TO_INSTALL}`,
     );
   return {
     program,
@@ -81,7 +81,7 @@ export async function listArchive(archive: Archive, context: BackupContext): Pro
   if (outcome.stdout.truncated)
     throw new InconclusiveError(
       'unsupported',
-      'The archive has more files than Blackstart can list. Test it with: 7zz t',
+      'The archive contains too many files to list. Test it with: 7zz t',
     );
   const text = outcome.stdout.text.replaceAll('\r\n', '\n');
   const listing: ArchiveListing = { files: 0, bytes: 0, firstLocked: null, entries: [] };
@@ -121,18 +121,18 @@ export function faultOfSevenZip({ stdout, stderr, stages, how }: ToolOutcome): F
   const text = `${stderr.text}\n${/^ERRORS:\s+.*/mu.exec(stdout.text)?.[0] ?? ''}`;
   if (saysDiskFull(text)) throw diskFull();
   if (/Permission denied/iu.test(text))
-    throw new InconclusiveError('no-permission', 'Your account may not read the archive. Allow it, or check as root.');
+    throw new InconclusiveError('no-permission', 'Permission denied for the archive. Grant your account read access, or run as root.');
   if (how !== 'exited' || stages[0]?.exitCode === 8 || /Can't allocate/iu.test(text))
-    throw new InconclusiveError('no-memory', '7-Zip was stopped, perhaps for lack of memory. Check again.');
+    throw new InconclusiveError('no-memory', '7-Zip was stopped, possibly because it ran out of memory. Try again.');
   if (/Wrong password/iu.test(text))
-    return { fault: 'wrong-key', detail: 'the passphrase does not open it, or the archive is damaged' };
-  if (/Unexpected end/iu.test(text)) return faultCutOff('the archive is cut off: it ends in the middle');
+    return { fault: 'wrong-key', detail: 'the passphrase is incorrect, or the archive is corrupt' };
+  if (/Unexpected end/iu.test(text)) return faultCutOff('the archive is truncated: unexpected end of file');
   const found = /CRC Failed|Data Error|Headers Error|Cannot open the file as|Can ?not open the file as/iu.exec(text);
-  if (found !== null) return faultDamaged(`the archive is damaged: 7-Zip says "${found[0].replace(/ as$/u, '')}"`);
+  if (found !== null) return faultDamaged(`the archive is corrupt: 7-Zip reports "${found[0].replace(/ as$/u, '')}"`);
   throw new InconclusiveError(
     'unsupported',
     /Unsupported Method/iu.test(text)
-      ? 'The archive is compressed in a way that this 7-Zip does not know. Unpack it with the program that wrote it.'
-      : '7-Zip could not unpack the archive on this laptop. To see why, run: 7zz x ARCHIVE',
+      ? 'The installed 7-Zip does not support the compression method of this archive. Extract it with the tool that created it.'
+      : '7-Zip failed to extract the archive on this laptop. For details, run: 7zz x ARCHIVE',
   );
 }

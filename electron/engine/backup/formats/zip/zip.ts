@@ -26,11 +26,11 @@ function archiveFormat(type: Archive['type'], bytes: RegExp): FileFormat {
     password: secrets.get(passwordSecret)?.bytes(),
   });
   return {
-    title: () => `${type} archive of files`,
+    title: () => `${type} archive`,
     marks: { bytes },
     content: FILES,
     stockCommands: (places) => withPlainFile(places, (file) => [{ run: ['7zz', 'x', `-o${places.folder}`, file] }]),
-    noteOnFolder: `Links in a ${type} archive are not made, because they could lead outside the folder.`,
+    noteOnFolder: `Symlinks in a ${type} archive are not restored, because they could point outside the folder.`,
     mayHavePassword: true,
     needsPlainFile: true,
     isArchiveLayer: true,
@@ -42,7 +42,7 @@ function archiveFormat(type: Archive['type'], bytes: RegExp): FileFormat {
     async inspect(path, context) {
       const inspection = await inspectList(archiveAt(path, context), context);
       if (inspection.listed.ok === false) return inspection;
-      context.progress('reading the backup to its end');
+      context.progress('reading the backup');
       const outcome = await runSevenZip(archiveAt(path, context), ['t'], context);
       return outcome.ok ? inspection : notListed(faultOfSevenZip(outcome));
     },
@@ -69,15 +69,15 @@ function archiveFormat(type: Archive['type'], bytes: RegExp): FileFormat {
 async function inspectList(archive: Archive, context: BackupContext): Promise<BackupInspection> {
   const listing = await listArchive(archive, context);
   const isLocked = 'fault' in listing ? listing.fault === 'wrong-key' : listing.firstLocked !== null;
-  if (isLocked) requireSecret(context, context.passwordSecret ?? BACKUP_SECRET, 'the archive cannot be opened');
+  if (isLocked) requireSecret(context, context.passwordSecret ?? BACKUP_SECRET, 'the archive cannot be decrypted');
   return 'fault' in listing ? notListed(listing) : inspectListing(archive.type, listing);
 }
 
 function inspectListing(type: Archive['type'], { files, bytes }: ArchiveListing): BackupInspection {
-  if (files === 0) return notListed(faultEmpty('the archive is empty: it contains no file'));
+  if (files === 0) return notListed(faultEmpty('the archive is empty: it contains no files'));
   return {
-    listed: levelProven('reading to the end', `${countOf(files, 'file', 'files')} with ${formatBytes(bytes)}`),
-    intact: levelProven(`${type} checksums`, 'the checksum of every file is correct'),
+    listed: levelProven('reading to the end', `${countOf(files, 'file', 'files')}, ${formatBytes(bytes)}`),
+    intact: levelProven(`${type} checksums`, 'all file checksums match'),
     restoredSize: bytes,
     facts: { files },
   };

@@ -44,7 +44,7 @@ export function readRemoteAddress(at: string, credentials: string | undefined, c
   if (host === undefined)
     throw new InconclusiveError(
       'refused',
-      'Write the address as sftp://USER@HOST/PATH or rclone://REMOTE/PATH, without a password.',
+      'The address must have the form sftp://USER@HOST/PATH or rclone://REMOTE/PATH, without a password.',
     );
   const ssh = join(context.env['HOME'] ?? context.env['USERPROFILE'] ?? '/', '.ssh');
   const usualKeys = 'SSH_AUTH_SOCK' in env ? [] : ['id_ed25519', 'id_ecdsa', 'id_rsa'].map((name) => join(ssh, name));

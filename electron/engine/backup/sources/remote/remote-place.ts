@@ -29,7 +29,7 @@ export class RemotePlace implements Place {
     if (program === null)
       throw new InconclusiveError(
         'tool-missing',
-        "To read a backup over SFTP or from another remote, install rclone, or put it into the kit's toolbox.",
+        "Reading a backup over SFTP or from another remote requires rclone. Install it, or add it to the kit's toolbox.",
       );
     [this.#credentials, this.#context, this.#program] = [credentials, context, program];
   }
@@ -76,7 +76,7 @@ export class RemotePlace implements Place {
   async copyFolder(at: string, to: string, names?: readonly string[]): Promise<void> {
     const only = names === undefined ? ['--create-empty-src-dirs'] : ['--files-from-raw=-'];
     if ((await this.#run('copy', at, [to, ...only], names?.join('\n'))) === null)
-      throw new InconclusiveError('changed', `${at} was changed while it was fetched. Check again.`);
+      throw new InconclusiveError('changed', `${at} changed during the download. Try again.`);
   }
 
   async #below(folder: string, depth: number): Promise<PlacedFile[]> {
@@ -99,7 +99,7 @@ export class RemotePlace implements Place {
       keepBytes: LISTING_BYTES,
     });
     if (outcome.stdout.truncated)
-      throw new InconclusiveError('refused', `${at} holds too many files. Name the folder of the backup itself.`);
+      throw new InconclusiveError('refused', `${at} contains too many files. Specify the backup's own folder.`);
     if (outcome.ok) return outcome.stdout.text;
     if (NOT_THERE.includes(outcome.stages[0]?.exitCode ?? 0)) return null;
     throw explain(outcome.stderr.text);
@@ -115,13 +115,13 @@ function explain(log: string): InconclusiveError {
   if (/knownhosts|known_hosts/u.test(log))
     return new InconclusiveError(
       'denied',
-      "The server's key is not in ~/.ssh/known_hosts, or it has changed. Compare the fingerprints, then add all keys of the server with ssh-keyscan.",
+      "The server's host key is not in ~/.ssh/known_hosts or has changed. Verify the fingerprints, then add all host keys with ssh-keyscan.",
     );
   if (/unable to authenticate|ssh.agent|private key/iu.test(log))
     return new InconclusiveError(
       'credentials',
-      'The server accepts no SSH key of this laptop. Name a key without a passphrase with --credentials, or load it into ssh-agent.',
+      'The server did not accept any SSH key from this laptop. Specify a key without a passphrase with --credentials, or load the key into ssh-agent.',
     );
-  const line = mostTellingLine(log)?.replace(/^[\d/: ]+/u, '') ?? 'no message';
+  const line = mostTellingLine(log)?.replace(/^[\d/: ]+/u, '') ?? 'no error message';
   return new InconclusiveError('unreachable', `rclone cannot read the backup: ${line}.`);
 }

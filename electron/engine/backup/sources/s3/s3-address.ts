@@ -19,7 +19,7 @@ export function readS3Address(text: string): S3Address {
   const match = /^s3:\/\/([^/?#]+)(?:\/(.*))?$/isu.exec(text);
   const bucket = match?.[1] ?? '';
   if (!/^[A-Za-z0-9][A-Za-z0-9._-]{1,254}$/u.test(bucket))
-    throw new InconclusiveError('refused', `${text} is not an S3 address. Write it as s3://BUCKET/PATH.`);
+    throw new InconclusiveError('refused', `${text} is not a valid S3 address. Use the form s3://BUCKET/PATH.`);
   return { bucket, key: match?.[2] ?? '' };
 }
 

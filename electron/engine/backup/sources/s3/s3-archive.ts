@@ -50,9 +50,9 @@ export function describeArchived(
   { bucket, key }: { bucket: string; key: string },
 ): string {
   if (isComing)
-    return `${name} cannot be restored now: it is being retrieved from the archive (${tier}), which takes hours. Check again later.`;
+    return `${name} cannot be restored yet: it is being retrieved from archive storage (${tier}), which takes hours. Try again later.`;
   const request = tier.endsWith('_ACCESS') ? '{}' : "'Days=7'";
-  return `${name} cannot be restored now: it is in an archive (${tier}), and retrieving it takes hours. Request it with: aws s3api restore-object --bucket ${bucket} --key ${quoted(key)} --restore-request ${request}`;
+  return `${name} cannot be restored yet: it is in archive storage (${tier}), and retrieval takes hours. Request it with: aws s3api restore-object --bucket ${bucket} --key ${quoted(key)} --restore-request ${request}`;
 }
 
 /** Quotes a shell argument. */

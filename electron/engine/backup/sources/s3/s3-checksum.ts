@@ -31,7 +31,7 @@ export async function compareWithStore(
 
 function judge(head: ObjectHead, digests: Digests, certain: boolean): LevelResult {
   if (digests.size !== head.size)
-    return levelFailed('size', faultDamaged(`${digests.size} bytes were fetched of an object of ${head.size}`));
+    return levelFailed('size', faultDamaged(`expected ${head.size} bytes but downloaded ${digests.size}`));
   const [first] = head.checksums;
   if (first !== undefined) {
     const wrong = head.checksums.find(
@@ -41,10 +41,10 @@ function judge(head: ObjectHead, digests: Digests, certain: boolean): LevelResul
           : digests.whole[algorithm]) !== value,
     );
     return wrong === undefined
-      ? levelProven(`S3 ${first.algorithm}`, 'it is what the store recorded when the object was written')
+      ? levelProven(`S3 ${first.algorithm}`, 'the object matches the checksum recorded at upload')
       : levelFailed(
           `S3 ${wrong.algorithm}`,
-          faultDamaged(`the object is damaged: its ${wrong.algorithm} is not the one that the store recorded`),
+          faultDamaged(`the object is corrupt: its ${wrong.algorithm} does not match the stored checksum`),
         );
   }
   return judgeEtag(head, digests, certain);
@@ -55,26 +55,26 @@ function judgeEtag(head: ObjectHead, digests: Digests, certain: boolean): LevelR
   const etag = head.etag.toLowerCase();
   const mismatch = (why: string): LevelResult => levelUnprovable('S3 etag', why);
   if (head.encryption !== null && head.encryption !== 'AES256')
-    return mismatch(`the store keeps no checksum of the content (encryption ${head.encryption})`);
+    return mismatch(`the store has no content checksum (encryption ${head.encryption})`);
   if (etag.includes('-')) {
     if (digests.etags.some((one) => one.etag === etag))
-      return levelProven('S3 etag', 'the MD5 of its parts is what the store recorded');
+      return levelProven('S3 etag', 'the MD5 of the parts matches the ETag');
     return certain && head.encryption === null
       ? levelFailed(
           'S3 etag',
-          faultDamaged('the object is damaged: the MD5 of its parts is not the one that the store recorded'),
+          faultDamaged('the object is corrupt: the MD5 of its parts does not match the ETag'),
         )
-      : mismatch('the store has only a checksum of parts, and does not say how large they are');
+      : mismatch('the store only has a multipart checksum and does not report the part size');
   }
-  if (!/^[0-9a-f]{32}$/u.test(etag)) return mismatch('the store keeps no checksum of the content');
+  if (!/^[0-9a-f]{32}$/u.test(etag)) return mismatch('the store has no content checksum');
   if (digests.whole['MD5'] === etag)
-    return levelProven('S3 etag (MD5)', 'it is what the store recorded when the object was written');
+    return levelProven('S3 etag (MD5)', 'the object matches the checksum recorded at upload');
   return head.encryption === null
     ? levelFailed(
         'S3 etag (MD5)',
-        faultDamaged('the object is damaged: its MD5 is not the one that the store recorded'),
+        faultDamaged('the object is corrupt: its MD5 does not match the ETag'),
       )
-    : mismatch('the etag is not the MD5 of the content, which is normal with encryption');
+    : mismatch('the ETag is not the MD5 of the content, which is normal with encryption');
 }
 
 /**
@@ -104,7 +104,7 @@ async function digest(question: DigestQuestion, total: number, context: BackupCo
   return awaitDigest(worker, context.signal, (value) => {
     const message = DigestMessage.parse(value);
     if ('whole' in message) return message;
-    context.progress("comparing with the store's checksum", message.done, total, 'bytes');
+    context.progress("verifying the object checksum", message.done, total, 'bytes');
     return null;
   });
 }

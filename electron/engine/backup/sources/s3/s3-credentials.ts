@@ -46,14 +46,14 @@ export function findS3Access(named: string | undefined, context: AsksStore): S3A
   if (/^(?:vault|age):/u.test(named)) {
     throw new InconclusiveError(
       'unsupported',
-      `Credentials named as "${named.split(':')[0] ?? ''}:…" are not supported. Write keychain:SERVICE/ACCOUNT, which asks the credential store of this laptop, or name a secret of the runbook.`,
+      `Credentials of the form "${named.split(':')[0] ?? ''}:…" are not supported. Use keychain:SERVICE/ACCOUNT to read from this laptop's credential store, or specify a runbook secret.`,
     );
   }
   const name = named.replace(/^secret:/u, '');
   const secret = context.secrets.get(name);
   if (secret !== null)
-    return withKeys(pairIn(textOfSecret(secret.bytes()), `the secret ${name}`), `secret ${name}`, env);
-  if (name !== named) throw noCredentials(`The secret ${name} is not available, so the object store cannot be asked.`);
+    return withKeys(pairIn(textOfSecret(secret.bytes()), `The secret ${name}`), `secret ${name}`, env);
+  if (name !== named) throw noCredentials(`The secret ${name} is not available, so the object store cannot be accessed.`);
   if (/[/\\]/u.test(named) || isFile(context.resolve(named))) return fromFile(context.resolve(named), env);
   return fromProfile(named, env);
 }
@@ -67,7 +67,7 @@ function fromStored({ stored = [], secrets }: AsksStore, env: Env): S3Access {
   }
   const [why] = stored.flatMap((answer) => ('why' in answer ? `${answer.entry}: ${answer.why}` : []));
   throw noCredentials(
-    `The credentials of the object store are not available. ${why ?? 'No credential store can be read here'}.`,
+    `The object store credentials are not available. ${why ?? 'No credential store is accessible'}.`,
   );
 }
 
@@ -91,12 +91,12 @@ function fromEnvironment(env: Env, context: AsksStore): S3Access {
   }
   if (profileValues(profile, env) !== null) return fromProfile(profile, env);
   if (isSet(env['AWS_CONTAINER_CREDENTIALS_FULL_URI']) || isSet(env['AWS_CONTAINER_CREDENTIALS_RELATIVE_URI'])) {
-    const advice = 'Start the program again that set AWS_CONTAINER_CREDENTIALS_FULL_URI';
+    const advice = 'Restart the program that set AWS_CONTAINER_CREDENTIALS_FULL_URI';
     return { ...withKeys(null, 'container', env), login: { by: 'container', env, whose: 'The container', advice } };
   }
   const [closed] = stored.flatMap((answer) => ('why' in answer && !answer.absent ? answer.why : []));
   throw noCredentials(
-    `There are no credentials for the object store${closed === undefined ? '' : ` (${closed})`}. To store them on this laptop, run: blackstart vault set blackstart-s3/default. Or set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or name a secret, a file or a profile as \`credentials\` in the check.`,
+    `No credentials were found for the object store${closed === undefined ? '' : ` (${closed})`}. To store them on this laptop, run: blackstart vault set blackstart-s3/default. Alternatively, set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or set \`credentials\` in the check to a secret, file or profile.`,
   );
 }
 
@@ -104,7 +104,7 @@ function fromEnvironment(env: Env, context: AsksStore): S3Access {
 function fromFile(path: string, env: Env): S3Access {
   const text = readText(path);
   if (text === null)
-    throw noCredentials(`The credentials file ${path} cannot be read, so the object store cannot be asked.`);
+    throw noCredentials(`The credentials file ${path} cannot be read, so the object store cannot be accessed.`);
   const section = parseIniSection(text, env['AWS_PROFILE'] ?? 'default') ?? parseIniSection(text, 'default');
   const profile =
     parseIniSection(text, env['AWS_PROFILE'] ?? 'default') === null ? 'default' : (env['AWS_PROFILE'] ?? 'default');
@@ -118,7 +118,7 @@ function fromFile(path: string, env: Env): S3Access {
 function fromProfile(profile: string, env: Env): S3Access {
   const values = profileValues(profile, env);
   if (values === null)
-    throw noCredentials(`There is no secret and no AWS profile "${profile}", so the object store cannot be asked.`);
+    throw noCredentials(`No secret or AWS profile named "${profile}" was found, so the object store cannot be accessed.`);
   const [configFilepath, filepath] = profileFiles(env);
   return {
     ...keysOf(values, `The profile ${profile}`, { profile, filepath, configFilepath }),
@@ -165,7 +165,7 @@ function keysOf(
     return { credentials: null, login: { by: 'profile', ...place, whose, advice } };
   const credentials = pairOf((name) => values.get(name));
   if (credentials !== null) return { credentials };
-  throw noCredentials(`${whose} has no complete pair of keys (aws_access_key_id, aws_secret_access_key).`);
+  throw noCredentials(`${whose} does not contain a complete key pair (aws_access_key_id, aws_secret_access_key).`);
 }
 
 function pairOf(valueOf: (name: string) => string | undefined): KeyPair | null {
@@ -188,7 +188,7 @@ function pairIn(text: string, whose: string): KeyPair {
   const pair = findKeyPair(text);
   if (pair === null)
     throw noCredentials(
-      `${whose} contains no pair of keys. Write aws_access_key_id and aws_secret_access_key, or ID:SECRET.`,
+      `${whose} does not contain a key pair. Provide aws_access_key_id and aws_secret_access_key, or ID:SECRET.`,
     );
   return pair;
 }

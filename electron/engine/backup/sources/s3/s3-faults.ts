@@ -68,29 +68,29 @@ export function throwS3Fault(thrown: unknown, where: string, what: string): neve
   if (UNTRUSTED.test(code))
     throw new InconclusiveError(
       'tls',
-      `There is no secure connection to ${where}: ${message}. If the certificate of the store comes from your own authority, name that authority in AWS_CA_BUNDLE.`,
+      `${where} could not be reached over TLS: ${message}. If its certificate was issued by a private certificate authority, set AWS_CA_BUNDLE to that authority's certificate file.`,
       { code },
     );
   if (UNREACHABLE.test(code))
-    throw new InconclusiveError('unreachable', `${where} cannot be reached (${code}).`, { code });
+    throw new InconclusiveError('unreachable', `${where} is unreachable (${code}).`, { code });
   const fault = (reason: string, summary: string) => new InconclusiveError(reason, summary, { code: name });
   if (name === 'TimeoutError' || (status === null && /socket hang up|premature close/iu.test(message)))
-    throw fault('unreachable', `${where} did not answer in time.`);
+    throw fault('unreachable', `${where} timed out.`);
   if (CREDENTIALS.test(name))
-    throw fault('credentials', `${where} does not accept the credentials (${name}). Check or renew them.`);
+    throw fault('credentials', `${where} rejected the credentials (${name}). Check or renew them.`);
   if (name === 'AuthorizationHeaderMalformed')
     throw fault(
       'region',
-      `${where} expects another region (${message.slice(0, 200)}). Name it with --region, as \`region\` in the check, or in AWS_REGION.`,
+      `${where} expects a different region (${message.slice(0, 200)}). Set it with --region, \`region\` in the check, or AWS_REGION.`,
     );
   if (name === 'RequestTimeTooSkewed')
-    throw fault('clock', `${where} refuses the request because this laptop's clock is wrong.`);
+    throw fault('clock', `${where} rejected the request because this laptop's clock is wrong.`);
   if (name === 'InvalidObjectState')
-    throw fault('archived', `${what} is in an archive and must be retrieved first, which takes hours.`);
+    throw fault('archived', `${what} is in archive storage and must be retrieved first, which takes hours.`);
   if (status === 403 || status === 401 || name === 'AccessDenied')
-    throw fault('denied', `${where} does not allow this: ${what} (${name}). The credentials lack a permission.`);
+    throw fault('denied', `${where} denied access: ${what} (${name}). The credentials lack a required permission.`);
   if (status !== null && status >= 500)
-    throw fault('server-error', `${where} has a problem of its own (${status} ${name}). Check again later.`);
+    throw fault('server-error', `${where} returned a server error (${status} ${name}). Try again later.`);
   const answer = `${status === null ? '' : `${status} `}${name}: ${message.slice(0, 200)}`;
-  throw fault('not-understood', `${where} gave an answer to "${what}" that cannot be used (${answer}).`);
+  throw fault('not-understood', `${where} returned an unexpected response to "${what}" (${answer}).`);
 }

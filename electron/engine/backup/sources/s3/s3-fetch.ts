@@ -63,14 +63,14 @@ async function fetchOn(store: S3Store, head: ObjectHead, to: string, context: Ba
     try {
       await stream(store, head, to, done, context);
       if (sizeOf(to) < head.size)
-        throw new InconclusiveError('unreachable', `${store.where} ended the connection before ${what} was complete.`);
+        throw new InconclusiveError('unreachable', `${store.where} closed the connection before ${what} was fully downloaded.`);
     } catch (thrown) {
       context.signal.throwIfAborted();
       const reached = sizeOf(to);
       tries = reached > done ? 1 : tries + 1;
       done = reached;
       if (toS3Fault(thrown).status === 412)
-        throw new InconclusiveError('changed', `${what} was replaced while it was fetched. Check again.`);
+        throw new InconclusiveError('changed', `${what} was replaced during the download. Try again.`);
       if (!canRetry(thrown) || tries >= TRIES) throwS3Fault(thrown, store.where, what);
       context.progress(`waiting for ${store.where.replace(/^The/u, 'the')}`);
       await context.clock.sleep(FIRST_WAIT_MS * 2 ** tries, context.signal);
@@ -80,7 +80,7 @@ async function fetchOn(store: S3Store, head: ObjectHead, to: string, context: Ba
     done = sizeOf(to);
   }
   if (sizeOf(to) > head.size)
-    throw new InconclusiveError('not-understood', `${store.where} sent more of ${what} than it has.`);
+    throw new InconclusiveError('not-understood', `${store.where} sent more data than the size of ${what}.`);
 }
 
 function canRetry(thrown: unknown): boolean {
@@ -104,14 +104,14 @@ async function stream(
   context: BackupContext,
 ): Promise<void> {
   const silent = new AbortController();
-  const alarm = setTimeout(() => silent.abort(new Silent('the store stopped answering')), SILENT_MS);
+  const alarm = setTimeout(() => silent.abort(new Silent('the store stopped responding')), SILENT_MS);
   const signal = AbortSignal.any([context.signal, silent.signal]);
   let done = from;
   const counted = new Transform({
     transform(chunk: Buffer, _encoding, next) {
       alarm.refresh();
       done += chunk.length;
-      context.progress('fetching the backup', done, head.size, 'bytes');
+      context.progress('downloading the backup', done, head.size, 'bytes');
       next(null, chunk);
     },
   });
@@ -119,7 +119,7 @@ async function stream(
     const body = await store.read(head, from, signal);
     await pipeline(body, counted, createWriteStream(to, { flags: from === 0 ? 'w' : 'a', mode: 0o600 }), { signal });
   } catch (thrown) {
-    if (silent.signal.aborted && !context.signal.aborted) throw new Silent('the store stopped answering');
+    if (silent.signal.aborted && !context.signal.aborted) throw new Silent('the store stopped responding');
     throw thrown;
   } finally {
     clearTimeout(alarm);

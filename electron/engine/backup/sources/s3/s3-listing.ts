@@ -27,7 +27,7 @@ export async function listMatchingObjects(
     if (object.key === address.key) return { newest: object, times: [object.modifiedMs] };
     times.push(object.modifiedMs);
     if (newest === null || isNewer(object, newest)) newest = object;
-    context.progress('listing the object store', times.length, undefined, 'items');
+    context.progress('listing objects', times.length, undefined, 'items');
   }
   return { newest, times };
 }

@@ -33,10 +33,10 @@ export async function logInToAws(
     if (isUnreachable(code))
       throw new InconclusiveError(
         'unreachable',
-        `The service with the keys of ${login.whose} cannot be reached (${code}), so the object store was not asked.`,
+        `${login.whose} uses a credential service that is unreachable (${code}), so the object store was not contacted.`,
         { code },
       );
-    throw new InconclusiveError('login', `${login.whose} has no valid keys now${reasonIn(message)}. ${login.advice}.`);
+    throw new InconclusiveError('login', `${login.whose} currently has no valid credentials${reasonIn(message)}. ${login.advice}.`);
   }
   return async () => {
     const keys = first ?? (await provide());

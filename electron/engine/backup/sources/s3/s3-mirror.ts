@@ -30,7 +30,7 @@ export async function listObjectsBelow(
   const found: StoredObject[] = [];
   for await (const object of store.list(folder)) {
     if (!object.key.endsWith('/')) found.push({ ...object, key: object.key });
-    context.progress('listing the object store', found.length, undefined, 'items');
+    context.progress('listing objects', found.length, undefined, 'items');
   }
   return found;
 }
@@ -53,7 +53,7 @@ export async function mirrorObjects(
   let wrong: LevelResult | null = null;
   const work = async (): Promise<void> => {
     for (let object = waiting.shift(); object !== undefined && wrong === null; object = waiting.shift()) {
-      context.progress('fetching the backup', objects.length - waiting.length, objects.length, 'items');
+      context.progress('downloading the backup', objects.length - waiting.length, objects.length, 'items');
       const path = join(to, safeName(object.key.slice(folder.length)));
       makeFolders(dirname(path), to, open);
       const result =
@@ -72,8 +72,8 @@ export async function mirrorObjects(
 function verdict(proofs: readonly LevelResult[]): LevelResult {
   const proven = proofs.filter(({ ok }) => ok === true).length;
   return proven < proofs.length || proven === 0
-    ? levelUnprovable('S3 checksums', `the store keeps a checksum of ${proven} of ${proofs.length} objects`)
-    : levelProven('S3 checksums', `all ${proven} objects are what the store recorded when they were written`);
+    ? levelUnprovable('S3 checksums', `the store has checksums for ${proven} of ${proofs.length} objects`)
+    : levelProven('S3 checksums', `all ${proven} objects match the checksums recorded at upload`);
 }
 
 async function fetchOne(
@@ -84,7 +84,7 @@ async function fetchOne(
 ): Promise<LevelResult> {
   const head = await store.head(object.key);
   if (head === null)
-    throw new InconclusiveError('changed', `${object.key} was deleted while it was fetched. Check again.`);
+    throw new InconclusiveError('changed', `${object.key} was deleted during the download. Try again.`);
   await fetchObject(store, head, path, { ...context, progress: () => {} });
   return (await compareWithStore(path, head, store, { ...context, progress: () => {} })).proof;
 }
@@ -95,7 +95,7 @@ function safeName(name: string): string {
   if (name === '' || /[\\\0]/u.test(name) || parts.some((part) => part === '' || part === '.' || part === '..'))
     throw new InconclusiveError(
       'refused',
-      `The object "${name.slice(0, 100)}" has a name that leads outside of the target folder.`,
+      `The object name "${name.slice(0, 100)}" points outside the target folder.`,
     );
   return requireStorableName(name);
 }

@@ -28,7 +28,7 @@ export async function makeRequestHandler(
   if (agents === null)
     throw new InconclusiveError(
       'refused',
-      'HTTP_PROXY or HTTPS_PROXY is not an address. Write it as http://HOST:PORT.',
+      'HTTP_PROXY or HTTPS_PROXY is not a valid URL. Use the form http://HOST:PORT.',
     );
   return { connectionTimeout: CONNECT_MS, socketTimeout: SILENT_MS, ...agents };
 }
@@ -39,5 +39,5 @@ async function readAuthorities(env: Readonly<Record<string, string | undefined>>
   if (named === '') return readTrustedAuthorities(env);
   const bundle = attempt(() => readNamedFile(named, SIZE_LIMITS.text));
   if (bundle !== null) return bundle;
-  throw new InconclusiveError('refused', `The file ${named}, which AWS_CA_BUNDLE names, cannot be read.`);
+  throw new InconclusiveError('refused', `The file ${named} in AWS_CA_BUNDLE cannot be read.`);
 }

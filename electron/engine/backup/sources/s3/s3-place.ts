@@ -16,7 +16,7 @@ export function placeInStore(store: S3Store, context: BackupContext): Place {
       const file = { key, at: writeS3Address({ bucket: store.bucket, key }), size, mtimeMs: modifiedMs };
       if (key === alone) return [file];
       files.push(file);
-      context.progress('listing the object store', files.length, undefined, 'items');
+      context.progress('listing objects', files.length, undefined, 'items');
     }
     return files;
   };
@@ -36,7 +36,7 @@ export function placeInStore(store: S3Store, context: BackupContext): Place {
     async copyBeginning(at, bytes, to) {
       const head = await store.head(readS3Address(at).key);
       if (head === null)
-        throw new EngineError('not-found', `There is no backup at ${at}.`, { hint: 'Check the address.' });
+        throw new EngineError('not-found', `No backup was found at ${at}.`, { hint: 'Check the address.' });
       const body: AsyncIterable<Buffer> = await store.read(head, 0, context.signal);
       await pipeline(
         async function* () {

@@ -101,7 +101,7 @@ export async function connectS3(
     client,
     facts: {
       bucket: place.bucket,
-      where: `The object store ${url === null ? `of AWS in ${region}` : url.host}`,
+      where: `The object store ${url === null ? `in AWS ${region}` : url.host}`,
       source: access.source,
       access: { ...access, credentials },
       endpoint: url === null ? null : url.href.replace(/\/$/u, ''),
@@ -274,7 +274,7 @@ export class S3Store {
       { abortSignal: signal },
     );
     if (Body instanceof Readable) return Body;
-    throw new InconclusiveError('not-understood', `${this.where} sent no content for s3://${this.bucket}/${key}.`);
+    throw new InconclusiveError('not-understood', `${this.where} returned no content for s3://${this.bucket}/${key}.`);
   }
 
   close(): void {
@@ -343,11 +343,11 @@ function bare(etag: string | undefined): string {
 function readEndpoint(text: string): URL {
   const url = URL.canParse(text) ? new URL(text) : null;
   if (url === null || (url.protocol !== 'http:' && url.protocol !== 'https:'))
-    throw new InconclusiveError('refused', `The endpoint ${text} is not an http or https address.`);
+    throw new InconclusiveError('refused', `The endpoint ${text} is not a valid HTTP or HTTPS URL.`);
   if (url.username !== '' || url.password !== '')
     throw new InconclusiveError(
       'refused',
-      'The endpoint contains a user name or a password. Put them into `credentials` instead.',
+      'The endpoint contains a user name or password. Use `credentials` instead.',
     );
   return url;
 }

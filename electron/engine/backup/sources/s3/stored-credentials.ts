@@ -69,7 +69,7 @@ function entriesFor(spec: Probe, context: AsksKeyring): string[] {
 async function ask(entry: string, keychain: NonNullable<BackupContext['keychain']>): Promise<KeychainResult> {
   const [, service, account] = /^([^/]+)\/(.+)$/u.exec(entry) ?? [];
   if (service === undefined || account === undefined)
-    return { kind: 'unavailable', why: `"${entry}" is not an entry; write keychain:SERVICE/ACCOUNT` };
+    return { kind: 'unavailable', why: `"${entry}" is not a valid entry name; use keychain:SERVICE/ACCOUNT` };
   return keychain.read(service, account);
 }
 
@@ -78,7 +78,7 @@ function keep(entry: string, answer: KeychainResult, { secrets }: AsksKeyring, k
     case 'found':
       return keepFound(entry, answer, secrets, kept);
     case 'absent':
-      return { entry, why: 'the credential store has no such entry', absent: true };
+      return { entry, why: 'the entry was not found in the credential store', absent: true };
     case 'locked':
       return { entry, why: answer.why ?? 'the keyring is locked', absent: false };
     case 'absent-or-locked':
@@ -111,7 +111,7 @@ function keepFound(
     }
     return { handle: name, entry, source };
   } catch (thrown) {
-    return { entry, why: thrown instanceof Error ? thrown.message : 'it cannot be used', absent: false };
+    return { entry, why: thrown instanceof Error ? thrown.message : 'the entry is invalid', absent: false };
   } finally {
     bytes.fill(0);
   }

@@ -29,7 +29,7 @@ export async function withS3<T>(
     if (thrown instanceof NoSuchBucket)
       return backupFailed(
         'missing',
-        `There is no bucket ${bucket} in ${store.where.replace(/^The/u, 'the')}.`,
+        `Bucket ${bucket} was not found in ${store.where.replace(/^The/u, 'the')}.`,
         evidence,
       );
     if (thrown instanceof InconclusiveError)
