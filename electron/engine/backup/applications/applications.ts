@@ -33,7 +33,7 @@ export const APPLICATIONS: readonly Application[] = [
         { called: ['LFS object', 'LFS objects'], from: '%lfs_meta_object', path: '{oid:4}' },
       ],
     },
-    key: { file: /app\.ini$/u, called: 'app.ini', ifAbsent: 'Without it, second factors and stored secrets are lost.' },
+    key: { file: /app\.ini$/u, called: 'app.ini', ifAbsent: 'Without it, two-factor credentials and stored secrets are lost.' },
   },
   {
     name: 'GitLab',
@@ -46,13 +46,13 @@ export const APPLICATIONS: readonly Application[] = [
     manifest: {
       file: 'backup_information.yml',
       admits: [
-        { field: ':skipped', is: /\bdb\b/u, text: 'It says that the database was skipped (skipped: db).' },
-        { field: ':skipped', is: /\brepositories\b/u, text: 'It says that the repositories were skipped.' },
-        { field: ':skipped', is: /\b(?:uploads|lfs)\b/u, text: 'It says that uploads or LFS objects were skipped.' },
+        { field: ':skipped', is: /\bdb\b/u, text: 'The manifest shows that the database was skipped (skipped: db).' },
+        { field: ':skipped', is: /\brepositories\b/u, text: 'The manifest shows that the repositories were skipped.' },
+        { field: ':skipped', is: /\b(?:uploads|lfs)\b/u, text: 'The manifest shows that uploads or LFS objects were skipped.' },
         {
           field: ':repositories_server_side',
           is: /^true$/u,
-          text: 'It contains no repository: they were backed up on the server side, to the object storage of Gitaly. Test that backup too.',
+          text: 'The backup contains no repositories: they were backed up server-side to Gitaly\'s object storage. Test that backup too.',
         },
       ],
     },
@@ -67,7 +67,7 @@ export const APPLICATIONS: readonly Application[] = [
       file: /(?:gitlab-secrets\.json|gitlab\/config\/secrets\.yml)$/u,
       called: 'gitlab-secrets.json',
       ifAbsent:
-        'GitLab never packs it, and cannot read second factors and CI variables without it. Keep it safe elsewhere.',
+        'GitLab never includes it in backups, but needs it to decrypt two-factor secrets and CI variables. Back it up separately.',
     },
   },
   {
@@ -79,7 +79,7 @@ export const APPLICATIONS: readonly Application[] = [
         file: /appdata_oc\w+\//u,
         beside: /^[^/]+\/files\//u,
         warning:
-          'Its data folder lacks the hidden file .ocdata or .ncdata, without which it does not start. Back up hidden files too.',
+          'The hidden file .ocdata or .ncdata is missing from the data folder, and Nextcloud does not start without it. Include hidden files in the backup.',
       },
       { file: /config\/config\.php$/u, beside: /^(?:occ$|data\/[^/]+\/files\/)/u },
     ],
@@ -119,7 +119,7 @@ export const APPLICATIONS: readonly Application[] = [
     key: {
       file: /rsa_key\.(?:pem|der)$/u,
       called: 'rsa_key.pem',
-      ifAbsent: 'Without it, everybody must log in again.',
+      ifAbsent: 'Without it, all users must log in again.',
     },
   },
   {
@@ -146,7 +146,7 @@ export const APPLICATIONS: readonly Application[] = [
     key: {
       file: /wp-config\.php$/u,
       called: 'wp-config.php',
-      ifAbsent: 'With a new one, everybody must log in again.',
+      ifAbsent: 'If it is recreated, all users must log in again.',
     },
   },
   {
@@ -208,7 +208,7 @@ export const APPLICATIONS: readonly Application[] = [
         file: /backups\/immich-db-backup-/u,
         beside: /^(?:upload|library)\//u,
         warning:
-          'Its folders lack the hidden files .immich, without which it does not start. Back up hidden files too.',
+          'The hidden .immich files are missing, and Immich does not start without them. Include hidden files in the backup.',
       },
     ],
     database: {
@@ -244,7 +244,7 @@ export const APPLICATIONS: readonly Application[] = [
         {
           field: 'homeassistant.exclude_database',
           is: /^true$/u,
-          text: 'It says that the database with the history was left out.',
+          text: 'The manifest shows that the history database was excluded.',
         },
       ],
       locksParts: 'protected',

@@ -108,7 +108,7 @@ async function holdManifest(
   const failed = (fault: BackupFault, text: string): Finding => ({ outcome: 'fail', fault, text });
   const inRoot = files.list.filter(({ name }) => name.startsWith(root));
   if (!inRoot.some(({ name }) => name === root + file))
-    return { findings: [failed('missing', `Its ${file} is missing, and the restore needs it.`)], isLocked: false };
+    return { findings: [failed('missing', `${file} is missing, and the restore requires it.`)], isLocked: false };
   const present = new Set(inRoot.flatMap(({ name, size }) => (size === 0 ? [] : comparable(name.slice(root.length)))));
   // A folder that is archived separately is named after its path, with slashes replaced by underscores.
   const isPresent = (pattern: string, value: string): boolean =>
@@ -126,10 +126,10 @@ async function holdManifest(
   };
   const isWhole = await readManifest(join(await files.onDisk([root + file]), root + file), take, signal);
   const findings = [...seen.admitted].map((text): Finding => ({ outcome: 'warn', text }));
-  const named = `Its ${file} names ${countOf(seen.named, 'file', 'files')}`;
-  if (!isWhole) findings.push(failed('damaged', `Its ${file} is cut off or damaged.`));
+  const named = `${file} lists ${countOf(seen.named, 'file', 'files')}`;
+  if (!isWhole) findings.push(failed('damaged', `${file} is truncated or corrupt.`));
   else if (seen.absent > 0)
-    findings.push(failed('missing', `${named}, of which ${countOf(seen.absent, 'is', 'are')} missing or empty.`));
-  else if (seen.named > 0) findings.push({ outcome: 'pass', text: `${named}, and none is missing.` });
+    findings.push(failed('missing', `${named}; ${countOf(seen.absent, 'is', 'are')} missing or empty.`));
+  else if (seen.named > 0) findings.push({ outcome: 'pass', text: `${named}; none are missing.` });
   return { findings, isLocked: seen.isLocked };
 }

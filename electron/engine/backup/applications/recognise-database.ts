@@ -33,6 +33,6 @@ export function findCutInDump(tables: readonly CountedTable[], copy: string): Fo
     tables.find(({ name }) => name.split('.').at(-1) === table)?.rows;
   for (const { name, database: { dump } = {} } of APPLICATIONS)
     if (dump?.name.test(copy) === true && dump.early.some((one) => rowsOf(one) !== undefined) && !rowsOf(dump.last))
-      return faultCutOff(`the dump is cut off: it lacks the row of the table ${dump.last}, which ${name} writes last`);
+      return faultCutOff(`the dump is truncated: the table ${dump.last}, which ${name} writes last, is missing or empty`);
   return null;
 }

@@ -34,7 +34,7 @@ export function findChangesOfFiles(before: FileCounts, now: FileCounts): FoundCh
 function findZeros(before: FileCounts, now: FileCounts): FoundChange[] {
   if (Math.min(before.sampled, now.sampled) < FEWEST_SAMPLED) return [];
   const [had = 0, has = 0] = [before, now].map(({ blank, sampled }) => Math.round((100 * blank) / sampled));
-  const text = `${has} % of the sampled files are filled with zeros; before, ${had} % were.`;
+  const text = `${has}% of the sampled files are zero-filled (previously ${had}%).`;
   return has >= 50 && has - had >= 40 ? [{ kind: 'noise', text }] : [];
 }
 
@@ -65,7 +65,7 @@ function changesOfFolders(before: FileCounts, now: FileCounts): FoundChange[] {
 
 /** @param name folder name, or null for the whole backup */
 function changeOfFolder(had: FolderCount, has: Omit<FolderCount, 'name'>, name: string | null): FoundChange | null {
-  const [subject, within] = name === null ? ['It', ''] : [`The folder ${name}`, ` in ${name}`];
+  const [subject, within] = name === null ? ['The backup', ''] : [`The folder ${name}`, ` in ${name}`];
   const compared = (title: string, what: keyof typeof has): NonNullable<FoundChange['count']> => ({
     title: `${title}${within}`,
     before: had[what],
@@ -76,26 +76,26 @@ function changeOfFolder(had: FolderCount, has: Omit<FolderCount, 'name'>, name: 
     return {
       kind: 'gone',
       count: compared('Files', 'files'),
-      text: `${subject} is gone; it had ${filesOf(had.files)}.`,
+      text: `${subject} is missing (previously ${filesOf(had.files)}).`,
     };
   if (hasLostMuch(had.files, has.files) || (had.files >= 4 && has.files <= had.files / 4))
     return {
       kind: 'fewer',
       count: compared('Files', 'files'),
-      text: `${subject} has ${filesOf(has.files)}, and had ${formatCount(had.files)}.`,
+      text: `${subject} has ${filesOf(has.files)} (previously ${formatCount(had.files)}).`,
     };
   const emptied = has.empty - had.empty;
   if (emptied > 0 && (emptied >= has.files / 4 || emptied >= Math.min(100, Math.max(3, has.files / 20))))
     return {
       kind: 'emptied',
       count: compared('Empty files', 'empty'),
-      text: `${subject} has ${countOf(has.empty, 'empty file', 'empty files')}, and had ${formatCount(had.empty)}.`,
+      text: `${subject} has ${countOf(has.empty, 'empty file', 'empty files')} (previously ${formatCount(had.empty)}).`,
     };
   if (had.bytes - has.bytes < Math.max(FEWEST_LOST_BYTES, had.bytes / 2)) return null;
   return {
     kind: 'smaller',
-    count: compared('Size of the files', 'bytes'),
-    text: `${subject} has ${formatBytes(has.bytes)} of files, and had ${formatBytes(had.bytes)}.`,
+    count: compared('Total file size', 'bytes'),
+    text: `${subject} has ${formatBytes(has.bytes)} of files (previously ${formatBytes(had.bytes)}).`,
   };
 }
 
@@ -104,13 +104,13 @@ function changesOfSettings(before: FileCounts, now: FileCounts): FoundChange[] {
   const present = Map.groupBy(now.settings, ({ name }) => seriesPattern(name));
   return before.settings.flatMap(({ name: old, size, fingerprint }): FoundChange[] => {
     const name = rename(old);
-    const subject = `The settings or key file ${forPeople(name)}`;
+    const subject = `The config or key file ${forPeople(name)}`;
     const alike = present.get(seriesPattern(name));
-    if (alike === undefined) return [{ kind: 'gone', text: `${subject} is gone.` }];
+    if (alike === undefined) return [{ kind: 'gone', text: `${subject} is missing.` }];
     const same = alike.find((one) => one.name === name) ?? alike.at(-1);
     if (same === undefined || alike.some((one) => one.fingerprint === fingerprint)) return [];
     return same.size === 0
-      ? [{ kind: 'emptied', text: `${subject} is empty, and had ${formatBytes(size)}.` }]
+      ? [{ kind: 'emptied', text: `${subject} is empty (previously ${formatBytes(size)}).` }]
       : [{ kind: 'changed', text: `${subject} has changed.` }];
   });
 }

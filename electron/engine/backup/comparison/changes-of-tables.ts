@@ -17,7 +17,7 @@ export function findChangesOfTables(before: DatabaseCounts, now: DatabaseCounts)
   const [had, has] = [totalRows(before), totalRows(now)];
   // The total includes tables that are not compared individually.
   if (changes.length > 0 || !hasLostMuch(had, has) || has >= had * LOOSE_LEFT) return changes;
-  return [{ kind: 'fewer', text: `It has ${amountOf(now, has)} in total, and had ${formatCount(had)}.` }];
+  return [{ kind: 'fewer', text: `The database has ${amountOf(now, has)} in total (previously ${formatCount(had)}).` }];
 }
 
 /** Session, cache, queue and log tables fluctuate in normal operation, so their losses are listed without a warning. */
@@ -31,14 +31,14 @@ const amountOf = ({ units: { item } }: DatabaseCounts, rows: number): string => 
 function compareTables(before: DatabaseCounts, now: DatabaseCounts): FoundChange[] {
   const { group, item } = now.units;
   return pairTables(before, now, (name) => !isPassingTable(name)).flatMap(({ name, had, has }): FoundChange[] => {
-    const count = { title: `${capitalize(item)}s of ${name}`, before: had, now: has ?? 0, is_bytes: false };
+    const count = { title: `${capitalize(item)}s in ${name}`, before: had, now: has ?? 0, is_bytes: false };
     if (has === undefined)
       return had === 0
         ? []
-        : [{ kind: 'gone', count, text: `The ${group} ${name} is gone; it had ${amountOf(now, had)}.` }];
+        : [{ kind: 'gone', count, text: `The ${group} ${name} is missing (previously ${amountOf(now, had)}).` }];
     if (!hasLostMuch(had, has) && (has > 0 || had < FEWEST_OF_EMPTIED)) return [];
     return [
-      { kind: 'fewer', count, text: `The ${group} ${name} has ${amountOf(now, has)}, and had ${formatCount(had)}.` },
+      { kind: 'fewer', count, text: `The ${group} ${name} has ${amountOf(now, has)} (previously ${formatCount(had)}).` },
     ];
   });
 }

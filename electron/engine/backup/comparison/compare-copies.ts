@@ -118,10 +118,10 @@ function bySeries(parts: readonly Counts[], rename: (name: string) => string): M
 function describeGone({ name, database, files }: Counts): FoundChange {
   const item = database?.units.item ?? 'file';
   const had = database === undefined ? files?.folders[0]?.files : totalRows(database);
-  if (had === undefined) return { kind: 'gone', text: `The part ${name} is gone.` };
+  if (had === undefined) return { kind: 'gone', text: `The part ${name} is missing.` };
   return {
     kind: 'gone',
-    text: `The part ${name} is gone; it had ${countOf(had, item, `${item}s`)}.`,
+    text: `The part ${name} is missing (previously ${countOf(had, item, `${item}s`)}).`,
     count: { title: `${capitalize(item)}s in ${name}`, before: had, now: 0, is_bytes: false },
   };
 }

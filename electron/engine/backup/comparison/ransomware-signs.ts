@@ -25,9 +25,9 @@ const isEnough = (count: number, all: number): boolean =>
 const asSigns = (texts: readonly (string | false)[]): FoundChange[] =>
   texts.flatMap((text) => (text === false ? [] : [{ kind: 'ransomware', text }]));
 
-const describeNotes = (count: number): string => `It contains ${countOf(count, 'ransom note', 'ransom notes')}.`;
+const describeNotes = (count: number): string => `Found ${countOf(count, 'ransom note', 'ransom notes')}.`;
 const describeLocked = (count: number): string =>
-  `At least ${countOf(count, 'file is', 'files are')} encrypted and named with a suffix that ransomware uses.`;
+  `At least ${countOf(count, 'file is', 'files are')} encrypted and named with a known ransomware extension.`;
 
 /** @param hasLostPart whether a dump or archive from the earlier backup is missing */
 export function findSignsSince(before: FileCounts, now: FileCounts, hasLostPart: boolean): FoundChange[] {
@@ -39,10 +39,10 @@ export function findSignsSince(before: FileCounts, now: FileCounts, hasLostPart:
   const renamed = Math.min(has.renamed - had.renamed, all - had.renamed - (countFiles(has) - has.renamed) + has.notes);
   const hasLocked = had.locked === 0 && has.locked >= (hasLostPart ? 1 : FEWEST_OF_SMALL_BACKUP);
   const [aboutFiles = false] = [
-    isEnough(encrypted, all) && `At least ${formatCount(encrypted)} files that were readable are now encrypted.`,
+    isEnough(encrypted, all) && `At least ${formatCount(encrypted)} previously readable files are now encrypted.`,
     isEnough(renamed, all) &&
       isLargePart(renamed, all) &&
-      `${formatCount(renamed)} files were renamed with a suffix such as .locked.`,
+      `${formatCount(renamed)} files were renamed with an extension such as .locked.`,
     hasLocked && describeLocked(has.locked),
   ].filter((text) => text !== false);
   return asSigns([aboutFiles, has.notes > 2 * had.notes && describeNotes(has.notes)]);
@@ -78,7 +78,7 @@ function compareShareOfNoise(before: FileCounts, now: FileCounts): FoundChange[]
   if (Math.min(before.sampled, now.sampled) < FEWEST_FILES) return [];
   const [had = 0, has = 0] = [before, now].map(({ noise, sampled }) => Math.round((100 * noise) / sampled));
   return asSigns([
-    has >= 50 && has - had >= 40 && `${has} % of the sampled files are encrypted; before, ${had} % were.`,
+    has >= 50 && has - had >= 40 && `${has}% of the sampled files are encrypted (previously ${had}%).`,
   ]);
 }
 
@@ -99,6 +99,6 @@ export function findSignsInFirstBackup({ content }: FileCounts): FoundChange[] {
   const { documents, unreadable, notes } = content;
   if (notes > 0) return [{ kind: 'noise', text: describeNotes(notes) }];
   if (unreadable < FEWEST_FILES || unreadable * 2 <= documents) return [];
-  const text = `${unreadable} of ${documents} sampled documents and pictures are random bytes. Unless the application encrypts them, ransomware may have.`;
+  const text = `${unreadable} of ${documents} sampled documents and images contain random data. Unless the application encrypts them, this may indicate ransomware.`;
   return [{ kind: 'noise', text }];
 }

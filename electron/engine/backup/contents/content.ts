@@ -47,7 +47,7 @@ export function summarizeTables(
 ): { amount: string; isEmpty: boolean } {
   const total = tables.reduce((sum, { rows }) => sum + rows, 0);
   const isEmpty = tables.every(({ name, rows }) => rows === 0 || BOOKKEEPING.test(name));
-  const items = isEmpty && total > 0 ? `no ${item}s except those of migrations` : countOf(total, item, `${item}s`);
+  const items = isEmpty && total > 0 ? `no ${item}s except migration history` : countOf(total, item, `${item}s`);
   return { isEmpty, amount: `${countOf(tables.length, group, `${group}s`)} with ${items}` };
 }
 
@@ -88,9 +88,9 @@ export const FILES: Content = {
   units: { group: 'folder', item: 'file' },
   isFiles: true,
   async count({ files, now }, onCounted) {
-    if (files === undefined) throw new Error('A format of files restored none.');
+    if (files === undefined) throw new Error('A file-based format returned no restored files.');
     const { folders, count, bytes } = countFiles(files.list, now);
     folders.forEach(onCounted);
-    return { isEmpty: bytes === 0, amount: `${countOf(count, 'file', 'files')} with ${formatBytes(bytes)}` };
+    return { isEmpty: bytes === 0, amount: `${countOf(count, 'file', 'files')} (${formatBytes(bytes)})` };
   },
 };

@@ -54,7 +54,7 @@ export function moveTree(from: string, to: string, isWanted: (path: string) => b
 function move(source: string, folder: string, name: string, path: string): string {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   if (lstatSync(join(folder, name), { throwIfNoEntry: false }) !== undefined)
-    throw new Error(`${join(folder, name)} exists already`);
+    throw new Error(`${join(folder, name)} already exists`);
   renameSync(source, join(folder, name));
   return path;
 }

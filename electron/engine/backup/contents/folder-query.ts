@@ -46,7 +46,7 @@ export async function queryFolder(files: RestoredFiles, question: string): Promi
       return pointed(files, name);
     case undefined:
       throw new QueryFailed(
-        `"${question}" is not a query of a folder: a query begins with ${VERBS.join(', ')}, and then names a path or a pattern`,
+        `"${question}" is not a valid folder query: expected one of ${VERBS.join(', ')}, followed by a path or pattern`,
       );
   }
 }
@@ -69,18 +69,18 @@ function matching({ list }: RestoredFiles, pattern: string): RestoredFile[] {
 
 function only({ list }: RestoredFiles, name: string): RestoredFile {
   const found = list.find((file) => file.name === name);
-  if (found === undefined) throw new NoSuchFile(`the backup has no file ${name}`);
+  if (found === undefined) throw new NoSuchFile(`the file ${name} was not found in the backup`);
   return found;
 }
 
 function newest(files: readonly RestoredFile[], pattern: string): string {
-  if (files.length === 0) throw new NoSuchFile(`the backup has no file ${pattern}`);
+  if (files.length === 0) throw new NoSuchFile(`no file in the backup matches ${pattern}`);
   return new Date(files.reduce((latest, file) => Math.max(latest, file.mtimeMs), -Infinity)).toISOString();
 }
 
 /** Strips one trailing newline, to match SQL query results. */
 function content({ name, size }: RestoredFile, folder: string): string {
-  if (size > ANSWER_BYTES) throw new QueryFailed(`${name} is too large to be read (over 16 MiB)`);
+  if (size > ANSWER_BYTES) throw new QueryFailed(`${name} is too large to read (over 16 MiB)`);
   return readFileSync(join(folder, name), {
     encoding: 'utf8',
     flag: constants.O_RDONLY | constants.O_NOFOLLOW,
@@ -92,10 +92,10 @@ async function pointed(all: RestoredFiles, words: string): Promise<string> {
   const [, pattern, pointer] = /^(.+?)\s+(\/\S*)$/u.exec(words) ?? [];
   if (pattern === undefined || pointer === undefined)
     throw new QueryFailed(
-      'json needs a pattern and a pointer, for example: json resources/secrets/**/*.json /data/password',
+      'json requires a pattern and a pointer, for example: json resources/secrets/**/*.json /data/password',
     );
   const files = matching(all, pattern);
-  if (files.length === 0) throw new NoSuchFile(`the backup has no file ${pattern}`);
+  if (files.length === 0) throw new NoSuchFile(`no file in the backup matches ${pattern}`);
   const folder = await all.onDisk(files.map(({ name }) => name));
   return files
     .map((file) => {

@@ -27,7 +27,7 @@ export async function restoreIntoFolder(
   try {
     const target = join(scratch, 'restored');
     mkdirSync(target, { mode: 0o700 });
-    context.progress('restoring into a folder');
+    context.progress('restoring to a folder');
     await fill(target, scratch);
     if (process.getuid?.() !== 0 && context.keepsFiles !== true) makeAccessibleToOwner(target);
     const files = { ...filesInFolder(target), ...(owners === undefined ? {} : { owners: () => owners(target) }) };
@@ -35,7 +35,7 @@ export async function restoreIntoFolder(
       query: (question) => queryFolder(files, question),
       stop,
       files,
-      detail: `${countOf(files.list.length, 'file', 'files')} into a folder`,
+      detail: `${countOf(files.list.length, 'file', 'files')} to a folder`,
     };
   } catch (thrown) {
     await stop();

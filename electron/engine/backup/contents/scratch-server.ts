@@ -64,7 +64,7 @@ export async function startScratchServer(start: ScratchServerOptions): Promise<S
       if (await endServer(ending, 'SIGTERM', withinMs)) return;
       throw new EngineError(
         'bad',
-        `The scratch ${start.name} server did not stop in time: ${lastServerError(start.log)}.`,
+        `Timed out waiting for the temporary ${start.name} server to stop: ${lastServerError(start.log)}.`,
       );
     },
   };
@@ -82,11 +82,11 @@ async function waitUntilReady(start: ScratchServerOptions, hasEnded: () => boole
   while (!start.isReady()) {
     start.signal?.throwIfAborted();
     if (hasEnded())
-      throw new EngineError('bad', `The scratch ${start.name} server did not start: ${lastServerError(start.log)}.`);
+      throw new EngineError('bad', `The temporary ${start.name} server failed to start: ${lastServerError(start.log)}.`);
     if (start.clock.uptime() > deadline)
       throw new EngineError(
         'bad',
-        `The scratch ${start.name} server was not ready in time: ${lastServerError(start.log)}.`,
+        `Timed out waiting for the temporary ${start.name} server to start: ${lastServerError(start.log)}.`,
       );
     await start.clock.sleep(POLL_MS, start.signal);
   }
@@ -129,7 +129,7 @@ export function lastServerError(log: string): string {
   const lines = readServerLog(log)
     .split('\n')
     .filter((line) => line.trim() !== '');
-  const telling = lines.findLast((line) => /FATAL|PANIC|ERROR/u.test(line)) ?? lines.at(-1) ?? 'it left no log';
+  const telling = lines.findLast((line) => /FATAL|PANIC|ERROR/u.test(line)) ?? lines.at(-1) ?? 'no log output';
   return telling.replace(/^\d{4}-\d\d-\d\d +\S+ \S+ \[\d+\] |\.$/gu, '').slice(0, 300);
 }
 

@@ -70,7 +70,7 @@ export async function startContainer(
   const remove = (): Promise<unknown> =>
     runProgram(host, { argv: [engine, 'rm', '--force', '--volumes', name], env, cwd: '/', timeoutMs: ENGINE_MS });
   // A remote container engine cannot see the log file. This check keeps data from being sent to one.
-  const wait = `test -f "$0" || { echo the engine does not see the files of this laptop; exit 1; }; echo ${READY}; exec cat`;
+  const wait = `test -f "$0" || { echo the container engine cannot access files on this laptop; exit 1; }; echo ${READY}; exec cat`;
   // Startup is not cancellable, because killing the engine midway leaves a partially created container behind.
   const holder = await startScratchServer({
     clock: host.clock,

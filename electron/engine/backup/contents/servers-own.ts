@@ -14,7 +14,7 @@ const OF_MYSQL = ['tables_priv', 'proxies_priv', 'time_zone_name'];
 /** The mysql system database has fewer tables than this in every version. */
 const MOST_OF_MYSQL = 40;
 
-export const ONLY_SERVERS_OWN = 'It holds only what every server has, and no data of an application.';
+export const ONLY_SERVERS_OWN = 'The dump contains only roles or system data, and no application data.';
 
 export const hasServersOwnName = (name: string): boolean =>
   ROLES.test(backupName(name)) || MAINTENANCE.test(backupName(name));
@@ -43,7 +43,7 @@ export function excuseEmptyDump(result: Verdict, name: string, tables: readonly 
   const table = tables.length === 1 ? (tables[0]?.name.split('.').at(-1) ?? '') : '';
   if (fault !== 'empty' || table === '' || !backupName(name).endsWith(table)) return result;
   return warn(
-    `It is the dump of one table, ${table}, which has no rows. Check that the table is empty on the server too.`,
+    `The dump contains a single table, ${table}, which is empty. Check that the table is also empty on the server.`,
     evidence,
   );
 }

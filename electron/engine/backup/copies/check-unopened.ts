@@ -46,9 +46,9 @@ export async function checkUnopened(
   const checked = [
     ...(found.wrapping === undefined || found.wrapping === 'none' ? [] : [`its ${found.wrapping} compression`]),
     ...(found.checkedAs === null ? [] : ['its structure']),
-    ...(found.refersTo.length === 0 || how.isPart ? [] : ['the files that it depends on']),
+    ...(found.refersTo.length === 0 || how.isPart ? [] : ['its backing files']),
   ];
-  return checked.length === 0 ? kind : { ...kind, checked: `No fault was found in ${checked.join(' or ')}.` };
+  return checked.length === 0 ? kind : { ...kind, checked: `No errors were found in ${checked.join(' or ')}.` };
 }
 
 async function checkFile(copy: Copy, reading: Reading, seen: Set<string>): Promise<Scan | FoundFault> {
@@ -58,7 +58,7 @@ async function checkFile(copy: Copy, reading: Reading, seen: Set<string>): Promi
   seen.add(copy.at);
   for (const path of reading.isPart || seen.size > MOST_BACKING_FILES ? [] : scan.refersTo) {
     const backing = await findBackingFile(copy.at, path, reading.place);
-    const subject = `it depends on the disk image ${forPeople(path.replace(/^.*[/\\]/su, ''))}`;
+    const subject = `the file depends on the disk image ${forPeople(path.replace(/^.*[/\\]/su, ''))}`;
     if (backing === undefined) return faultDamaged(`${subject}, which is missing`);
     const found = seen.has(backing.at) ? null : await checkFile(backing, reading, seen);
     if (found !== null && 'fault' in found) return prefixFault(subject, found);

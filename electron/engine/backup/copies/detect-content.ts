@@ -36,7 +36,7 @@ export interface DetectedContent {
 
 export const UNKNOWN_CONTENT: DetectedContent = {
   engine: null,
-  title: 'Not a kind of backup that Blackstart reads',
+  title: 'Unsupported backup format',
   version: null,
   layers: [],
 };
@@ -103,7 +103,7 @@ async function detectByHead(path: string, context: BackupContext, keepsArchive: 
 }
 
 export function faultyContent(fault: FoundFault): DetectedContent {
-  return { ...UNKNOWN_CONTENT, title: 'Empty or damaged file', fault };
+  return { ...UNKNOWN_CONTENT, title: 'Empty or corrupt file', fault };
 }
 
 export function unopenedContent({ title, advice, isDatabase }: UnopenedKind): DetectedContent {

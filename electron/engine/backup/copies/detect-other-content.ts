@@ -20,28 +20,28 @@ interface Kind {
 /** Each of these engines reads every pg_dump format. */
 const OF_POSTGRES = ['postgres-custom', 'postgres-plain', 'postgres-dumpall'] as const;
 const KINDS: readonly Kind[] = [
-  { mark: /^PGDMP/u, name: 'a dump of pg_dump in the custom format', engines: OF_POSTGRES },
+  { mark: /^PGDMP/u, name: 'a custom-format pg_dump archive', engines: OF_POSTGRES },
   { mark: /^SQLite format 3\0/u, name: 'an SQLite database', engines: ['sqlite'] },
   {
     mark: /^--\s+-- PostgreSQL database cluster dump/u,
-    name: 'a dump of pg_dumpall',
+    name: 'a pg_dumpall dump',
     engines: ['postgres-dumpall', 'postgres-plain', 'postgres-custom'],
   },
   {
     mark: /^--\s+-- PostgreSQL database dump/u,
-    name: 'a dump of pg_dump as SQL text',
+    name: 'a plain SQL pg_dump file',
     engines: ['postgres-plain', 'postgres-dumpall', 'postgres-custom'],
   },
-  { mark: /^(?:\/\*.*\n)?-- (?:MySQL|MariaDB) dump \d/u, name: 'a dump of mysqldump', engines: ['mysqldump'] },
-  { mark: /^\x6d\xe2\x99\x81/u, name: 'an archive of mongodump', engines: ['mongodump'] },
-  { mark: /^[^\0][\s\S]{256}ustar/u, name: 'an archive of tar', engines: ['tar', 'velero', 'vault', ...OF_POSTGRES] },
+  { mark: /^(?:\/\*.*\n)?-- (?:MySQL|MariaDB) dump \d/u, name: 'a mysqldump file', engines: ['mysqldump'] },
+  { mark: /^\x6d\xe2\x99\x81/u, name: 'a mongodump archive', engines: ['mongodump'] },
+  { mark: /^[^\0][\s\S]{256}ustar/u, name: 'a tar archive', engines: ['tar', 'velero', 'vault', ...OF_POSTGRES] },
 ];
 const SEALS: readonly [RegExp, string][] = [
-  [/^Salted__/u, 'it is encrypted with openssl: give `cipher` in the check'],
-  [/^age-encryption\.org\//u, 'it is encrypted with age: give `cipher` in the check'],
+  [/^Salted__/u, 'the file is encrypted with openssl: set `cipher` in the check'],
+  [/^age-encryption\.org\//u, 'the file is encrypted with age: set `cipher` in the check'],
   [
     /^-----BEGIN (?:AGE ENCRYPTED FILE|PGP MESSAGE)-----/u,
-    'it is encrypted: decrypt it first, or give `cipher` in the check',
+    'the file is encrypted: decrypt it first, or set `cipher` in the check',
   ],
 ];
 
@@ -57,13 +57,13 @@ export async function detectOtherContent(
   if (bytes.length === 0)
     return isWrapped
       ? faultEmpty(
-          'the file is empty: nothing was compressed into it. This happens when the program before `| gzip` fails',
+          'the file is empty after decompression. This happens when the command before `| gzip` fails',
         )
       : null;
   const encoding = wideText(bytes);
   if (encoding !== null)
     return faultDamaged(
-      `the file is text in ${encoding}, which no database can read. PowerShell writes this with \`>\`. Let the program write the file itself (pg_dump -f, mysqldump --result-file)`,
+      `the file is ${encoding} text, which databases cannot load. PowerShell's \`>\` redirection causes this. Have the dump tool write the file directly (pg_dump -f, mysqldump --result-file)`,
     );
   const text = bytes.toString('latin1');
   const seal = SEALS.find(([mark]) => mark.test(text));
@@ -73,11 +73,11 @@ export async function detectOtherContent(
     return kind.engines.includes(engine)
       ? null
       : faultDamaged(
-          `the file is ${kind.name}: the check needs the engine ${kind.engines[0] ?? engine}, not ${engine}`,
+          `the file is ${kind.name}: set the engine in the check to ${kind.engines[0] ?? engine} instead of ${engine}`,
         );
   if (!isWrapped && isTextBeforeGzip(path, text))
     return faultDamaged(
-      'the file is damaged: it begins with text, and not as gzip does. Keep messages out of it: remove `2>&1` from the job',
+      'the file is corrupt: it starts with text instead of a gzip header. Remove `2>&1` from the backup job to keep messages out of the file',
     );
   const message = messageIn(bytes.toString('utf8'), isAll);
   return message === null

@@ -51,10 +51,10 @@ export async function identifyCopy(
     const contents = folder.marks.find((mark) => mark.endsWith('/toc.dat'));
     if (contents !== undefined) return identifyCopy({ ...file, at: contents }, place, context);
     if (folder.engine === 'postgres-custom')
-      return faultyContent(faultCutOff('the dump is cut off: its table of contents (toc.dat) is missing'));
+      return faultyContent(faultCutOff('the dump is truncated: its table of contents (toc.dat) is missing'));
     return { ...UNKNOWN_CONTENT, engine: folder.engine, title: backupTitle(folder.engine) };
   }
-  if (copy.size === 0) return faultyContent(faultEmpty('the file is empty: 0 bytes'));
+  if (copy.size === 0) return faultyContent(faultEmpty('the file is empty (0 bytes)'));
   const { split } = copy;
   if (split?.isSpannedZip === true && split.fault === null) return unopenedContent(SPANNED_ZIP);
   if (split === undefined) return identifyFile(copy, place, { ...context, passwordSecret: secret }, secret);
@@ -109,17 +109,17 @@ function identifyBeginning(
       const isEmpty = (statSync(to, { throwIfNoEntry: false })?.size ?? 0) === 0;
       if (isEmpty && opened.ok !== true) continue;
       const inside = isEmpty
-        ? faultyContent(faultEmpty('the file is empty: nothing was encrypted into it'))
+        ? faultyContent(faultEmpty('the file is empty after decryption'))
         : await detectContent(to, context);
       // With the wrong passphrase or options, openssl outputs garbage.
       if (program !== 'openssl' || isEmpty || inside.engine !== null || detectCompression(firstBytes(to)) !== null)
         return { ...inside, layers: [program, ...inside.layers], cipher: answer };
     }
-    const otherwise = program === 'openssl' ? ' with the usual options of openssl enc' : '';
+    const otherwise = program === 'openssl' ? ' with the common openssl enc options' : '';
     const isText = /^(?:-----|U2Fs)/u.test(firstBytes(from).toString('latin1'));
     return {
       ...closed,
-      fault: { fault: 'wrong-key', detail: `the ${needs} does not open it${otherwise}, or the file is damaged` },
+      fault: { fault: 'wrong-key', detail: `the ${needs} does not decrypt the file${otherwise}, or the file is corrupt` },
       isWrongKey: !isText,
     };
   });
@@ -136,18 +136,18 @@ export function resultOfUnopened(
 ): Verdict {
   const seen: BackupFacts = { path: copy.at, size: copy.size, level: 'seen' };
   if (kind.needs !== undefined && kind.fault === undefined)
-    return unknown('secret-missing', `${copy.name ?? 'It'} is encrypted, and its ${kind.needs} is missing.`, seen);
+    return unknown('secret-missing', `${copy.name ?? 'The file'} is encrypted, and its ${kind.needs} is missing.`, seen);
   const isOdd = isLikeOthers && kind.advice === undefined;
-  const found = kind.fault ?? (isOdd ? faultDamaged('it is damaged: it does not begin as the other copies do') : null);
+  const found = kind.fault ?? (isOdd ? faultDamaged('the file is corrupt: its header does not match the other backups in the series') : null);
   if (found === null)
     return unknown(
       'unsupported',
-      [`${copy.name ?? 'It'} was not restored.`, kind.checked ?? [], kind.advice ?? KINDS_READ].flat().join(' '),
+      [`${copy.name ?? 'The file'} was not restored.`, kind.checked ?? [], kind.advice ?? KINDS_READ].flat().join(' '),
       seen,
     );
   const { fault, detail } = found;
   return backupFailed(fault, describeFault(copy.name, detail), {
     ...seen,
-    rungs: [{ level: 'listed', ok: false, by: 'the first bytes', detail }],
+    rungs: [{ level: 'listed', ok: false, by: 'file header', detail }],
   });
 }

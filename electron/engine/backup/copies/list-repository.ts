@@ -63,8 +63,8 @@ export async function listRepository(
       ? { ...about, state: 'locked', lack: 'right-key' }
       : { ...about, state: 'failed', result: { ...listed, summary: context.redactor.text(listed.summary) } };
   if (listed.copies.length === 0) {
-    const series = spec.stanza === undefined ? '' : ` of ${spec.stanza}`;
-    const result = backupFailed('empty', `The ${format.repository.title} contains no finished backup${series}.`, {});
+    const series = spec.stanza === undefined ? '' : ` for ${spec.stanza}`;
+    const result = backupFailed('empty', `The ${format.repository.title} contains no completed backup${series}.`, {});
     return { ...about, state: 'failed', result };
   }
   return { ...about, state: 'listed', ...splitSeries(listed.copies), version: listed.version ?? null };

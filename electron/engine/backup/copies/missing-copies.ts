@@ -47,7 +47,7 @@ export function warnOfStoppedJob(copies: readonly { made_at: string }[], now: nu
   const days = Math.floor((now - newest) / DAY_MS);
   if (!hasRhythm || days < STALE_DAYS || now - newest < 3 * longestGap) return [];
   const gap = pluralize(Math.max(1, Math.round(longestGap / DAY_MS)), 'day', 'days');
-  return [`No copy has come for ${days} days. Before that, they were at most ${gap} apart. Look at the backup job.`];
+  return [`No new backup for ${days} days. Earlier backups were at most ${gap} apart. Check the backup job.`];
 }
 
 const placeOf = ({ at, name }: FoundCopy): string => at.slice(0, -name.length - 1);
@@ -59,14 +59,14 @@ function warnOfDanglingLink({ newest }: Copies, place: Place): string[] {
     .danglingLinks?.(placeOf(newest))
     .find(({ target }) => names.includes(seriesPattern(posix.basename(target))));
   if (link === undefined) return [];
-  return [`The link ${forPeople(link.name)} leads to ${forPeople(link.target)}, which is not there.`];
+  return [`The link ${forPeople(link.name)} points to ${forPeople(link.target)}, which does not exist.`];
 }
 
 /** File timestamps are compared with the system clock, not the check's clock. */
 function warnOfAbandonedCopy({ newest }: Copies, unfinished: readonly FoundCopy[]): string[] {
   const left = unfinished.find(({ mtimeMs }) => mtimeMs > newest.mtimeMs && Date.now() - mtimeMs > DAY_MS);
   if (left === undefined) return [];
-  return [`Nothing was written to the unfinished ${forPeople(left.name)} for over a day. Look at the backup job.`];
+  return [`The incomplete backup ${forPeople(left.name)} has not been modified for over a day. Check the backup job.`];
 }
 
 /** Returns the dated folder of a backup, which is either an ancestor or the backup itself. */
@@ -93,7 +93,7 @@ async function warnOfNightsWithout({ copies }: Copies, place: Place): Promise<st
   if (newest === undefined) return [];
   const folders = `${forPeople(posix.basename(newest))}${more.length === 0 ? '' : ` and ${more.length} more`}`;
   return [
-    `This backup is missing from the newer ${more.length === 0 ? 'folder' : 'folders'} ${folders}. Look at the backup job.`,
+    `This backup is missing from the newer ${more.length === 0 ? 'folder' : 'folders'} ${folders}. Check the backup job.`,
   ];
 }
 
@@ -106,6 +106,6 @@ function warnOfOlderBackups({ newest }: Copies, others: readonly CopySeries[]): 
   const days = Math.floor((newest.madeMs - (oldest?.madeMs ?? newest.madeMs)) / DAY_MS);
   if (oldest === undefined || days < STALE_DAYS) return [];
   return [
-    `The newest copy of ${forPeople(backupName(oldest.name))} in the same place is ${pluralize(days, 'day', 'days')} older. If both belong to one system, they do not fit together.`,
+    `The latest backup of ${forPeople(backupName(oldest.name))} in the same location is ${pluralize(days, 'day', 'days')} older. If both belong to the same system, they are out of sync.`,
   ];
 }

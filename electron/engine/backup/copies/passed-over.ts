@@ -33,7 +33,7 @@ export function isUnfinishedOf(file: FoundCopy, copy: FoundCopy): boolean {
 export function warnOfUnreadable(files: readonly FoundCopy[]): string[] {
   const closed = files.filter((file) => file.closed === 'unreadable');
   if (closed.length === 0) return [];
-  return [`Your account may not read ${nameSome(closed)}, so a newer copy may lie there.`];
+  return [`Permission denied reading ${nameSome(closed)}, which may contain a newer backup.`];
 }
 
 /**
@@ -46,11 +46,11 @@ export function warnOfUnprovenBackups(files: PassedFiles, proven: readonly Found
     ...unfinished.filter((file) => beginsWithBackupName(file) && !proven.some((copy) => isUnfinishedOf(file, copy))),
     ...[...odd, ...unreadable].filter((file) => file.closed === undefined && looksLikeBackup(file)),
   ];
-  const verbs = suspects.length === 1 ? 'looks like a backup, and is' : 'look like backups, and are';
+  const verbs = suspects.length === 1 ? 'looks like a backup but was' : 'look like backups but were';
   return [
     ...warnOfUnreadable(unreadable),
-    ...(suspects.length === 0 ? [] : [`${nameSome(suspects)} ${verbs} not proven.`]),
-    ...(unseen.length === 0 ? [] : ['The place has too many files to look into each. Name the folder of each backup.']),
+    ...(suspects.length === 0 ? [] : [`${nameSome(suspects)} ${verbs} not tested.`]),
+    ...(unseen.length === 0 ? [] : ['The location has too many files to inspect them all. Specify the folder of each backup.']),
   ];
 }
 

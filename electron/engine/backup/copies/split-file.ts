@@ -174,7 +174,7 @@ function findSpannedZips(folder: Folder): SplitFile[] {
     const numbered = own.map((_, index) => `${stem}.z${String(index + 1).padStart(2, '0')}`);
     const names = [...own.toSorted(), `${stem}.zip`];
     const absent = [...numbered, `${stem}.zip`].find((name) => folder.file(name) === undefined);
-    const fault = absent === undefined ? null : faultCutOff(`the volume ${absent} of the split zip is missing`);
+    const fault = absent === undefined ? null : faultCutOff(`volume ${absent} of the split zip is missing`);
     return {
       ...sumUp(
         `${stem}.zip`,
@@ -255,7 +255,7 @@ function findGap(names: readonly PieceName[], pieces: readonly PlacedFile[], isL
   const usual = Math.max(head?.size ?? 0, second?.size ?? 0);
   const isRound = usual % 1000 === 0 || usual % 1024 === 0;
   const short = pieces.slice(0, -1).find(({ size }) => size === 0 || (isRound && size < usual * 0.99));
-  return short === undefined ? null : faultCutOff(`the piece ${basename(short.at)} is shorter than the others`);
+  return short === undefined ? null : faultCutOff(`the piece ${basename(short.at)} is smaller than the others`);
 }
 
 const isDigits = (counter: string): boolean => /^\d/u.test(counter);

@@ -20,8 +20,8 @@ export function normalizeAddress(at: string): string {
   if (isRemoteAddress(at)) return at.replace(/\/+$/u, '');
   const scheme = /^([a-z][a-z0-9+.-]+):\/\//iu.exec(at)?.[1];
   if (scheme === undefined) return resolve(at).replaceAll(sep, '/');
-  throw new EngineError('refused', `Blackstart cannot read backups at ${scheme}:// addresses.`, {
-    hint: 'Mount the share and name its path, or set it up in rclone and name it as rclone://REMOTE/PATH.',
+  throw new EngineError('refused', `${scheme}:// addresses are not supported for backups.`, {
+    hint: 'Mount the share and use its path, or configure it in rclone and use rclone://REMOTE/PATH.',
   });
 }
 
@@ -40,7 +40,7 @@ export async function withPlace<T>(
       return await work(placeInStore(store, context));
     } catch (thrown) {
       if (!(thrown instanceof NoSuchBucket)) throw thrown;
-      throw new EngineError('not-found', `There is no bucket ${bucket}.`, {
+      throw new EngineError('not-found', `The bucket ${bucket} was not found.`, {
         hint: 'Check the address and the endpoint.',
       });
     } finally {

@@ -29,7 +29,7 @@ export function judgeAge(what: string, mtimeMs: number, nowMs: number, limit: st
   return {
     ok: false,
     reason: 'too-old',
-    summary: `${what} is ${formatDuration(age)} old; at most ${formatPeriod(limit)} is allowed.`,
+    summary: `${what} is ${formatDuration(age)} old; the limit is ${formatPeriod(limit)}.`,
   };
 }
 

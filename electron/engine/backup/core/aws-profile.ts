@@ -23,16 +23,16 @@ export function awsLoginAdvice(origin: AwsKeyOrigin, profile: string, values: Va
     case 'console':
       return `Log in again with: aws login --profile ${profile}`;
     case 'process':
-      return `Its keys come from the program ${credentialProcessName(values)}: run it yourself to see what it needs, such as a login`;
+      return `The profile gets its credentials from ${credentialProcessName(values)}: run that program manually to see what it needs, such as a login`;
     case 'web-identity':
-      return `It gets its keys with the token in ${values.get('web_identity_token_file') ?? ''}: renew that file`;
+      return `The profile uses the web identity token in ${values.get('web_identity_token_file') ?? ''}: renew that file`;
     case 'role':
       return values.has('source_profile')
-        ? `It uses a role with the keys of the profile ${values.get('source_profile') ?? ''}: log in there first`
-        : `It uses a role with the keys of ${values.get('credential_source') ?? ''}, which only machines in the cloud have`;
+        ? `The profile assumes a role using the source profile ${values.get('source_profile') ?? ''}: log in with that profile first`
+        : `The profile assumes a role using credentials from ${values.get('credential_source') ?? ''}, which are only available on cloud instances`;
     case 'pair':
     case 'none':
-      return 'Write aws_access_key_id and aws_secret_access_key into it';
+      return 'Add aws_access_key_id and aws_secret_access_key to the profile';
   }
 }
 

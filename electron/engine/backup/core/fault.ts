@@ -20,7 +20,7 @@ export const faultCutOff = (detail: string): FoundFault => ({ fault: 'cut-off', 
 export const faultEmpty = (detail: string): FoundFault => ({ fault: 'empty', detail });
 export const faultUnproven = (detail: string): FoundFault => ({ fault: 'unproven', detail });
 
-export const NOT_SHOWN = '… (not shown, because it may be data)';
+export const NOT_SHOWN = '… (redacted: may contain data)';
 
 /**
  * Creates a corruption fault that quotes the file. The quote may be row data, so it is redacted unless it is a dump

@@ -19,14 +19,14 @@ export function findingOf(thrown: unknown, signal: AbortSignal): Verdict {
   if (code === 'ENOSPC' || code === 'EDQUOT')
     return unknown(
       'no-space',
-      'The disk of this laptop is full, so the check stopped. Free some space and check again.',
+      'The check stopped because this laptop\'s disk is full. Free up space and try again.',
     );
   if (code === 'EACCES' || code === 'EPERM')
     return unknown(
       'no-permission',
-      `The check may not read a file that it needs (${thrown instanceof Error ? thrown.message : code}). Give your account the permission, or check as root.`,
+      `Permission denied reading a file that the check needs (${thrown instanceof Error ? thrown.message : code}). Grant your user read access, or run the check as root.`,
     );
-  return unknown('fault', `Blackstart itself failed in this check: ${errorMessage(thrown)}.`);
+  return unknown('fault', `The check failed with an internal Blackstart error: ${errorMessage(thrown)}.`);
 }
 
 /**
@@ -38,6 +38,6 @@ export function findingOfReading(thrown: unknown, { signal, dataDir, scratchDir 
   if (!isFull || signal.aborted || pathBelow(dataDir, scratchDir) !== null) return findingOf(thrown, signal);
   return unknown(
     'no-space',
-    `The disk of ${dirname(scratchDir)} is full. Free some space there, or choose another folder.`,
+    `The disk that contains ${dirname(scratchDir)} is full. Free up space or choose another folder.`,
   );
 }

@@ -1,8 +1,8 @@
 /** Restore failures that are caused by something missing on this laptop, not by the backup. */
 import { InconclusiveError } from './outcome.ts';
 
-const NO_SPACE = 'The disk of this laptop is full, so the restore stopped. Free some space and check again.';
-const NO_MEMORY = 'This laptop has too little memory for the restore. Close other programs and check again.';
+const NO_SPACE = 'The restore stopped because this laptop\'s disk is full. Free up space and try again.';
+const NO_MEMORY = 'This laptop does not have enough memory for the restore. Close other programs and try again.';
 
 /**
  * GNU tar reports a short write without giving the cause.
@@ -18,7 +18,7 @@ export const diskFull = (): InconclusiveError => new ScratchDiskFull('no-space',
 export const serverEnded = (why: string): InconclusiveError =>
   new InconclusiveError(
     'server-ended',
-    `The scratch server stopped in the middle of the restore: ${why}. Check again. If it happens again, close other programs first.`,
+    `The temporary server stopped during the restore: ${why}. Try again. If it happens again, close other programs first.`,
   );
 
 /**
@@ -34,7 +34,7 @@ export function postgresLaptopFault(...texts: readonly string[]): InconclusiveEr
     );
   if (library !== null) {
     const extension = library[1] ?? library[2] ?? library[3] ?? 'unknown';
-    const message = `The backup needs the PostgreSQL extension ${extension}, which is not installed on this laptop. Install it and check again.`;
+    const message = `The backup requires the PostgreSQL extension ${extension}, which is not installed on this laptop. Install it and try again.`;
     return new InconclusiveError('extension-missing', message, { extension });
   }
   const locale = /invalid (?:LC_COLLATE )?locale name: "([^"]+)"|locale name "([^"]+)"|invalid locale settings/iu.exec(
@@ -44,7 +44,7 @@ export function postgresLaptopFault(...texts: readonly string[]): InconclusiveEr
   if (locale !== null || ofDataFiles !== null)
     return new InconclusiveError(
       'locale-missing',
-      `The backup needs the locale ${ofDataFiles?.[1] ?? locale?.[1] ?? locale?.[2] ?? 'of its server'}, which is not installed on this laptop. Install it and check again.`,
+      `The backup requires the locale ${ofDataFiles?.[1] ?? locale?.[1] ?? locale?.[2] ?? 'of the source server'}, which is not installed on this laptop. Install it and try again.`,
     );
   const isOutOfMemory = /out of memory|could not resize shared memory segment|Cannot allocate memory/iu.test(text);
   return isOutOfMemory ? new InconclusiveError('no-memory', NO_MEMORY) : null;
@@ -62,13 +62,13 @@ export function mariaDbLaptopFault(...texts: readonly string[]): InconclusiveErr
   if (plugin !== null)
     return new InconclusiveError(
       'plugin-missing',
-      `The dump needs the MariaDB plugin ${plugin[1] ?? plugin[2] ?? plugin[3] ?? ''}, which this laptop does not have.`,
+      `The dump requires the MariaDB plugin ${plugin[1] ?? plugin[2] ?? plugin[3] ?? ''}, which is not installed on this laptop.`,
     );
   const denied = /^ERROR 1227 .*$/imu.exec(text);
   if (denied !== null)
     return new InconclusiveError(
       'refused',
-      `The dump contains a statement that changes the server itself, and a check does not run such statements (${denied[0].slice(0, 200)}). Remove it from a copy of the dump, and check the copy.`,
+      `The dump contains a statement that modifies the server itself, which checks do not allow (${denied[0].slice(0, 200)}). Remove the statement from a copy of the dump, then check that copy.`,
     );
   const isOutOfMemory = /Out of memory|Cannot allocate memory|needed \d+ bytes\)/iu.test(text);
   return isOutOfMemory ? new InconclusiveError('no-memory', NO_MEMORY) : null;

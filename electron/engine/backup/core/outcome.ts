@@ -51,7 +51,7 @@ export function withBlame(verdict: Verdict): Verdict {
   if (!isNotTheBackupsFault('backup', verdict.evidence)) return verdict;
   const meaning =
     verdict.evidence.reason === 'unsupported'
-      ? 'It is not known whether the backup is sound.'
-      : 'This is not a fault of the backup.';
+      ? 'The integrity of the backup is unknown.'
+      : 'This does not indicate a problem with the backup.';
   return { ...verdict, summary: `${toSentence(verdict.summary)} ${meaning}` };
 }

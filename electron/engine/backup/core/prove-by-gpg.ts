@@ -41,7 +41,7 @@ export async function tryGpg(
   keep?: { to: string; passphrase: Uint8Array | undefined },
 ): Promise<SampleVerdict> {
   const gpg = findProgramPath('gpg', host.env);
-  if (gpg === null) return sampleUndecided("gpg is neither in the kit's toolbox nor on the PATH");
+  if (gpg === null) return sampleUndecided("gpg was not found in the kit's toolbox or on the PATH");
   if (secret.length === 0) return sampleRefused('the secret is empty');
   const folder = createPrivateTemporaryFolder(tmpdir(), secret.length);
   const home = join(folder, 'h');
@@ -65,7 +65,7 @@ export async function tryGpg(
     const verdict = laptopFault(outcome) ?? judgeGpgStatus(outcome.ok, outcome.stdout.text);
     return verdict.opens === false &&
       isSealedByRfc9580(withFile(openSync(path, 'r'), (file) => readAt(file, 0, HEAD_BYTES)))
-      ? sampleUndecided('the message is encrypted by RFC 9580, which gpg cannot read: use another program, such as sq')
+      ? sampleUndecided('the message uses RFC 9580 encryption, which gpg does not support: use another tool, such as sq')
       : verdict;
   } finally {
     await endAgent(host, home, folder);

@@ -34,12 +34,12 @@ export function judgeCopySchedule(
     evidence.schedule = wanted.schedule;
     if (read.kind === 'not-understood')
       warnings.push(
-        `Its schedule (${wanted.schedule}) is not understood, so Blackstart cannot tell whether it is late.`,
+        `The backup schedule (${wanted.schedule}) could not be parsed, so Blackstart cannot tell whether the backup is overdue.`,
       );
     if (interval !== null) evidence.schedule_s = interval;
     const age = (now - newest) / 1000;
     if (interval !== null && age > interval + lateness(interval))
-      warnings.push(`It is behind its schedule (${wanted.schedule}): the newest copy is ${formatDuration(age)} old.`);
+      warnings.push(`The backup is behind schedule (${wanted.schedule}): the latest is ${formatDuration(age)} old.`);
   }
   if (wanted.keeps !== undefined) {
     evidence.keeps = Object.entries(wanted.keeps)
@@ -56,7 +56,7 @@ function judgeKeeping(keeps: Keeps, copies: readonly number[], now: number): str
     const oldest = copies.reduce((a, b) => Math.min(a, b));
     const due = addPeriod(new Date(oldest), keeps.for).getTime();
     return due > now + DAY_S * 1000
-      ? [`The copies go back ${formatDuration((now - oldest) / 1000)}, not ${formatPeriod(keeps.for)}.`]
+      ? [`Backups go back only ${formatDuration((now - oldest) / 1000)}; the expected retention is ${formatPeriod(keeps.for)}.`]
       : [];
   }
   const spans = { daily: DAY_S, weekly: 7 * DAY_S, monthly: 30 * DAY_S, yearly: 365 * DAY_S } as const;
@@ -66,6 +66,6 @@ function judgeKeeping(keeps: Keeps, copies: readonly number[], now: number): str
     const periods = new Set(
       copies.map((at) => Math.floor((now - at) / 1000 / spans[name])).filter((index) => index >= 0 && index < count),
     );
-    return periods.size < count ? [`Only ${periods.size} of ${count} ${name} copies exist.`] : [];
+    return periods.size < count ? [`Only ${periods.size} of ${count} ${name} backups exist.`] : [];
   });
 }

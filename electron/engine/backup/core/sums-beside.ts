@@ -39,20 +39,20 @@ export async function judgeSumsBeside(
       const absent = isDated(basename(folder))
         ? entries.filter((one) => !names.includes(basename(one.name)) && one.path !== null && !existsSync(one.path))
         : [];
-      const warning = `${name} lists ${countOf(absent.length, 'file', 'files')} that this night's folder does not have`;
+      const warning = `${name} lists ${countOf(absent.length, 'file', 'files')} missing from this dated folder`;
       return {
-        ...levelProven(by, `its ${algorithm} is the one in ${name}`),
+        ...levelProven(by, `the ${algorithm} checksum matches ${name}`),
         ...(absent.length === 0 ? {} : { warning }),
       };
     }
-    const differs = `its ${algorithm} is not the one in ${name}`;
+    const differs = `the ${algorithm} checksum does not match ${name}`;
     const isOlder = statSync(path).mtimeMs - statSync(join(folder, name)).mtimeMs > SAME_JOB_MS;
     // A checksum without a file name may refer to the dump before compression.
     if (!isOlder && listed.path !== null)
-      return levelFailed(by, faultDamaged(`the backup was changed or is damaged: ${differs}`));
+      return levelFailed(by, faultDamaged(`the backup is corrupt or was modified: ${differs}`));
     return {
       ...levelUnprovable(by, differs),
-      warning: `It may be damaged: ${differs}. If that checksum is of another file, remove it`,
+      warning: `The backup may be corrupt: ${differs}. If that checksum belongs to another file, remove it`,
     };
   }
   return null;

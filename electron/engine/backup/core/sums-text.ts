@@ -161,10 +161,10 @@ function readLine(line: string, file: string): WrittenChecksum | string {
     const digest = written.replace(/[\s:]/gu, '').toLowerCase();
     const algorithms = algorithmsOf(label, digest.length, file);
     if (algorithms === 'foreign')
-      return `its checksum was made with ${label ?? 'BLAKE3'}, which Blackstart cannot compute. Record its SHA-256 instead`;
+      return `the checksum uses ${label ?? 'BLAKE3'}, which is not supported. Use SHA-256 instead`;
     if (algorithms !== undefined) return { algorithms, digest, name: nameOf(escaped === '' ? name : unescape(name)) };
   }
-  return 'it is not a checksum. Write it as: 64 hex digits, two spaces, file name';
+  return 'expected a checksum in the format: 64 hex digits, two spaces, file name';
 }
 
 /** Returns undefined if the label and digest length do not match, in which case the line has a different format. */

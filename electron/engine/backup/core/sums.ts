@@ -51,7 +51,7 @@ export function readChecksumFile(path: string): ChecksumEntry[] {
     );
   const { sums, fault } = parseChecksums(decoded.text, basename(path));
   if (fault !== null)
-    throw new InconclusiveError('sums-unreadable', `Line ${fault.line} of ${path} cannot be used: ${fault.why}.`);
+    throw new InconclusiveError('sums-unreadable', `Line ${fault.line} of ${path} is invalid: ${fault.why}.`);
   if (sums.length === 0) throw new InconclusiveError('sums-unreadable', `The checksum file ${path} is empty.`);
   const folder = dirname(resolve(path));
   const names = sums.map(({ name }) => withoutStrayBlanks(name, folder));
@@ -91,12 +91,12 @@ export function findChecksum(entries: readonly ChecksumEntry[], path: string, sh
   if (isAmbiguous)
     throw new InconclusiveError(
       'sums-ambiguous',
-      `The checksum file lists several files named ${basename(path)} in other folders, so nobody can tell which one is meant. Write the checksum of this one into a separate file.`,
+      `The checksum is ambiguous: the checksum file lists several files named ${basename(path)} in other folders. Put this file's checksum in a separate file.`,
     );
   if (nameless.length > 1)
     throw new InconclusiveError(
       'sums-ambiguous',
-      `The checksum file has no file names, so nobody can tell which checksum belongs to ${basename(path)}. Write the name after each checksum.`,
+      `The checksum for ${basename(path)} is ambiguous, because the checksum file has no file names. Add the file name after each checksum.`,
     );
   return null;
 }
@@ -139,7 +139,7 @@ export function formatAlgorithm({ algorithms }: ChecksumEntry): string {
 /** Returns a warning if the checksum uses a weak algorithm, or null otherwise. */
 export function describeWeakness(entry: ChecksumEntry): string | null {
   return entry.algorithms.some((one) => WEAK.has(one))
-    ? `${formatAlgorithm(entry)} shows damage, but not whether somebody changed the file on purpose: record its SHA-256 as well`
+    ? `${formatAlgorithm(entry)} detects corruption but not tampering: record a SHA-256 checksum as well`
     : null;
 }
 

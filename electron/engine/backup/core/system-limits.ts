@@ -3,7 +3,7 @@ import { EngineError } from '../../../contract/errors.ts';
 import { isStorableName } from '../../base/platform/paths.ts';
 import { InconclusiveError } from './outcome.ts';
 
-const USE_WSL = 'Run Blackstart in WSL, or on Linux, for this backup.';
+const USE_WSL = 'Run Blackstart in WSL or on Linux for this backup.';
 
 /**
  * Temporary servers only listen on a private Unix socket, which Node cannot connect to on Windows. Returns null on
@@ -11,7 +11,7 @@ const USE_WSL = 'Run Blackstart in WSL, or on Linux, for this backup.';
  */
 export function scratchServerLimit(server: string, platform: NodeJS.Platform = process.platform): EngineError | null {
   if (platform !== 'win32') return null;
-  return new EngineError('not-found', `Blackstart cannot start a scratch ${server} server on Windows.`, {
+  return new EngineError('not-found', `Temporary ${server} servers are not supported on Windows.`, {
     hint: USE_WSL,
   });
 }
@@ -24,7 +24,7 @@ export function fileSystemLimit(fault: string, platform: NodeJS.Platform = proce
   if (platform === 'linux') return null;
   return new InconclusiveError(
     'unsupported',
-    `The files could not be restored on this laptop (${fault}). Its file system cannot store all names and links that Linux can. Check this backup on Linux.`,
+    `The files could not be restored on this laptop (${fault}). Its file system does not support all Linux file names and links. Test this backup on Linux.`,
   );
 }
 

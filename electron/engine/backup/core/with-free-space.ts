@@ -25,7 +25,7 @@ export async function withFreeSpace<T>(
   if (free < size + RESERVE)
     throw new InconclusiveError(
       'no-space',
-      `The disk of this laptop is too full: the restore needs at least ${formatBytes(size + RESERVE)}, and ${formatBytes(free)} are free. Free some space and check again.`,
+      `Not enough disk space on this laptop: the restore needs at least ${formatBytes(size + RESERVE)}, but only ${formatBytes(free)} is free. Free up space and try again.`,
       { free },
     );
   const low = new AbortController();
@@ -39,7 +39,7 @@ export async function withFreeSpace<T>(
     if (!low.signal.aborted || context.signal.aborted) throw thrown;
     throw new InconclusiveError(
       'no-space',
-      'The disk of this laptop is full. The restore was stopped to leave space for the record. Free some space and check again.',
+      'This laptop\'s disk is full. The restore was stopped to leave space for the audit log. Free up space and try again.',
     );
   } finally {
     clearInterval(watch);

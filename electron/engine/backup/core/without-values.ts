@@ -24,7 +24,7 @@ export function postgresMessageWithoutValues(fault: {
   const { code = '', message, where, routine } = fault;
   const isRaised = routine === 'exec_stmt_raise' || code.startsWith('P0');
   const cause = isRaised
-    ? 'a function of the dump raised an error'
+    ? 'a function in the dump raised an error'
     : NAMES_ONLY.test(code)
       ? message
       : beforeValue(message);
@@ -39,7 +39,7 @@ const MYSQL_NAMES_ONLY =
 export function mysqlMessageWithoutValues(complaint: string): string {
   if (MYSQL_NAMES_ONLY.test(complaint)) return complaint;
   const [, place = '', cause = complaint] = /^(ERROR[^:]*: )(.*)$/su.exec(complaint) ?? [];
-  return `${place}${place.startsWith('ERROR 1644') ? 'a trigger of the dump raised an error' : beforeValue(cause)}`;
+  return `${place}${place.startsWith('ERROR 1644') ? 'a trigger in the dump raised an error' : beforeValue(cause)}`;
 }
 
 /** Strips values from a query error, for any database type. */

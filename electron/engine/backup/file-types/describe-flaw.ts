@@ -4,22 +4,22 @@ import type { FileFlaw } from '../core/file-scan.ts';
 /** Fault code and singular and plural predicate for each flaw. */
 export const FLAWS: Readonly<Record<FileFlaw, { fault: BackupFault; one: string; many: string }>> = {
   empty: { fault: 'wrong-content', one: 'is empty', many: 'are empty' },
-  zeros: { fault: 'damaged', one: 'begins with nothing but zeros', many: 'begin with nothing but zeros' },
+  zeros: { fault: 'damaged', one: 'starts with all zeros', many: 'start with all zeros' },
   'error-message': {
     fault: 'wrong-content',
-    one: 'contains an error message or a web page instead of its content',
-    many: 'contain an error message or a web page instead of their content',
+    one: 'contains an error message or web page instead of the expected content',
+    many: 'contain an error message or web page instead of the expected content',
   },
   'lfs-pointer': {
     fault: 'wrong-content',
-    one: 'is only a Git LFS pointer, and the backup lacks its object',
-    many: 'are only Git LFS pointers, and the backup lacks their objects',
+    one: 'is only a Git LFS pointer, and its object is missing from the backup',
+    many: 'are only Git LFS pointers, and their objects are missing from the backup',
   },
   'wrong-signature': {
     fault: 'damaged',
-    one: 'does not have the signature of its file type',
-    many: 'do not have the signature of their file type',
+    one: 'has an invalid signature for its file type',
+    many: 'have an invalid signature for their file type',
   },
   truncated: { fault: 'damaged', one: 'is truncated', many: 'are truncated' },
-  malformed: { fault: 'damaged', one: 'is not valid in its format', many: 'are not valid in their format' },
+  malformed: { fault: 'damaged', one: 'is malformed', many: 'are malformed' },
 };

@@ -38,7 +38,7 @@ const TYPES: readonly (readonly [string, ClaimedType])[] = [
   ['json jsonl ndjson geojson tfstate', { family: 'json', called: ['JSON file', 'JSON files'] }],
   [
     'pdf jpg jpeg png gif webp heic tif tiff doc docx xls xlsx ppt pptx odt ods odp psd mp3 mp4 m4a mov',
-    { family: 'document', called: ['document or picture', 'documents and pictures'] },
+    { family: 'document', called: ['document or image', 'documents and images'] },
   ],
   ['csv tsv xml yaml yml ldif', { family: 'text', called: ['text export', 'text exports'] }],
   ['qcow2', { ...DISK_IMAGE, hasSignature: startsWith(/^QFI\xfb/u) }],

@@ -21,7 +21,7 @@ export function withAge(verdict: Verdict, label: string, timing: BackupTiming | 
   const source =
     timing.by === undefined
       ? ''
-      : ` It was made at ${formatUtcDateTime(new Date(timing.at).toISOString())}, according to ${timing.by}.`;
+      : ` It was created at ${formatUtcDateTime(new Date(timing.at).toISOString())}, according to ${timing.by}.`;
   const tooOld = findTooOld(verdict, label, timing, demands);
   if (tooOld !== null)
     return tooOld.evidence.reason === 'time-zone' ? tooOld : { ...tooOld, summary: `${tooOld.summary}${source}` };
@@ -37,7 +37,7 @@ function findTooOld({ evidence }: Verdict, label: string, timing: BackupTiming, 
   const { rpo, max_age: maxAge, now, outageMs = now } = demands;
   const wal = rpo === undefined ? undefined : timing.recoverable;
   const [at, atLatest] = wal === undefined ? [timing.at, timing.atLatest] : [wal.at, wal.at];
-  const subject = wal === undefined || wal.at === timing.at ? label : `${label}, with its WAL archive,`;
+  const subject = wal === undefined || wal.at === timing.at ? label : `${label}, including its WAL archive,`;
   const limits = [
     { limit: rpo, until: Math.min(now, Math.max(outageMs, atLatest)) },
     { limit: maxAge, until: now },
@@ -50,12 +50,12 @@ function findTooOld({ evidence }: Verdict, label: string, timing: BackupTiming, 
     if (wal?.isFinal === false)
       return unknown(
         'last-commit',
-        `${label} is older than \`rpo\` allows, and the newest segments of its WAL archive show no commit. Ask for the proof level "restored", which replays all of them.`,
+        `${label} is older than \`rpo\` allows, and the latest segments of its WAL archive contain no commit. Use the verification level "restored" to replay all segments.`,
         evidence,
       );
     if (judgeAge(subject, atLatest, until, limit).ok)
       return unknown('time-zone', describeMissingZone(label, timing, until, limit), evidence);
-    const moment = until < now ? ' The age is that at the start of the outage.' : '';
+    const moment = until < now ? ' The age is measured at incident start.' : '';
     return backupFailed('too-old', `${age.summary}${moment}`, evidence);
   }
   return null;
@@ -63,5 +63,5 @@ function findTooOld({ evidence }: Verdict, label: string, timing: BackupTiming, 
 
 function describeMissingZone(label: string, timing: BackupTiming, now: number, limit: string): string {
   const [least, most] = [timing.atLatest, timing.at].map((time) => formatDuration(ageSeconds(time, now)));
-  return `${label} may be too old: it is between ${least} and ${most} old, because ${timing.by ?? 'it'} gives a time without a time zone. At most ${formatPeriod(limit)} is allowed. Copy backups so that the files keep their time (cp -p, rsync -t), then check again.`;
+  return `${label} may be too old: it is between ${least} and ${most} old, because the time in ${timing.by ?? 'the backup'} has no time zone. The limit is ${formatPeriod(limit)}. Preserve timestamps when copying backups (cp -p, rsync -t), then try again.`;
 }

@@ -37,7 +37,7 @@ export function judgeComparison(verdict: NodeVerdict, comparison: Comparison, na
   };
   const parts = markChangedParts(verdict.parts, changes);
   if (!hasRansomware(comparison)) {
-    const lead = before === null ? '' : `It differs from ${before.name}. `;
+    const lead = before === null ? '' : `The backup differs from ${before.name}. `;
     return {
       ...verdict,
       outcome: 'warn',

@@ -28,21 +28,21 @@ export function judgeAsserted(content: NodeContent, counts: JudgedCounts, { isCh
   if (counts.isEmpty && !counts.isOnlyRoles && isCheck !== true)
     return levelFailed(
       'counting',
-      faultEmpty(`it restores, but it is empty: ${counts.amount}. Check what the backup job reads, and its options`),
+      faultEmpty(`the restore succeeded, but the backup is empty: ${counts.amount}. Check the source and options of the backup job`),
     );
   const failed = answers.find(({ ok }) => !ok);
   if (failed !== undefined) {
     const { title, found, failure } = failed;
-    const detail = `it restores, but fails the check "${title}": found ${found}`;
+    const detail = `the restore succeeded, but the check "${title}" failed: found ${found}`;
     if (isCheck === true && failure !== undefined) return levelFailed(title, failure);
     return levelFailed(title, { fault: failure?.fault ?? 'wrong-content', detail });
   }
-  if (cut !== null) return levelFailed('the layout of its application', cut);
+  if (cut !== null) return levelFailed('application layout', cut);
   const asked = answers.filter(({ is_sample: isSample }) => isSample !== true);
   if (asked.length === 0) return null;
   const shown = asked.slice(0, ANSWERS_SHOWN).map(({ title, found }) => `${title}: ${found}`);
   const more = asked.length > ANSWERS_SHOWN ? [`and ${asked.length - ANSWERS_SHOWN} more`] : [];
-  const detail = isCheck === true ? [...shown, ...more].join('; ') : 'every check passes';
+  const detail = isCheck === true ? [...shown, ...more].join('; ') : 'all checks passed';
   return levelProven(pluralize(asked.length, 'query', 'queries'), detail);
 }
 
@@ -64,7 +64,7 @@ export function withCounts(verdict: Verdict, counts: JudgedCounts, leftOut: stri
   if (outcome === 'unknown') return verdict;
   const summary = [
     verdict.summary,
-    ...(outcome === 'fail' ? [] : [`${amount} came back.`]),
+    ...(outcome === 'fail' ? [] : [`It contains ${amount}.`]),
     ...(isOnlyRoles ? [ONLY_SERVERS_OWN] : []),
     ...describeDatabases(counts),
   ].join(' ');
@@ -76,7 +76,7 @@ export function withCounts(verdict: Verdict, counts: JudgedCounts, leftOut: stri
   if (outcome === 'fail' || leftOut.length === 0)
     return { outcome: isOnlyRoles && outcome === 'pass' ? 'warn' : outcome, summary, evidence };
   return warn(
-    `${summary} This copy is older than the runbook and lacks what these checks ask for: "${leftOut.join('", "')}". Check that this data was added later.`,
+    `${summary} This backup predates the runbook and does not contain the data for these checks: "${leftOut.join('", "')}". Confirm that this data was added later.`,
     { ...evidence, checks_left_out: leftOut },
   );
 }
@@ -85,5 +85,5 @@ function describeDatabases({ databases, isEmpty }: ContentCounts): string[] {
   if (databases.length <= 1 || isEmpty) return [];
   const shown = databases.slice(0, DATABASES_SHOWN).map(({ name, amount }) => `${forPeople(name)} has ${amount}`);
   const more = databases.length > DATABASES_SHOWN ? `; and ${databases.length - DATABASES_SHOWN} more` : '';
-  return [`Of its ${databases.length} databases, ${shown.join('; ')}${more}.`];
+  return [`The backup has ${databases.length} databases: ${shown.join('; ')}${more}.`];
 }

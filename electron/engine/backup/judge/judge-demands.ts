@@ -22,7 +22,7 @@ export class WantedPaths {
 
   /** Returns a sentence that lists the missing paths, or null if all were found. */
   describeMissing(): string | null {
-    return this.#left.length === 0 ? null : `It does not hold ${listSome(this.#left)}.`;
+    return this.#left.length === 0 ? null : `Not found in the backup: ${listSome(this.#left)}.`;
   }
 }
 
@@ -35,9 +35,9 @@ export function describeFewRows(
     part === undefined || (only === undefined ? database === '' || part.includes(database) : isInside(only, part));
   const sentences = rows.flatMap(({ table, min }) => {
     const found = all.filter((one) => isMeant(one) && isTable(table, one.name, database));
-    if (found.length === 0) return [`It has no table ${table}.`];
+    if (found.length === 0) return [`The table ${table} was not found.`];
     const most = Math.max(...found.map((one) => one.rows));
-    return most >= Number(min) ? [] : [`${table} has ${countOf(most, 'row', 'rows')}, and needs at least ${min}.`];
+    return most >= Number(min) ? [] : [`${table} has ${countOf(most, 'row', 'rows')}; expected at least ${min}.`];
   });
   return sentences.length === 0 ? null : sentences.join(' ');
 }

@@ -19,11 +19,11 @@ type Climb = Pick<OpenedNode, 'label' | 'wanted' | 'levels' | 'facts'>;
 /** Each phrase completes the sentence "The backup is …". */
 const describeLevels = (done: string): Readonly<Record<ProofLevel, string>> => ({
   seen: 'there',
-  listed: 'readable as an archive',
+  listed: 'a readable archive',
   intact: 'intact',
   restored: done,
   asserted: `${done}, and its content is as expected`,
-  'key-proven': `${done}, its content is as expected, and the key opens it`,
+  'key-proven': `${done}, its content is as expected, and the key decrypts it`,
 });
 
 /** Returns the highest verified level that has no failed level below it. */
@@ -49,11 +49,11 @@ export function judgeLevels(climb: Climb, wording: Wording): Verdict {
   if (failed !== undefined)
     return backupFailed(failed.fault, describeFault(wording.isPart === true ? null : label, failed.detail), evidence);
   const level = highestLevel(levels);
-  const texts = describeLevels(facts.streamed === true ? 'read in full without a restore' : 'restored as a test');
+  const texts = describeLevels(facts.streamed === true ? 'fully readable (not extracted)' : 'restorable');
   if (level === null || !isAtLeast(level, wanted))
     return backupFailed(
       level === null ? 'missing' : 'unproven',
-      `${label} is ${level === null ? 'not there' : texts[level]}, but not ${wanted}: ${toSentence(levels[wanted]?.detail ?? 'the proof was not reached')}`,
+      `${label} is ${level === null ? 'missing' : texts[level]}. The required level "${wanted}" was not reached: ${toSentence(levels[wanted]?.detail ?? 'the test ended before that level')}`,
       evidence,
     );
   const warnings = PROOF_LEVELS.flatMap((one) => levels[one]?.warning ?? []).map(toSentence);
@@ -69,5 +69,5 @@ function describeUnverified(levels: Levels, { isCheck }: Wording): string {
   const missing = PROOF_LEVELS.filter((one) => levels[one]?.ok === null);
   // Few backups have a checksum, and a restore test lists its levels anyway.
   const isUsual = isCheck !== true && missing.every((one) => one === 'intact' || levels[one]?.warning !== undefined);
-  return missing.length === 0 || isUsual ? '' : ` (${missing.join(' and ')} could not be proven)`;
+  return missing.length === 0 || isUsual ? '' : `; unverified levels: ${missing.join(', ')}`;
 }

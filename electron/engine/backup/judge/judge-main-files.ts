@@ -15,7 +15,7 @@ export function judgeMainFiles(
   if (failed !== undefined) return { fault: { fault: failed.fault, detail: failed.detail } };
   const shown = findings.slice(0, MOST_SHOWN).map(({ detail }) => capitalize(detail));
   const more = findings.length - shown.length;
-  if (more > 0) shown.push(`${countOf(more, 'more file has', 'more files have')} a fault`);
+  if (more > 0) shown.push(`${countOf(more, 'more file has', 'more files have')} errors`);
   if (shown.length > 0) return { warning: shown.join('. ') };
-  return onlyRead === null ? {} : { note: `Its main content (${onlyRead}) was read, but its format was not checked.` };
+  return onlyRead === null ? {} : { note: `The main content (${onlyRead}) was read, but its format was not validated.` };
 }

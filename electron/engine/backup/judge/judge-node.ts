@@ -69,22 +69,22 @@ function judgeRestored(
   };
   if ('error' in content.counts && wording.isCheck !== true) {
     delete climb.levels.restored;
-    return inconclusive('not-counted', `The backup restores, but its rows cannot be counted: ${content.counts.error}.`);
+    return inconclusive('not-counted', `The restore succeeded, but the rows could not be counted: ${content.counts.error}.`);
   }
   if (ofParts !== null && ofParts.notRestored > 0) climb.facts.databases_not_restored = ofParts.notRestored;
   if (ofParts?.outcome === 'fail') {
-    setRestored(levelFailed('its parts', { fault: ofParts.fault, detail: ofParts.text }));
+    setRestored(levelFailed('parts', { fault: ofParts.fault, detail: ofParts.text }));
     return judgeLevels(climb, wording);
   }
   const ofFiles = judgeMainFiles(content.mainFiles, parts.hasRows);
   if (ofFiles.fault !== undefined) {
-    setRestored(levelFailed('its main files', ofFiles.fault));
+    setRestored(levelFailed('main files', ofFiles.fault));
     return judgeLevels(climb, wording);
   }
   if (ofFiles.note !== undefined) climb.facts.note = [climb.facts.note ?? [], ofFiles.note].flat().join(' ');
   if (ofParts?.outcome === 'unknown') {
-    setRestored(levelUnprovable('its parts', ofParts.text));
-    const message = `The files came back, but not the data in them. ${ofParts.text}`;
+    setRestored(levelUnprovable('parts', ofParts.text));
+    const message = `The files are readable, but the data in them was not restored. ${ofParts.text}`;
     return inconclusive('part-not-opened', message, { reason_of_part: ofParts.reason });
   }
   const { restored } = node.levels;
@@ -100,7 +100,7 @@ function judgeRestored(
       if (secret !== undefined && node.wanted === 'key-proven')
         return inconclusive(
           'secret-missing',
-          `The secret ${secret} is not available, so the key was not tried on the backup.`,
+          `The secret ${secret} is not available, so the key was not tested against the backup.`,
           { missing_secret: secret },
         );
       climb.levels['key-proven'] = { ...key.result, ms: key.ms };

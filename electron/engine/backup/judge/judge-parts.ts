@@ -74,7 +74,7 @@ function findWorst(listed: JudgedParts['listed'], hasData: boolean): PartsVerdic
     const [worst, ...more] = listed.filter((part) => meaningOf(part, part.shown, hasData) === outcome);
     if (worst === undefined) continue;
     const { fault = 'damaged', reason = 'unsupported' } = worst.result.evidence;
-    const others = more.length === 0 ? '' : ` The same holds for ${pluralize(more.length, 'more part', 'more parts')}.`;
+    const others = more.length === 0 ? '' : ` The same applies to ${pluralize(more.length, 'more part', 'more parts')}.`;
     return { outcome, notRestored, fault, reason, text: `${describePart(worst.shown)}${others}` };
   }
   return null;
@@ -87,7 +87,7 @@ function judgeLag(opened: readonly JudgedPart[]): PartsVerdict | null {
     .toSorted((a, b) => (a.found.lagMs ?? 0) - (b.found.lagMs ?? 0));
   const days = Math.floor((freshest?.found.lagMs ?? 0) / DAY_MS);
   if (freshest === undefined || days < STALE_DAYS) return null;
-  const text = `Its newest dump, ${freshest.name}, is ${days} days older than its newest file. Check the job that dumps the database.`;
+  const text = `The latest dump, ${freshest.name}, is ${days} days older than the latest file in the backup. Check the database dump job.`;
   return { outcome: 'warn', text, fault: 'too-old', reason: 'unsupported', notRestored: 0 };
 }
 
@@ -99,8 +99,8 @@ function excused(part: JudgedPart, all: readonly JudgedPart[]): JudgedPart {
 }
 
 function describePart({ name, outcome, summary }: ProofNode): string {
-  const state = { fail: 'fails', unknown: 'is not proven', warn: 'has a warning', pass: 'is proven' }[outcome];
-  return `Its part ${name} ${state}. ${toSentence(summary)}`;
+  const state = { fail: 'fails', unknown: 'is not verified', warn: 'has a warning', pass: 'is verified' }[outcome];
+  return `The part ${name} ${state}. ${toSentence(summary)}`;
 }
 
 /** @param hasData whether any database in the backup has rows */
@@ -118,7 +118,7 @@ function toNode(part: JudgedPart, hasData: boolean): ProofNode | null {
   const isEmpty = result.evidence.fault === 'empty' && !parts.some(({ outcome }) => outcome === 'fail');
   const { note } = result.evidence;
   if (result.outcome === 'pass')
-    return node('pass', amount === '' ? result.summary : `${amount} came back.${note === undefined ? '' : ` ${note}`}`);
+    return node('pass', amount === '' ? result.summary : `Contains ${amount}.${note === undefined ? '' : ` ${note}`}`);
   if (!isEmpty) return node(result.outcome, result.summary);
   const empty = judgeEmpty(part, hasData);
   return empty && node(empty.outcome, empty.summary ?? result.summary);
@@ -129,17 +129,17 @@ function judgeEmpty(part: JudgedPart, hasData: boolean): { outcome: ProofOutcome
   const { found, name, content } = part;
   const holds = content === null ? null : content.isFiles === true ? 'files' : 'database';
   if (found.mayBeUnused)
-    return { outcome: 'pass', summary: 'It has no rows. That is normal for an unused database or a cache.' };
+    return { outcome: 'pass', summary: 'Contains no rows. This is normal for an unused database or a cache.' };
   // A zero-length dump indicates a failed job, regardless of its location.
   if (found.role !== 'main') return content === null && found.named === 'dump' ? { outcome: 'fail' } : null;
   const isArchive = holds === 'files' && repositoryOf(found.folder?.engine) === null;
   // GitLab creates an archive for every feature, even unused ones. A git repository may simply be new.
   if (isArchive && found.share < 1)
     return found.layout === undefined && found.folder === undefined
-      ? { outcome: 'warn', summary: 'It holds no file. Check that its folder was mounted when it was packed.' }
-      : { outcome: 'pass', summary: 'It holds no file.' };
+      ? { outcome: 'warn', summary: 'The archive contains no files. Check that the source folder was mounted when it was created.' }
+      : { outcome: 'pass', summary: 'Contains no files.' };
   if (holds === 'database' && hasData && isPassingTable(posix.basename(name)))
-    return { outcome: 'pass', summary: 'It holds no rows.' };
+    return { outcome: 'pass', summary: 'Contains no rows.' };
   // An empty dump indicates a failed job. An empty database next to a populated one may just be unused.
   const isBesideData = hasData && found.layout === undefined && (holds === 'database' || found.named === 'database');
   return { outcome: isBesideData ? 'warn' : 'fail' };

@@ -23,7 +23,7 @@ export function judge(tree: BackupNode, demands: Demands): NodeVerdict {
   const { isCheck, missingPaths = null, together = [] } = demands;
   const verdict = judgeNode(tree, { isCheck }, demands);
   if (verdict.evidence.reason === 'cancelled' && isCheck !== true)
-    return { ...verdict, summary: 'The proof was cancelled.' };
+    return { ...verdict, summary: 'The restore test was cancelled.' };
   const demanded = withMissing(verdict, [describeFewRows(demands, verdict.tables), missingPaths]);
   const problems = together.flatMap((one) => one.problems);
   return {
@@ -37,7 +37,7 @@ export function judge(tree: BackupNode, demands: Demands): NodeVerdict {
 function withMissing(verdict: Verdict, missing: readonly (string | null)[]): Verdict {
   const sentences = missing.filter((one) => one !== null);
   if (sentences.length === 0 || !isProven(verdict.outcome)) return verdict;
-  const summary = [verdict.summary, 'But it is not as its check demands.', ...sentences].join(' ');
+  const summary = [verdict.summary, 'However, the backup does not meet the requirements of the check.', ...sentences].join(' ');
   return verdict.evidence.databases_not_restored === undefined
     ? backupFailed('wrong-content', summary, verdict.evidence)
     : unknown('part-not-opened', summary, verdict.evidence);

@@ -48,11 +48,11 @@ export async function findBackups(
       ? [{ pattern: at, newest, copies: found.copies }]
       : await groupSeries(found, place);
   const closed = found.others.filter((file) => file.closed !== undefined).map(({ name }) => name);
-  const obstacles = closed.length === 0 ? [] : [`Blackstart could not look into ${closed.slice(0, 3).join(', ')}`];
+  const obstacles = closed.length === 0 ? [] : [`Blackstart could not read ${closed.slice(0, 3).join(', ')}`];
   const [backups, warnings] = [new Array<FoundBackup>(), new Array<string>()];
   for (const [index, series] of (found.isNamedAlone ? all.slice(0, 1) : all).entries()) {
     if (backups.length === MOST_BACKUPS || index === MOST_LOOKED_AT) {
-      obstacles.push(`There are too many different backups at ${at}. Name one by a pattern, such as 'shop-*'`);
+      obstacles.push(`Too many backup series at ${at}. Select one with a pattern, such as 'shop-*'`);
       break;
     }
     const backup = await lookAtSeries(series, place, context);
@@ -62,8 +62,8 @@ export async function findBackups(
     if (!found.isNamedAlone) warnings.push(...(await warnOfMissingCopies(series, unfinished, [], place)));
   }
   if (backups.length === 0 && obstacles.length === 0)
-    throw new EngineError('not-found', `There is no backup at ${at}.`, {
-      hint: 'Check the path, and that the disk or share is mounted.',
+    throw new EngineError('not-found', `No backup found at ${at}.`, {
+      hint: 'Check the path and make sure that the disk or share is mounted.',
     });
   return { backups, obstacles, warnings };
 }

@@ -21,5 +21,5 @@ export interface SealedKind {
 }
 
 export const NOT_ENCRYPTED = sampleUndecided(
-  'it is not encrypted in a way that Blackstart knows, so it proves nothing about the key',
+  'the backup is not encrypted in a supported format, so it cannot be used to verify the key',
 );

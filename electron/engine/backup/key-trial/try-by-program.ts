@@ -27,17 +27,17 @@ function requireMakersProgram(name: string, install: string, { env }: BackupCont
   // A non-root user's PATH does not include sbin.
   const path = findProgramPath(name, { ...env, PATH: [env['PATH'] ?? '', '/usr/sbin', '/sbin'].join(delimiter) });
   if (path !== null) return path;
-  throw new InconclusiveError('tool-missing', `This laptop does not have the program ${name}. Install ${install}.`);
+  throw new InconclusiveError('tool-missing', `${name} is not installed on this laptop. Install ${install}.`);
 }
 
 const bytesOf = (secret: string, context: BackupContext): Uint8Array =>
-  requireSecret(context, secret, 'the file cannot be opened').bytes();
+  requireSecret(context, secret, 'the file cannot be decrypted').bytes();
 
 const programFailed = (name: string, stderr: string): SampleVerdict =>
-  sampleUndecided(`${name} failed: ${mostTellingLine(stderr) ?? 'it gave no reason'}`);
+  sampleUndecided(`${name} failed: ${mostTellingLine(stderr) ?? 'no error message'}`);
 
 async function tryLuks({ path, folder }: SealedFile, secret: string, context: BackupContext): Promise<SampleVerdict> {
-  const program = requireMakersProgram('cryptsetup', 'the package cryptsetup-bin', context);
+  const program = requireMakersProgram('cryptsetup', 'the cryptsetup-bin package', context);
   const { ok, stages, stderr } = await runProgram(context, {
     argv: [program, 'open', '--test-passphrase', '--disable-locks', '--key-file=-', path],
     cwd: folder,
@@ -45,9 +45,9 @@ async function tryLuks({ path, folder }: SealedFile, secret: string, context: Ba
     stdin: { bytes: bytesOf(secret, context) },
     timeoutMs: COMMAND_MS,
   });
-  if (ok) return sampleOpened('authenticated', 'cryptsetup unlocks a key slot with it');
+  if (ok) return sampleOpened('authenticated', 'cryptsetup unlocked a key slot');
   return stages[0]?.exitCode === 2
-    ? sampleRefused('no key slot has this passphrase')
+    ? sampleRefused('no key slot matches this passphrase')
     : programFailed('cryptsetup', stderr.text);
 }
 
@@ -62,16 +62,16 @@ async function tryAnsibleVault(
   secret: string,
   context: BackupContext,
 ): Promise<SampleVerdict> {
-  const program = requireMakersProgram('ansible-vault', 'the package ansible-core', context);
+  const program = requireMakersProgram('ansible-vault', 'the ansible-core package', context);
   const { ok, stderr } = await runProgram(context, {
     argv: [program, 'decrypt', '--vault-password-file', writeKeyFile(folder, secret, context), '--output=-', path],
     cwd: folder,
     env: { ...UTF8_LOCALE, HOME: folder },
     timeoutMs: COMMAND_MS,
   });
-  if (ok) return sampleOpened('authenticated', 'ansible-vault decrypts the whole file');
+  if (ok) return sampleOpened('authenticated', 'ansible-vault decrypted the whole file');
   return /Decryption failed/iu.test(stderr.text)
-    ? sampleRefused('it was encrypted with another passphrase, or the file is damaged')
+    ? sampleRefused('the file was encrypted with a different passphrase or is corrupt')
     : programFailed('ansible-vault', stderr.text);
 }
 
@@ -84,9 +84,9 @@ const WRAPPED_KEY = /-----BEGIN (AGE ENCRYPTED FILE|PGP MESSAGE)-----.*?-----END
 async function trySops(file: SealedFile, secret: string, context: BackupContext): Promise<SampleVerdict> {
   const text = readFileSync(file.path, 'utf8');
   const wrapped = [...text.matchAll(WRAPPED_KEY)].map(([armor]) => armor);
-  if (wrapped.length === 0) return sampleUndecided('only a key service can open this SOPS file');
+  if (wrapped.length === 0) return sampleUndecided('this SOPS file can only be decrypted by a key service');
   if (/^\W*(?:sops_)?shamir_threshold\W+(?:[2-9]|\d\d)/mu.test(text))
-    return sampleUndecided('this SOPS file needs the keys of several groups together');
+    return sampleUndecided('this SOPS file requires keys from multiple key groups');
   for (const armor of wrapped) {
     const kind = armor.includes('PGP MESSAGE') ? 'openpgp' : 'age';
     const from = join(file.folder, 'wrapped');
@@ -95,9 +95,9 @@ async function trySops(file: SealedFile, secret: string, context: BackupContext)
     if ((await decryptSealedBackup(cipher, from, join(file.folder, 'plain'), context)).ok !== true) continue;
     return kind === 'age'
       ? askSops(file, typeOfSops(text), secret, context)
-      : sampleOpened('authenticated', 'gpg decrypts the data key of the SOPS file');
+      : sampleOpened('authenticated', 'gpg decrypted the data key of the SOPS file');
   }
-  return sampleRefused('the SOPS file was encrypted for other keys');
+  return sampleRefused('the SOPS file was encrypted for different keys');
 }
 
 function typeOfSops(text: string): string {
@@ -119,8 +119,8 @@ async function askSops(
     env: { HOME: folder, SOPS_AGE_KEY_FILE: writeKeyFile(folder, secret, context), SOPS_DECRYPTION_ORDER: 'age' },
     timeoutMs: COMMAND_MS,
   });
-  if (ok) return sampleOpened('authenticated', 'sops decrypts the whole file');
+  if (ok) return sampleOpened('authenticated', 'sops decrypted the whole file');
   return /MAC mismatch|authentication failed/iu.test(stderr.text)
-    ? sampleRefused('the key fits, but the file was changed or is damaged')
+    ? sampleRefused('the key is correct, but the file is corrupt or was modified')
     : programFailed('sops', stderr.text);
 }

@@ -36,12 +36,12 @@ export function detectLayer(head: string): SealedKind | null {
     async tryKey(file, secret, context) {
       if (program === 'openssl') return tryOpenssl(answers, file, secret, context);
       const { isClean, plain } = await decrypt(answers[0], file, secret, context);
-      if (isClean) return sampleOpened('authenticated', `${program} decrypts the whole file`);
+      if (isClean) return sampleOpened('authenticated', `${program} decrypted the whole file`);
       if (plain.length === 0)
-        return sampleRefused(`it was encrypted with ${program} for another ${needs}, or the file is damaged`);
-      if (file.isWhole) return sampleRefused('the key fits, but the file is damaged or cut off');
+        return sampleRefused(`the file was encrypted with ${program} for a different ${needs} or is corrupt`);
+      if (file.isWhole) return sampleRefused('the key is correct, but the file is corrupt or truncated');
       // gpg checks the integrity code only at the end of the message.
-      return sampleOpened(program === 'age' ? 'authenticated' : 'structural', `${program} decrypts its beginning`);
+      return sampleOpened(program === 'age' ? 'authenticated' : 'structural', `${program} decrypted the start of the file`);
     },
   };
 }
@@ -73,12 +73,12 @@ async function tryOpenssl(
     hadPadding ||= isClean && file.isWhole;
     if (!makesSense(plain)) continue;
     return file.isWhole && !isClean
-      ? sampleRefused('the passphrase fits, but the file is damaged or cut off')
-      : sampleOpened('structural', 'what openssl enc decrypts is readable');
+      ? sampleRefused('the passphrase is correct, but the file is corrupt or truncated')
+      : sampleOpened('structural', 'openssl enc produced readable output');
   }
   return hadPadding
-    ? sampleUndecided('nothing in the decrypted file can be recognised, so a wrong passphrase would look the same')
-    : sampleRefused('the passphrase does not open it with the usual options of openssl enc, or the file is damaged');
+    ? sampleUndecided('the decrypted content is not recognisable, so a wrong passphrase cannot be ruled out')
+    : sampleRefused('the passphrase does not decrypt the file with the common openssl enc options, or the file is corrupt');
 }
 
 /** 256 random bytes contain about 162 distinct values. */
@@ -101,6 +101,6 @@ async function tryArchive(
   if (listing.firstLocked === null) return NOT_ENCRYPTED;
   const outcome = await runSevenZip(archive, ['t'], context, { members: [listing.firstLocked] });
   return outcome.ok
-    ? sampleOpened('authenticated', '7-Zip decrypts its first file, and the checksum is correct')
+    ? sampleOpened('authenticated', '7-Zip decrypted the first file, and its checksum matches')
     : sampleRefused(faultOfSevenZip(outcome).detail);
 }

@@ -61,14 +61,14 @@ async function listWithKey(
   const { title } = repository.format.repository;
   if (listed.state === 'listed')
     return {
-      ...sampleOpened('authenticated', `the key opens the ${title}, which lists this copy`),
+      ...sampleOpened('authenticated', `the key unlocked the ${title}, which lists this backup`),
       copies: listed.copies,
     };
   if (listed.state === 'failed') return { ...sampleUndecided(listed.result.summary.replace(/\.$/u, '')), copies: [] };
   const verdict = {
-    'right-key': sampleRefused(`the ${title} has another passphrase or key`),
-    key: sampleUndecided(`the ${title} also needs its key file, which is kept outside it`),
-    passphrase: sampleUndecided(`the key of the ${title} is locked, and its passphrase is missing`),
+    'right-key': sampleRefused(`the ${title} uses a different passphrase or key`),
+    key: sampleUndecided(`the ${title} also requires its key file, which is stored separately`),
+    passphrase: sampleUndecided(`the key for the ${title} is passphrase-protected, and the passphrase is missing`),
   }[listed.lack];
   return { ...verdict, copies: [] };
 }
@@ -81,10 +81,10 @@ async function tryManifests(
   const sets = findManifests((await place.list(at)).filter((file) => posix.dirname(file.at) === at));
   const verdicts: CopyVerdict[] = [];
   for (const which of positions) {
-    const { name, manifest, size, madeMs } = sets.at(which === 'newest' ? 0 : -1) ?? { name: 'no set' };
+    const { name, manifest, size, madeMs } = sets.at(which === 'newest' ? 0 : -1) ?? { name: 'no backup set' };
     const verdict =
       manifest === undefined
-        ? sampleUndecided('the set has no manifest: it is still being written, or was stopped')
+        ? sampleUndecided('the backup set has no manifest: it is still being written or was interrupted')
         : await tryKeyOnFile(manifest, place, secrets, context);
     verdicts.push({ ...verdict, which, name: `${name} in ${posix.basename(at)}`, size, madeMs });
   }

@@ -75,7 +75,7 @@ function byContent({ at, by, local }: StatedBackupTime, fileMs: number): Decisio
   return {
     at: fileMs,
     atLatest: fileMs,
-    by: `${BY_FILE_TIME} (it states a later time, without a time zone)`,
+    by: `${BY_FILE_TIME} (the backup states a later time, without a time zone)`,
     source: 'file',
   };
 }

@@ -18,7 +18,7 @@ export interface CountRequest {
 }
 
 export async function countContent(request: CountRequest, context: BackupContext): Promise<NodeContent['counts']> {
-  context.tracker?.report('counting what came back');
+  context.tracker?.report('counting the restored data');
   try {
     return await countDatabases(request, context);
   } catch (thrown) {

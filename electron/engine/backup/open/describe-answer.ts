@@ -17,7 +17,7 @@ export function describeAnswer({ query, max_age: maxAge }: QueryAssertion, answe
   const isCount = COUNT_QUERY.test(query) && /^\d+$/u.test(answer);
   const isAge = (maxAge !== undefined || /^\s*newest\s/u.test(query)) && parseStoredTime(answer) !== null;
   if (isCount || isAge) return answer;
-  return ok ? 'the expected value' : 'another value';
+  return ok ? 'the expected value' : 'a different value';
 }
 
 /** Classifies an unexpected result. Returns `empty` if there are no rows or the queried table does not exist. */

@@ -30,11 +30,11 @@ export async function openForRestore(
       found.unproven = unproven;
       const { fault, warnings = [] } =
         files === undefined ? {} : await examineFiles(files, replacesData, request.context);
-      if (fault !== undefined) return reading.fail('restored', 'its main files', fault);
+      if (fault !== undefined) return reading.fail('restored', 'main files', fault);
       found.gaps = warnings;
       await extract(copy).catch((thrown: unknown) => {
         if (!(thrown instanceof RestoreFailed)) throw thrown;
-        reading.fail('restored', 'restore', prefixFault('it cannot be restored', thrown));
+        reading.fail('restored', 'restore', prefixFault('the restore failed', thrown));
       });
     },
   });

@@ -86,7 +86,7 @@ export async function* identifyParts(
 
 function listOnly(all: readonly FoundPart[]): PartNode[] {
   const why =
-    'It looks like a dump, but it is among the files of users or programs. To test it, restore it and name it.';
+    'The file looks like a dump, but is stored among user or application files. To test it, restore it and then test it directly.';
   return all.slice(0, MOST_LISTED).map((found, index) => {
     const more = index === MOST_LISTED - 1 ? all.length - MOST_LISTED : 0;
     const rest = more === 0 ? '' : ` The same applies to ${pluralize(more, 'smaller file', 'smaller files')}.`;
@@ -115,7 +115,7 @@ async function identifyPart(
 ): Promise<(IdentifiedPart | PartNode)[]> {
   if (found.layout?.isLocked === true) {
     const { name } = found.layout.application;
-    const why = `${name} has encrypted it in its own way. To prove it, download the backup from ${name} without encryption.`;
+    const why = `${name} encrypted this part in its own format. To test it, download an unencrypted backup from ${name}.`;
     return [closedPart(found, unknown('unsupported', why), 'Encrypted archive')];
   }
   // The backup's key is also tried on its parts.
@@ -124,9 +124,9 @@ async function identifyPart(
   const { engine, title, layers, cipher } = kind;
   if (!isReported(found, kind)) return [];
   if (opener.depth >= DEEPEST)
-    return [closedPart(found, unknown('too-deep', `Blackstart opens at most ${DEEPEST} archives inside each other.`))];
+    return [closedPart(found, unknown('too-deep', `Blackstart opens at most ${DEEPEST} levels of nested archives.`))];
   if (opener.opened.count >= MOST_PARTS)
-    return [closedPart(found, unknown('too-many', `Blackstart opens at most ${MOST_PARTS} parts of one backup.`))];
+    return [closedPart(found, unknown('too-many', `Blackstart opens at most ${MOST_PARTS} parts per backup.`))];
   if (engine === null || FORMATS[engine].content.isNumerous !== true) opener.opened.count += 1;
   if (kind.needs !== undefined) return [closedPart(found, hasOwnKey(), title)];
   if (engine === null)
@@ -158,7 +158,7 @@ function isReported(found: FoundPart, { engine, advice, needs, fault }: Identifi
 function withoutFormat(found: FoundPart, kind: IdentifiedCopy): PartNode {
   const isOdd = found.layout !== undefined && kind.advice === undefined;
   const fault =
-    kind.fault ?? (isOdd ? faultDamaged('it is damaged: it does not begin as such a file does') : undefined);
+    kind.fault ?? (isOdd ? faultDamaged('the file is corrupt: its header is invalid for this file type') : undefined);
   return closedPart(
     found,
     resultOfUnopened({ ...kind, fault }, { ...found, name: null }),

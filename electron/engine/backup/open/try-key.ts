@@ -11,7 +11,7 @@ import { answerOrError } from './ask-queries.ts';
 
 /** More samples add no confidence, and each one costs a key derivation. */
 const MOST_SAMPLES = 1_000;
-const BY = 'known answer';
+const BY = 'test decryption';
 
 type Key = NonNullable<BackupSpec['key']>;
 
@@ -43,8 +43,8 @@ async function decryptSamples(
   }
   const values = answer.split('\n').filter((value) => value !== '' && value !== '\\N');
   if (values.length === 0)
-    return { result: levelFailed(BY, faultUnproven('the query found no encrypted value, so the key was not tried')) };
-  context.progress('trying the key on an encrypted value');
+    return { result: levelFailed(BY, faultUnproven('the query returned no encrypted values, so the key was not tested')) };
+  context.progress('testing the key on an encrypted value');
   const samples = values.slice(0, MOST_SAMPLES).map((value) => toSample(Buffer.from(value, 'utf8')));
   const proof = await proveKnownAnswer(
     { answer: key.answer, secret: secret.bytes(), samples, now: context.clock.now() },
@@ -55,7 +55,7 @@ async function decryptSamples(
     case 'opens':
       return { result: levelProven(`${BY}, ${proof.strength}`, proof.detail), facts };
     case 'refused': {
-      const detail = `the key ${key.secret} does not open this backup: ${proof.detail}`;
+      const detail = `the key ${key.secret} does not decrypt this backup: ${proof.detail}`;
       return { result: levelFailed(BY, { fault: 'wrong-key', detail }), facts };
     }
     case 'cannot-tell':

@@ -34,7 +34,7 @@ function findLinksOut(files: RestoredFiles, common: string): string[] {
     .filter(([name, target]) => !isHeld(name, target))
     .map(([name]) => forPeople(name));
   if (names.length === 0) return [];
-  return [`It holds only a link, and not the files, for ${listSome(names)}. Back up the folder that the link leads to`];
+  return [`The backup contains only a symlink, not the files, for ${listSome(names)}. Back up the link target`];
 }
 
 /**
@@ -60,8 +60,8 @@ async function holdAgainstLists(files: RestoredFiles, common: string, { signal }
     for (const { entry, file } of checked)
       if (!(await matchesChecksum(entry, join(folder, file.name), { signal, size: file.size }))) differing += 1;
     const [list, absent] = [forPeople(name), entries.length - held.length];
-    if (absent > 0) warnings.push(`It lacks ${countOf(absent, 'file', 'files')} that its own ${list} lists`);
-    if (differing > 0) warnings.push(`Its own ${list} has another checksum for ${countOf(differing, 'file', 'files')}`);
+    if (absent > 0) warnings.push(`The backup is missing ${countOf(absent, 'file', 'files')} listed in ${list}`);
+    if (differing > 0) warnings.push(`Checksum mismatch for ${countOf(differing, 'file', 'files')} listed in ${list}`);
   }
   return warnings;
 }

@@ -162,7 +162,7 @@ function isSuperseded({ name }: ScannedFile, scanned: readonly ScannedFile[]): b
 }
 
 function faultOf({ name, flaw, compression, refersTo }: ScannedFile, { list }: Backup): FoundFault | null {
-  const subject = `its file ${forPeople(name)}`;
+  const subject = `the file ${forPeople(name)}`;
   if (compression != null) return faultDamaged(`${subject} cannot be read: ${compression.detail}`);
   if (flaw !== null) return { fault: FLAWS[flaw].fault, detail: `${subject} ${FLAWS[flaw].one}` };
   // The path in the image refers to its original host, so accept a file with the same name anywhere in the backup.
@@ -190,7 +190,7 @@ function judgeGroup(group: readonly ScannedFile[], backup: Backup): FileFinding 
   const isCertain = flaw === 'error-message' && flawed.length * 10 >= group.length * 9;
   return {
     fault: FLAWS[flaw].fault,
-    detail: `of ${all} that were checked, ${count} ${FLAWS[flaw].many}`,
+    detail: `${count} of the ${all} checked ${FLAWS[flaw].many}`,
     role: isMain && isCertain ? 'purpose' : 'large',
   };
 }
@@ -206,7 +206,7 @@ function findIdentical(group: readonly ScannedFile[], backup: Backup): FileFindi
   const names = new Set(same.map(({ name }) => withoutDates(posix.basename(name))));
   const [first] = same;
   if (first?.type === undefined || names.size < FEWEST_IDENTICAL || !isMainFamily(first, backup)) return null;
-  const detail = `of ${countOf(group.length, ...first.type.called)} that were checked, ${same.length} have the same content`;
+  const detail = `${same.length} of the ${countOf(group.length, ...first.type.called)} checked have identical content`;
   return { fault: 'wrong-content', detail, role: 'large' };
 }
 
@@ -221,7 +221,7 @@ function findLostLfsFiles(scanned: readonly ScannedFile[], { list, bytes, common
   const stated = lost.reduce((sum, { size }) => sum + size, 0);
   if (lost.length === 0 || (!isMost && stated < bytes * LARGE_SHARE)) return [];
   const { fault, one, many } = FLAWS['lfs-pointer'];
-  const detail = `${lost.length.toLocaleString('en-US')} of its files ${lost.length === 1 ? one : many}. Run \`git lfs pull\` before the backup`;
+  const detail = `${lost.length.toLocaleString('en-US')} of the files ${lost.length === 1 ? one : many}. Run \`git lfs pull\` before taking the backup`;
   return [{ fault, detail, role: isMost ? 'purpose' : 'large' }];
 }
 

@@ -62,7 +62,7 @@ function openLayers(
     (input, layer) => {
       if (layer === 'split') {
         const pieces = joinSplitFiles([{ at: file, size: 0, mtimeMs: 0 }])[0]?.split?.pieces.map(({ at }) => at);
-        if (pieces === undefined) commands.push({ comment: 'Name all pieces of the split file, in their order.' });
+        if (pieces === undefined) commands.push({ comment: 'List all pieces of the split file in order.' });
         return { file, stages: [['cat', ...(pieces ?? [file])]] };
       }
       if (layer === format.ownLayer || (layer === 'zip' && format.isArchiveLayer === true)) return input;

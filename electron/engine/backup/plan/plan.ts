@@ -46,7 +46,7 @@ export function printPlan(
   return [
     ...open,
     ...(load === undefined ? [] : loadCommands(load.actions, load.dump, captured, roles)),
-    ...(next === undefined ? [] : [{ comment: 'Blackstart stops here. To load it:' }, ...next]),
+    ...(next === undefined ? [] : [{ comment: 'Blackstart stops here. To load the dump:' }, ...next]),
   ].map(formatStockCommand);
 }
 
@@ -78,7 +78,7 @@ function planLastLevel(last: LastLevel, path: OpenedPath, target: RestoreTarget,
     return { open: [...connect, ...caution], load: { actions, dump } };
   }
   return {
-    open: [...exported, { comment: 'On the real server:' }, ...connect],
+    open: [...exported, { comment: 'On the target server:' }, ...connect],
     load: { actions, dump: { form: 'sql', input: { file, stages: [] } } },
   };
 }
@@ -108,7 +108,7 @@ function intoFolder({ level, places }: LastLevel, { way, taken }: OpenedPath, ta
     const folder = posix.join(target, partOf(way));
     const more = taken.paths.length - MOST_PATHS;
     const copy = ['cp', '-a', '--parents', '--', ...taken.paths.slice(0, MOST_PATHS), folder];
-    const rest = more > 0 ? [{ comment: `Copy the ${more} further paths in the same way.` }] : [];
+    const rest = more > 0 ? [{ comment: `Copy the remaining ${more} paths the same way.` }] : [];
     return { open: [...unpack(level, places), makeFolder(folder), { cwd: places.folder, run: copy }, ...rest] };
   }
   const isDataFolder = taken?.kind === 'plain' && taken.file === null;

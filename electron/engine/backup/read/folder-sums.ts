@@ -21,7 +21,7 @@ export async function judgeFolderSums(
   if (spec.sha256 !== undefined)
     throw new InconclusiveError(
       'refused',
-      'A folder has no SHA-256 of its own. Give `sums` in the check: a file with a checksum for each file.',
+      'A single SHA-256 cannot be used for a folder. Set `sums` in the check to a file with one checksum per file.',
     );
   if (spec.sums === undefined) return null;
   const sums = context.resolve(spec.sums);
@@ -38,7 +38,7 @@ export async function judgeFolderSums(
       return levelFailed(
         by,
         faultDamaged(
-          `${name} was changed or is damaged: its ${formatAlgorithm(wanted)} is not the one in ${basename(sums)}`,
+          `${name} is corrupt or was modified: the ${formatAlgorithm(wanted)} checksum does not match ${basename(sums)}`,
         ),
       );
     listed.delete(file.path);
@@ -47,7 +47,7 @@ export async function judgeFolderSums(
   if (missing !== undefined)
     return levelFailed(
       by,
-      faultDamaged(`${relative(folder, missing)} is missing, although ${basename(sums)} lists it`),
+      faultDamaged(`${relative(folder, missing)} is listed in ${basename(sums)} but is missing`),
     );
-  return levelProven(by, `the SHA-256 of all ${files.length} files is the recorded one`);
+  return levelProven(by, `all ${files.length} files match their recorded SHA-256 checksums`);
 }

@@ -67,12 +67,12 @@ export async function withChain(
   try {
     const chain = await reader.findChain(path, source, context);
     if (chain === null) return await work(null);
-    if ('fault' in chain) return reading.fail('listed', 'its chain', chain);
+    if ('fault' in chain) return reading.fail('listed', 'backup chain', chain);
     const links = chain.dependsOn.flatMap((link) => earlier.filter((one) => one === link));
     let isChecksummed = true;
     for (const link of links) {
       const proof = await link.verify();
-      if (proof?.ok === false) return reading.fail('listed', 'its chain', brokenLink(link, proof));
+      if (proof?.ok === false) return reading.fail('listed', 'backup chain', brokenLink(link, proof));
       isChecksummed &&= proof?.ok === true;
     }
     if (links.length > 0) reading.note({ is_increment: true, depends_on: links.map(({ at }) => at) });
@@ -96,8 +96,8 @@ export function lfsStoreBeside({ copy, place, isPart }: CopyLocation): BackupCon
 
 function describeLinks([first, ...rest]: readonly EarlierBackup[]): string {
   if (first === undefined) return '';
-  const more = rest.length === 0 ? '' : ` and ${countOf(rest.length, 'later increment', 'later increments')}`;
-  return `It is an increment, and was tested together with ${first.name}${more}.`;
+  const more = rest.length === 0 ? '' : ` and ${countOf(rest.length, 'later incremental', 'later incrementals')}`;
+  return `This incremental backup was tested together with ${first.name}${more}.`;
 }
 
 /** Resolves a symlink such as latest.tar.gz, whose own name does not identify the series. */
@@ -187,7 +187,7 @@ class EarlierFile implements EarlierBackup {
     const { context } = this.#task;
     if (this.#copy.size === 0) return faultEmpty('the file is empty');
     const taken = await this.#location.take(this.#copy);
-    if ('outcome' in taken) throw new InconclusiveError('archived', `It may depend on ${this.name}. ${taken.summary}`);
+    if ('outcome' in taken) throw new InconclusiveError('archived', `The backup may depend on ${this.name}. ${taken.summary}`);
     const folder = taken.toFetch === 0 ? '' : this.#keep(createTemporaryFolder(context.scratchDir));
     const fetched = await withFreeSpace(context, taken.toFetch, (guarded) => taken.fetch(folder, guarded));
     this.#fetched = fetched;
@@ -200,7 +200,7 @@ class EarlierFile implements EarlierBackup {
     // A raw AEAD file has no signature.
     if (detectEncryption(path) === null && cipher?.answer?.kind !== 'aead') return path;
     if (cipher === undefined)
-      throw new InconclusiveError('secret-missing', `It may depend on ${this.name}, which is encrypted. Give its key.`);
+      throw new InconclusiveError('secret-missing', `The backup may depend on ${this.name}, which is encrypted. Provide its key.`);
     const plain = join(this.#keep(createPrivateTemporaryFolder(context.scratchDir, this.#copy.size)), 'backup');
     const opened = await decryptSealedBackup(cipher, path, plain, context);
     this.#seal = proofBySeal(cipher);

@@ -64,13 +64,13 @@ async function readByLocation(task: ReadTask, isPart: boolean): Promise<Verdict 
 /** Rejects a level that has nothing to verify, because it would pass trivially. */
 function findRefusal({ at, level, assert, key }: BackupSpec): Verdict | null {
   if (level === 'asserted' && assert === undefined)
-    return unknown('refused', 'The check asks for the proof level "asserted", but gives no queries. Add `assert`.');
+    return unknown('refused', 'The check requests the verification level "asserted" but has no queries. Add `assert`.');
   if (level === 'key-proven' && key === undefined)
-    return unknown('refused', 'The check asks for the proof level "key-proven", but names no key. Add `key`.');
+    return unknown('refused', 'The check requests the verification level "key-proven" but has no key. Add `key`.');
   const scheme = /^([a-z][a-z0-9+.-]+):\/\//iu.exec(at)?.[1];
   if (scheme === undefined || isS3Address(at) || isRemoteAddress(at)) return null;
   return unknown(
     'unsupported',
-    `Blackstart cannot read backups at ${scheme}:// addresses. Copy the backup to this laptop first.`,
+    `${scheme}:// addresses are not supported for backups. Copy the backup to this laptop first.`,
   );
 }

@@ -69,7 +69,7 @@ export async function readFile(
   reading.note(found.facts);
   noteTime(task, found.madeAt);
   if (found.size === 0) {
-    reading.fail('seen', 'size', faultEmpty('the backup is empty: 0 bytes'));
+    reading.fail('seen', 'size', faultEmpty('the backup is empty (0 bytes)'));
     return task.dating;
   }
   reading.set('seen', levelProven('size and time', `${found.size} bytes`));
@@ -102,7 +102,7 @@ async function readFetched(task: FileTask, fetched: FetchedBackup): Promise<void
   if (fetched.folder && spec.cipher !== undefined)
     throw new InconclusiveError(
       'refused',
-      'The check gives a `cipher`, but this backup is a folder. Only a single file can be encrypted: pack the folder first.',
+      'The check sets `cipher`, but this backup is a folder. Only single files can be encrypted, so archive the folder first.',
     );
   if (!reading.wants('listed')) return;
   reading.begin('listed');
@@ -145,7 +145,7 @@ async function unpack(task: LocalTask): Promise<void> {
     context.signal,
     'backup',
   );
-  if (fault !== null) reading.fail('listed', 'reading to the end', fault);
+  if (fault !== null) reading.fail('listed', 'full read', fault);
 }
 
 /** An incremental backup is read together with the earlier backups that it depends on. */
@@ -197,7 +197,7 @@ async function stream(task: LocalTask): Promise<boolean> {
   if (pass === undefined) return false;
   return withStreamedFiles(pass, task, async (files, inspection) => {
     if (noteInspection(task, await nameOtherContent(task, inspection)))
-      await useStreamed(task, files, 'reading as a stream');
+      await useStreamed(task, files, 'streaming read');
   });
 }
 
@@ -217,7 +217,7 @@ function noteInspection(task: LocalTask, inspection: BackupInspection): boolean 
   if (reading.wants('intact') || outside !== null)
     reading.set(
       'intact',
-      outside ?? intact ?? levelFailed('the format', faultUnproven('its content could not be checked')),
+      outside ?? intact ?? levelFailed('format check', faultUnproven('the content could not be verified')),
     );
   return !reading.isBroken && !dating.isOlderThanNext;
 }
@@ -233,7 +233,7 @@ async function nameOtherContent(
 ): Promise<BackupInspection> {
   if (inspection.listed.ok === true || reader.isArchiveLayer === true || !statSync(path).isFile()) return inspection;
   const other = await detectOtherContent(path, spec.engine, context);
-  return other === null ? inspection : { ...inspection, listed: levelFailed('the first bytes', other) };
+  return other === null ? inspection : { ...inspection, listed: levelFailed('file header', other) };
 }
 
 async function restore(task: LocalTask, bytes: number, { dumpedFrom }: BackupInspection): Promise<void> {
@@ -247,7 +247,7 @@ async function restore(task: LocalTask, bytes: number, { dumpedFrom }: BackupIns
       throw thrown;
     });
   if (restored instanceof RestoreFailed)
-    return reading.fail('restored', 'restore', prefixFault('it cannot be restored', restored));
+    return reading.fail('restored', 'restore', prefixFault('the restore failed', restored));
   try {
     const { unproven, detail, warning, note, isIsolated } = restored;
     if (isIsolated !== undefined) reading.note({ server_isolated: isIsolated });

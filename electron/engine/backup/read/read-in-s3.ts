@@ -70,10 +70,10 @@ async function deletedSince(
   const deleted = (await listDeletedObjects(store, address, isOfCopy))?.newest ?? null;
   if (deleted === null || (newest !== undefined && newest.mtimeMs >= deleted.writtenMs)) return null;
   const name = basename(mark === undefined ? deleted.key : `/${store.bucket}/${deleted.key}`.replace(mark, ''));
-  const what = `${name} was deleted on ${new Date(deleted.deletedMs).toISOString().slice(0, 10)}; the store still has it under a delete marker`;
+  const what = `${name} was deleted on ${new Date(deleted.deletedMs).toISOString().slice(0, 10)}, but is still stored behind a delete marker`;
   return newest === undefined
-    ? `There is no backup at ${writeS3Address(address)}: ${what}.`
-    : `${basename(newest.at)} is not the newest backup. A newer one is gone: ${what}.`;
+    ? `No backup found at ${writeS3Address(address)}: ${what}.`
+    : `${basename(newest.at)} is not the latest backup: ${what}.`;
 }
 
 async function takeObject(
@@ -82,7 +82,7 @@ async function takeObject(
   { store, unproven, context }: Taking,
 ): Promise<TakenCopy | Verdict> {
   const head = await store.head(readS3Address(at).key);
-  if (head === null) return backupFailed('missing', `There is no backup at ${at}.`, unproven);
+  if (head === null) return backupFailed('missing', `No backup found at ${at}.`, unproven);
   const archived = archiveStateNow(head, context.clock.now());
   if (archived !== null)
     return backupFailed(

@@ -79,7 +79,7 @@ async function readFirstComplete(task: ReadTask, source: CopySource, reader: Bac
       noteSkipped(reading, skipped);
       if (isUnderWay)
         reading.remarks.push(
-          `${name} was written to only seconds ago. If the backup is still being written, check again when it has finished.`,
+          `${name} was modified seconds ago. If the backup is still running, try again after it finishes.`,
         );
       return null;
     }
@@ -103,13 +103,13 @@ function noBackup(at: string, spec: BackupSpec, [unfinished]: readonly FoundCopy
   const why =
     unfinished === undefined
       ? ''
-      : ` ${basename(unfinished.at)} is not finished: by its name, it is still being written, or writing was stopped.`;
-  return backupFailed('missing', `There is no backup at ${at}.${why}`, nothingProven(spec, at));
+      : ` The name of ${basename(unfinished.at)} marks it as incomplete: it is still being written or was interrupted.`;
+  return backupFailed('missing', `No backup found at ${at}.${why}`, nothingProven(spec, at));
 }
 
 function noteSkipped(reading: Reading, names: readonly string[]): void {
   if (names.length === 0) return;
   const [is, was] = names.length === 1 ? ['is', 'it was'] : ['are', 'they were'];
-  reading.remarks.push(`${names.join(', ')} ${is} newer, but not finished, so ${was} not checked.`);
+  reading.remarks.push(`${names.join(', ')} ${is} newer but incomplete, so ${was} skipped.`);
   reading.note({ unfinished: [...names] });
 }

@@ -22,7 +22,7 @@ export async function readRemote(task: ReadTask, format: Format): Promise<Verdic
   if (!('repository' in format)) return readNewest(task, { place, found, take }, format);
   const repository = found.copies.find(({ folder }) => folder !== undefined);
   if (repository === undefined)
-    return backupFailed('missing', `There is no backup at ${spec.at}.`, nothingProven(spec));
+    return backupFailed('missing', `No backup found at ${spec.at}.`, nothingProven(spec));
   if (format.repository.readsRemotes === true) return format.repository.read(task);
   const taken = take(repository);
   return removeAfter(createTemporaryFolder(context.scratchDir), async (folder) => {

@@ -62,5 +62,5 @@ export async function joinPieces(
     from === undefined ? piece : { ...piece, at: join(from, basename(piece.at)) },
   );
   await writeJoined({ pieces }, path, signal);
-  return { path, folder: false, proof: split.fault && levelFailed('its pieces', split.fault), sha256: null };
+  return { path, folder: false, proof: split.fault && levelFailed('split file pieces', split.fault), sha256: null };
 }

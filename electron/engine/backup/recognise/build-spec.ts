@@ -59,7 +59,7 @@ export async function buildSpec(
       ? checkUnopened(identified, found, { place, context, isPart: false })
       : identified;
   });
-  if (kind === null) return backupFailed('missing', `There is no backup at ${at}.`, { path: at, level: null });
+  if (kind === null) return backupFailed('missing', `No backup found at ${at}.`, { path: at, level: null });
   if (kind.engine !== null) return probeOf(kind.engine, at, kind.cipher);
   return resultOfUnopened(kind, { ...copy, at }, backup.engine !== null);
 }

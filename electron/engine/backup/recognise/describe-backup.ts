@@ -6,8 +6,8 @@ import { FORMATS, repositoryOf } from '../formats/formats.ts';
 
 export function describeBackup(title: string, [newest, ...older]: readonly DatedCopy[], now: number): string {
   if (newest === undefined) return title;
-  const others = older.length === 0 ? '' : `; ${countOf(older.length, 'older copy', 'older copies')}`;
-  return `${title}, ${formatBytes(newest.size)}, made ${formatAgo(newest.made_at, now)}${others}`;
+  const others = older.length === 0 ? '' : `; ${countOf(older.length, 'older backup', 'older backups')}`;
+  return `${title}, ${formatBytes(newest.size)}, created ${formatAgo(newest.made_at, now)}${others}`;
 }
 
 /** Returns the format properties that the UI needs. */

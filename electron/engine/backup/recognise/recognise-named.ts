@@ -37,7 +37,7 @@ export function sourcesOf({ or_at: other, ...backup }: NamedBackup): NamedBackup
     }));
 }
 
-export const NO_SOURCE = unknown('refused', 'The address of the backup is empty. Give its value.');
+export const NO_SOURCE = unknown('refused', 'The backup address is empty. Specify an address.');
 
 /** Returns true if this location provided no backup to evaluate, so the fallback is worth trying. */
 export function gaveNoCopy({ outcome, evidence }: Verdict): boolean {
@@ -73,7 +73,7 @@ function whyClosed({ needs, summary }: RecognisedBackup, { cipher }: NamedBackup
   if (needs === null) return null;
   if (needs === 'store-keys') return unknown('credentials-missing', toSentence(summary));
   if (cipher === undefined)
-    return unknown('secret-missing', `The backup is encrypted. Name the secret with its ${needs} in the field key.`);
+    return unknown('secret-missing', `The backup is encrypted. Set the field key to the name of the secret that holds its ${needs}.`);
   if (secrets.get(cipher.secret) !== null) return backupFailed('wrong-key', toSentence(summary), { level: 'seen' });
   return unknown('secret-missing', `The secret ${cipher.secret} is not available, so the backup cannot be opened.`, {
     missing_secret: cipher.secret,
@@ -86,13 +86,13 @@ function whyAmbiguous(backup: RecognisedBackup, { stanza }: NamedBackup): Verdic
   if (stanza === undefined && stanzas.length > 0)
     return unknown(
       'ambiguous',
-      `The repository holds several backups: ${listSome([source.stanza ?? '', ...stanzas])}. Name one in the field stanza.`,
+      `The repository contains several backup series: ${listSome([source.stanza ?? '', ...stanzas])}. Select one with the field stanza.`,
     );
   const newest = copies[0]?.at ?? source.at;
   const isMeant = newest === source.at || posix.basename(source.at) === seriesPattern(posix.basename(newest));
   if (others.length === 0 || isMeant) return null;
   return unknown(
     'ambiguous',
-    `There are several backups at ${source.at}: ${listSome([pattern, ...others])}. Write one of them in the field at.`,
+    `Found several backup series at ${source.at}: ${listSome([pattern, ...others])}. Select one with the field at.`,
   );
 }

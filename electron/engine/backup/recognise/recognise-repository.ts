@@ -36,10 +36,10 @@ export async function recogniseRepository(
     ...known,
   };
   if (listed.state === 'failed')
-    throw new EngineError('bad', listed.result.summary, { hint: 'Look at the job that writes this backup.' });
+    throw new EngineError('bad', listed.result.summary, { hint: 'Check the job that creates this backup.' });
   if (listed.state === 'locked') {
-    if (listed.lack === 'key') return { ...closed, summary: `${title}, whose key is kept outside it`, needs: 'key' };
-    return listed.lack === 'passphrase' ? closed : { ...closed, summary: `${title}: the passphrase does not open it` };
+    if (listed.lack === 'key') return { ...closed, summary: `${title} with an external key file`, needs: 'key' };
+    return listed.lack === 'passphrase' ? closed : { ...closed, summary: `${title}: the passphrase is incorrect` };
   }
   const copies = listed.copies.map(({ name, size, madeMs }) => ({
     name,

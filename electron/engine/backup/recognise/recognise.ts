@@ -47,15 +47,15 @@ export async function recogniseBackup(
     return await withPlace(source, context, (place) => recogniseAt(source, place, context, engine));
   } catch (cause) {
     if (['EACCES', 'EPERM'].includes(errorCode(cause)))
-      throw new EngineError('refused', `Your account may not read the backup (${errorMessage(cause)}).`, {
-        hint: 'Give your account the permission, or prove a copy.',
+      throw new EngineError('refused', `Permission denied reading the backup (${errorMessage(cause)}).`, {
+        hint: 'Grant your user read access, or test a copy of the backup.',
         cause,
       });
     if (!(cause instanceof InconclusiveError)) throw cause;
     const summary = context.redactor.text(cause.message);
     if (cause.reason !== 'credentials-missing')
       throw new EngineError(/missing|unreachable/u.test(cause.reason) ? 'not-found' : 'refused', summary, {
-        hint: 'Correct this, then prove the backup again.',
+        hint: 'Fix the problem, then test the backup again.',
         cause,
       });
     return {
@@ -128,16 +128,16 @@ async function recogniseAt(
 function errorOfNoBackup(at: string, passed: PassedFiles): EngineError {
   const line = describePassedOver({ passed_over: listPassedOver(passed) });
   if (line === null)
-    return new EngineError('not-found', `There is no backup at ${at}.`, {
-      hint: 'The place is empty or missing. Check the path, and that the disk or share is mounted.',
+    return new EngineError('not-found', `No backup found at ${at}.`, {
+      hint: 'The location is empty or does not exist. Check the path and make sure that the disk or share is mounted.',
     });
   const { unreadable = [], 'too-many': unseen = [] } = passed;
   if (unreadable.length > 0)
-    return new EngineError('refused', `Your account may not read all that lies at ${at}. ${line}`, {
-      hint: 'Give your account the permission, or prove a copy.',
+    return new EngineError('refused', `Permission denied for some files at ${at}. ${line}`, {
+      hint: 'Grant your user read access, or test a copy of the backup.',
     });
-  return new EngineError(unseen.length > 0 ? 'refused' : 'not-found', `There is no backup at ${at}. ${line}`, {
-    hint: unseen.length > 0 ? "Name the backup itself, its own folder, or a pattern such as 'shop-*'." : KINDS_READ,
+  return new EngineError(unseen.length > 0 ? 'refused' : 'not-found', `No backup found at ${at}. ${line}`, {
+    hint: unseen.length > 0 ? "Specify the backup file, its folder, or a pattern such as 'shop-*'." : KINDS_READ,
   });
 }
 

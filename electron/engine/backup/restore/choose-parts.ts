@@ -19,7 +19,7 @@ import { type RestoreOrder, takes } from './staged.ts';
 /** Has `node` if it cannot be opened. */
 export type InnerBackup = IdentifiedPart | PartNode;
 
-const REPOSITORY = 'It is a repository, which was not opened. Restore it into a folder, then restore from there.';
+const REPOSITORY = 'This part is a repository and was not opened. Restore it to a folder, then restore from that folder.';
 
 /** @param way path to the backup that contains the parts */
 export async function listParts(
@@ -77,7 +77,7 @@ export function chooseParts(all: readonly InnerBackup[], above: string, order: R
 /** @param table a table that exists in all of them */
 export function severalDatabases(parts: readonly string[], table: string | null = null): EngineError {
   const names = parts.map(forPeople);
-  return new EngineError('usage', `Several databases of the backup fit: ${listSome(names)}.`, {
-    hint: `Add its path, as in --only ${names[0] ?? ''}${table === null ? '' : `/${table}`}, to choose one.`,
+  return new EngineError('usage', `Several databases in the backup match: ${listSome(names)}.`, {
+    hint: `Select one by its path, for example --only ${names[0] ?? ''}${table === null ? '' : `/${table}`}.`,
   });
 }

@@ -31,10 +31,10 @@ export function explainNothingStaged(findings: readonly LevelFinding[], { only, 
   }
   const what =
     target.kind === 'folder'
-      ? `no file, folder or table ${only ?? ''}`
-      : `no database of ${programOfTarget(target)}${only === null ? '' : ` with the table or the path ${only}`}`;
-  throw new EngineError('not-found', `The backup has ${what}.`, {
-    hint: 'To see what it has, run: blackstart prove BACKUP',
+      ? `no file, folder or table named ${only ?? ''}`
+      : `no ${programOfTarget(target)} database${only === null ? '' : ` with the table or path ${only}`}`;
+  throw new EngineError('not-found', `The backup contains ${what}.`, {
+    hint: 'To list its contents, run: blackstart prove BACKUP',
   });
 }
 
@@ -51,18 +51,18 @@ export function concludeRestore(
   const amount =
     files === null || tables.length > 0
       ? counted.amount
-      : `${countOf(files.count, 'file', 'files')} with ${formatBytes(files.bytes)}`;
+      : `${countOf(files.count, 'file', 'files')} (${formatBytes(files.bytes)})`;
   const damaged = findings.filter(({ outcome }) => outcome === 'fail').map(describeFinding);
   const warnings = [
     ...findings.filter(({ outcome }) => outcome === 'warn' || outcome === 'unknown').map(describeFinding),
-    ...(tables.length > 0 && counted.isEmpty ? ['There are no rows. Check that this is the right copy.'] : []),
+    ...(tables.length > 0 && counted.isEmpty ? ['The restored tables are empty. Check that this is the right backup.'] : []),
   ];
-  const done = `${amount} went into ${target.at}.`;
+  const done = `Restored ${amount} to ${target.at}.`;
   const sound = warnings.length > 0 ? 'warn' : 'pass';
   return {
     outcome: damaged.length > 0 ? 'fail' : delivery.fault === null ? sound : 'unknown',
     written: delivery.written,
-    summary: [delivery.fault ?? done, ...(damaged.length > 0 ? ['But the backup is damaged.', ...damaged] : [])].join(
+    summary: [delivery.fault ?? done, ...(damaged.length > 0 ? ['However, the backup is corrupt.', ...damaged] : [])].join(
       ' ',
     ),
     parts: staged.map(({ way }) => partOf(way)).filter((part) => part !== ''),
@@ -83,7 +83,7 @@ function notesOn(staged: Staged): string[] {
     ...(isCopied && typeof note === 'string' ? [note] : []),
     ...(staged.table === null
       ? []
-      : ['The table comes without its triggers, and without the tables that it refers to.']),
-    ...(isCopied ? ['Owners and privileges were not restored. Grant your application its privileges.'] : []),
+      : ['The table was restored without its triggers and the tables that it references.']),
+    ...(isCopied ? ['Owners and privileges were not restored. Grant your application the privileges it needs.'] : []),
   ];
 }

@@ -15,7 +15,7 @@ export async function askNewestRow(query: RestoredQuery, sql = ''): Promise<Newe
     return readTime((await query(sql)).trim());
   } catch (thrown) {
     if (!(thrown instanceof QueryFailed)) throw thrown;
-    return { problem: `it failed: ${queryFaultWithoutValues(thrown)}` };
+    return { problem: `the query failed: ${queryFaultWithoutValues(thrown)}` };
   }
 }
 
@@ -28,5 +28,5 @@ function readTime(answer: string): NewestRow {
     const read = parseCapturedValue(`${answer}${added}`, 'datetime');
     if (!('problem' in read)) return { at: read.text, hasZone: added === '' };
   }
-  return { problem: 'its answer is not one time' };
+  return { problem: 'the result is not a single timestamp' };
 }

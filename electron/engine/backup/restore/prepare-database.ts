@@ -44,7 +44,7 @@ export async function prepareDatabase(
   if (owned.form !== 'folder') renameSync(source, data);
   else await writeTar({ top: source, names: null, ownerOf: () => PRIVATE }, data, context.signal);
   const facts = {
-    amount: tables.length > 0 ? summarizeTables(tables, units).amount : 'a dump that was not counted',
+    amount: tables.length > 0 ? summarizeTables(tables, units).amount : 'a dump with unknown row counts',
     form: owned.form,
     databases: listSome((owned.databases ?? []).map(forPeople)),
   };
@@ -73,7 +73,7 @@ export async function prepareDatabase(
       owners: keepsOwners ? 'backup' : 'place',
     },
     notes:
-      owned.mainOwner === null ? ['The backup names no owners, so the owner of the database gets everything.'] : [],
+      owned.mainOwner === null ? ['The backup does not record owners, so all objects are assigned to the database owner.'] : [],
   };
 }
 
@@ -83,7 +83,7 @@ const PRIVATE = { uid: 0, gid: 0, mode: 0o700 };
 function leastCounts({ rows = [] }: Demands, { tableCount }: SqlDialect) {
   const quoted = (table: string): string => table.split('.').map(sqlName).join('.');
   return [
-    { name: 'The database has no table', rows: 1, query: tableCount },
+    { name: 'The database has no tables', rows: 1, query: tableCount },
     ...rows.map(({ table, min }) => ({
       name: table,
       rows: Number(min),
@@ -117,7 +117,7 @@ function roleScript(dump: OwnedDump, owner: string): string {
   const { roles, encoding } = dump;
   const blocks = [...loginsOf(dump, owner)].map(([role, login]) => {
     const how = login.includes('PASSWORD')
-      ? 'with its old password'
+      ? 'with its original password'
       : login.startsWith('LOGIN')
         ? 'without a password'
         : 'without login';

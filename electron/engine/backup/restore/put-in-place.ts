@@ -20,7 +20,7 @@ export function putInFolder(staged: readonly Staged[], target: string): Delivery
       moveTree(folder, kind === 'files' ? join(target, partOf(way)) : target, () => true);
     return DONE;
   } catch (thrown) {
-    const fault = `Not all files could be put in place: ${errorMessage(thrown)}. Delete ${target}, and restore again.`;
+    const fault = `Some files could not be moved to the target: ${errorMessage(thrown)}. Delete ${target} and run the restore again.`;
     return { written: 'some', fault, notes: [] };
   }
 }
@@ -33,7 +33,7 @@ export async function putInFile(staged: string, target: string): Promise<Deliver
     return DONE;
   } catch (thrown) {
     if (errorCode(thrown) !== 'EEXIST') rmSync(target, { force: true, maxRetries: 0 });
-    const why = errorCode(thrown) === 'ENOSPC' ? `the disk of ${dirname(target)} is full` : errorMessage(thrown);
-    return { written: 'nothing', fault: `The file cannot be written: ${why}.`, notes: [] };
+    const why = errorCode(thrown) === 'ENOSPC' ? `the disk that contains ${dirname(target)} is full` : errorMessage(thrown);
+    return { written: 'nothing', fault: `Failed to write the file: ${why}.`, notes: [] };
   }
 }

@@ -16,14 +16,14 @@ const SCHEMES = new Map([
   ['mysql', MYSQL],
   ['mariadb', MYSQL],
 ]);
-const FORMS = 'Write postgres://USER@HOST/NAME or mysql://USER@HOST/NAME, or name a folder or a new file NAME.sqlite.';
+const FORMS = 'Use postgres://USER@HOST/NAME, mysql://USER@HOST/NAME, a folder, or a new file NAME.sqlite.';
 
 /**
  * @param resolve converts a path to an absolute path
  * @throws EngineError `usage`, whose message never quotes the address
  */
 export function parseTarget(text: string, resolve: (path: string) => string): RestoreTarget {
-  if (text === '') throw new EngineError('usage', 'No place to restore into was named.', { hint: FORMS });
+  if (text === '') throw new EngineError('usage', 'A restore target is required.', { hint: FORMS });
   if (text.includes('://')) return parseAddress(text);
   const at = resolve(text);
   const isFile = /\.(?:db3?|sqlite3?)$/iu.test(text) && !isFolder(at);
@@ -36,21 +36,21 @@ function parseAddress(text: string): RestoreTarget {
     /^(\w+):\/\/(?:(.*)@)?(\[[\da-f:]+\]|[^/:?]*)(?::(\d+))?(?:\/([^?]*))?(?:\?(.*))?$/isu.exec(text) ?? [];
   const dialect = SCHEMES.get(scheme.toLowerCase());
   if (dialect?.client === undefined)
-    throw new EngineError('usage', 'Blackstart cannot restore to this kind of address.', { hint: FORMS });
+    throw new EngineError('usage', 'This address type is not supported as a restore target.', { hint: FORMS });
   const { client } = dialect;
   const settings = Object.fromEntries(new URLSearchParams(query));
   if (login?.includes(':') === true || 'password' in settings)
-    throw new EngineError('usage', 'The address holds a password, which other users of this laptop could see.', {
-      hint: `Leave it out. Blackstart takes it from the variable ${client.passwordVariable} or from ${client.passwordFile}, or asks for it.`,
+    throw new EngineError('usage', 'The address contains a password, which other users on this laptop could see.', {
+      hint: `Remove it. Blackstart reads the password from the environment variable ${client.passwordVariable} or from ${client.passwordFile}, or prompts for it.`,
     });
   if (Object.keys(settings).some((one) => !client.settings.includes(one)))
-    throw new EngineError('usage', 'The address has a setting that Blackstart does not know.', {
-      hint: `After the question mark, give only these: ${client.settings.join(', ')}.`,
+    throw new EngineError('usage', 'The address contains an unsupported parameter.', {
+      hint: `Supported parameters after the question mark: ${client.settings.join(', ')}.`,
     });
   // Reject characters that have a special meaning in SQL or in a connection string.
   if (!/^\w[\w$-]*$/u.test(name))
-    throw new EngineError('usage', 'The address does not end in the name of a database.', {
-      hint: 'End it with /NAME, in letters, digits, _ and -.',
+    throw new EngineError('usage', 'The address does not end with a valid database name.', {
+      hint: 'End it with /NAME, using only letters, digits, _ and -.',
     });
   const decode = (part = ''): string | null => (attempt(() => decodeURIComponent(part)) ?? part) || null;
   const address = { user: decode(login), host: decode(host.replace(/^\[|\]$/gu, '')), port: port ?? null };
@@ -63,15 +63,15 @@ function parseAddress(text: string): RestoreTarget {
  */
 export function requireFreePath({ kind, at }: RestoreTarget, backup: string): void {
   if (isFolder(backup) && `${realPath(at)}${sep}`.startsWith(join(realPath(backup), sep)))
-    throw new EngineError('refused', `${at} lies inside the backup, which Blackstart never changes.`, {
-      hint: 'Name a place outside it.',
+    throw new EngineError('refused', `${at} is inside the backup, which Blackstart never modifies.`, {
+      hint: 'Specify a target outside the backup.',
     });
   if (kind === 'folder' && isFolder(at)) return requireEmpty(at);
   const taken = [at, ...(kind === 'file' ? [`${at}-wal`, `${at}-journal`] : [])].find(
     (path) => attempt(() => lstatSync(path)) !== null,
   );
   if (taken !== undefined)
-    throw new EngineError('refused', `${taken} exists already, and a restore never replaces what is there.`, {
+    throw new EngineError('refused', `${taken} already exists, and a restore never overwrites existing data.`, {
       hint: 'Choose another name.',
     });
 }
@@ -79,12 +79,12 @@ export function requireFreePath({ kind, at }: RestoreTarget, backup: string): vo
 function requireEmpty(folder: string): void {
   const names = readdirSync(folder).filter((name) => name !== 'lost+found');
   if (names.includes(UNFINISHED))
-    throw new EngineError('refused', `Another restore into ${folder} is running, or did not end.`, {
-      hint: 'If none is running, delete the folder and start again.',
+    throw new EngineError('refused', `Another restore to ${folder} is running or was interrupted.`, {
+      hint: 'If no restore is running, delete the folder and try again.',
     });
   if (names.length > 0)
-    throw new EngineError('refused', `The folder ${folder} is not empty, and a restore never replaces what is there.`, {
-      hint: 'Name a new or an empty folder.',
+    throw new EngineError('refused', `The folder ${folder} is not empty, and a restore never overwrites existing data.`, {
+      hint: 'Specify a new or empty folder.',
     });
 }
 

@@ -34,13 +34,13 @@ export async function runPlan(
       if (short.length > 0)
         return end(
           'some',
-          `The server took the data, but these tables have fewer rows than the backup: ${listSome(short)}. Do not use the database before you know why.`,
+          `The data was loaded, but these tables have fewer rows than the backup: ${listSome(short)}. Do not use the database until you have found the cause.`,
         );
     } catch (thrown) {
-      if (isCount) return end('all', null, `The rows were not counted again on the server: ${errorMessage(thrown)}.`);
+      if (isCount) return end('all', null, `Row counts could not be verified on the server: ${errorMessage(thrown)}.`);
       const left = await cleanUp(action, values, server);
       if (!(thrown instanceof ServerRefused) && !signal.aborted) throw thrown;
-      const why = signal.aborted ? 'The restore was stopped.' : `The server refused it: ${errorMessage(thrown)}.`;
+      const why = signal.aborted ? 'The restore was cancelled.' : `The server rejected the restore: ${errorMessage(thrown)}.`;
       return left === null ? end('nothing', why) : end('some', `${why} ${left}`);
     }
   }

@@ -43,7 +43,7 @@ export async function stageDatabase(staging: DatabaseStaging, asked: string | nu
   const chosen = chooseDatabase(await countWanted(format.content, restored, asked, order));
   if (chosen === undefined) {
     if (asked !== null) return null;
-    throw new RestoreFailed('it has no table', 'empty');
+    throw new RestoreFailed('the backup contains no tables', 'empty');
   }
   const { name, tables, query } = chosen;
   const table = asked === null ? null : (tables[0]?.name ?? null);
@@ -52,10 +52,10 @@ export async function stageDatabase(staging: DatabaseStaging, asked: string | nu
   if (owned === undefined) {
     const missing = table === null ? await exported.findMissing?.(name) : null;
     if (missing != null)
-      throw new EngineError('refused', `This laptop cannot carry all of the database over: it would lack ${missing}.`, {
-        hint: 'Restore the backup into a folder, and load it with the commands that are printed then.',
+      throw new EngineError('refused', `This laptop cannot transfer the complete database: ${missing} would be missing.`, {
+        hint: 'Restore the backup to a folder, then load it with the printed commands.',
       });
-    context.progress('taking the data out of the scratch copy');
+    context.progress('exporting the data from the temporary database');
     await exported.write(join(folder, file), name, table);
   }
   const names = dialect.client === undefined ? [] : (await query(dialect.client.names)).split('\n');
@@ -86,7 +86,7 @@ async function stageUncounted(staging: DatabaseStaging): Promise<StagedDatabase 
   const database = order.database ?? order.target.address.database;
   const owned = await writeWithOwners(staging, database);
   if (owned === undefined || (order.database !== undefined && (owned.database ?? database) !== database))
-    throw new EngineError('usage', `The dump has no database ${database} with tables.`);
+    throw new EngineError('usage', `The database ${database} is missing from the dump or has no tables.`);
   return { ...UNCOUNTED, tables: [], names: [], owned };
 }
 
@@ -96,7 +96,7 @@ async function stageAllDatabases({ format, copy, order, folder, context }: Datab
   if (owned == null)
     throw new EngineError(
       'refused',
-      'This backup is not a dump that creates its own databases. Remove all_databases from the step.',
+      'This backup is not a dump that creates its own databases. Remove the field all_databases from the step.',
     );
   if (restored === null) return { ...UNCOUNTED, tables: [], names: [], owned };
   const databases = databasesOf(restored);
@@ -128,8 +128,8 @@ async function countWanted(
   const isNamed = restored.exported?.isNamed === true;
   const wanted = databases.filter(({ name }) => database === undefined || !isNamed || name === database);
   if (wanted.length === 0)
-    throw new EngineError('not-found', `The backup has no database ${database ?? ''}.`, {
-      hint: `Name one of these: ${listSome(databases.map(({ name }) => forPeople(name)))}.`,
+    throw new EngineError('not-found', `The database ${database ?? ''} was not found in the backup.`, {
+      hint: `Specify one of: ${listSome(databases.map(({ name }) => forPeople(name)))}.`,
     });
   const counted: Counted[] = [];
   for (const one of wanted) {
@@ -145,7 +145,7 @@ async function countWanted(
 function chooseDatabase(all: readonly Counted[]): Counted | undefined {
   if (all.length <= 1) return all[0];
   const names = listSome(all.map(({ name }) => forPeople(name)));
-  throw new EngineError('usage', `Several databases of the backup fit: ${names}.`, {
-    hint: 'Choose one with --database NAME.',
+  throw new EngineError('usage', `Several databases in the backup match: ${names}.`, {
+    hint: 'Select one with --database NAME.',
   });
 }

@@ -67,7 +67,7 @@ export function describeStockRestore(
   return {
     place: backup?.pattern ?? source?.at ?? null,
     packages: [...new Set([...programs, ...helpers].flatMap((name) => PACKAGES[name] ?? []))],
-    advice: isRemote ? `You also need the login to that place, which is not on this sheet. ${advice}` : advice,
+    advice: isRemote ? `You also need the credentials for that location, which are not on this sheet. ${advice}` : advice,
     commands,
   };
 }
@@ -96,11 +96,11 @@ function ofRepository(source: BackupSource, engine: BackupEngine): Way {
     evidence: {},
   });
   const title = repositoryOf(engine)?.title ?? 'repository';
-  const restores = `It is a ${title}. This restores the newest backup into the folder “${TARGET}”`;
+  const restores = `This is a ${title}. These commands restore the latest backup to the folder “${TARGET}”`;
   if (engine === 'restic') {
     const list = commands.at(-1)?.replace(/ restore latest .*$/u, ' snapshots') ?? '';
     return {
-      advice: `It is a ${title}. List its snapshots, and restore the latest into the folder “${TARGET}”:`,
+      advice: `This is a ${title}. List its snapshots, then restore the latest to the folder “${TARGET}”:`,
       commands: [list, ...commands],
     };
   }
@@ -110,7 +110,7 @@ function ofRepository(source: BackupSource, engine: BackupEngine): Way {
       ? [formatStockCommand({ run: ['borg', 'list', fetchCommands(source.at, true, source).file] })]
       : [];
   return {
-    advice: `${restores}. ${name === NEWEST ? `For ${NEWEST} write its name. ` : ''}The key is its passphrase:`,
+    advice: `${restores}. ${name === NEWEST ? `Replace ${NEWEST} with its name. ` : ''}Use the key as the passphrase:`,
     commands: commands.toSpliced(Math.max(0, fetches), 0, ...list),
   };
 }
@@ -120,12 +120,12 @@ function ofFiles({ source, pattern, engine, layers, cipher, copies, needs }: Rec
   const isSeries = pattern.includes('*');
   const at = isSeries ? `${pattern.slice(0, pattern.lastIndexOf('/', pattern.indexOf('*')))}/${NEWEST}` : pattern;
   const example = newest?.at?.slice(at.length - NEWEST.length) ?? newest?.name ?? '';
-  const named = isSeries ? `For ${NEWEST} write the name of the newest copy, such as ${example}. ` : '';
+  const named = isSeries ? `Replace ${NEWEST} with the name of the latest backup, such as ${example}. ` : '';
   if (engine !== null) {
     const name = posix.basename(pattern).replaceAll('*', 'backup');
     const isPrivateKey = kind === 'openpgp';
     const commands = wayTo(at, source, { engine, name, isFolder: false, layers, cipher, evidence: {} }, isPrivateKey);
-    return { advice: `${named}This opens it into the folder “${TARGET}”:`, commands };
+    return { advice: `${named}Extract the backup to the folder “${TARGET}”:`, commands };
   }
   const fetched = fetchCommands(at, false, source);
   const answer = cipher ?? (layers[0] === 'age' && needs === 'key' ? AGE_IDENTITY : undefined);
@@ -134,7 +134,7 @@ function ofFiles({ source, pattern, engine, layers, cipher, copies, needs }: Rec
     stages: [],
   });
   return {
-    advice: `${named}This decrypts it into the file “${TARGET}”:`,
+    advice: `${named}Decrypt the backup to the file “${TARGET}”:`,
     commands: [...fetched.commands, { pipe: stages, stdout: TARGET }].map(formatStockCommand),
   };
 }
@@ -143,7 +143,7 @@ const AGE_IDENTITY = KnownAnswer.parse({ kind: 'age', identity: 'identity' });
 
 function ofUnknown(source: BackupSource | null, kind: KeyKind): Way {
   if (kind === 'age')
-    return { advice: 'For FILE write the newest backup:', commands: [`age --decrypt -i ${KEY_FILE} FILE > ${TARGET}`] };
+    return { advice: 'Replace FILE with the latest backup:', commands: [`age --decrypt -i ${KEY_FILE} FILE > ${TARGET}`] };
   const restic = resticRestore({
     at: source?.at ?? 'FOLDER',
     source: source ?? {},
@@ -152,7 +152,7 @@ function ofUnknown(source: BackupSource | null, kind: KeyKind): Way {
     folder: TARGET,
   });
   return {
-    advice: 'Give the key to the program that made the backups. For example, with restic or with gpg:',
+    advice: 'Use the key with the tool that created the backups. For example, with restic or gpg:',
     commands: [
       formatStockCommand({ run: restic }),
       `gpg --batch --pinentry-mode=loopback --passphrase-file=${KEY_FILE} --decrypt FILE > ${TARGET}`,

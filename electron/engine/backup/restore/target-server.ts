@@ -106,12 +106,12 @@ export class TargetServer {
   #notReached({ message, isPassword }: ServerRefused): EngineError {
     const { passwordVariable, passwordFile } = this.client;
     if (!isPassword)
-      return new EngineError('not-found', `The database ${this.database} cannot be reached: ${message}.`, {
-        hint: 'Check the address, the rights of the user, and that the server runs.',
+      return new EngineError('not-found', `Cannot connect to the database ${this.database}: ${message}.`, {
+        hint: 'Check the address, the user\'s privileges, and that the server is running.',
       });
-    return new EngineError('waiting', `The server needs the right password: ${message}.`, {
+    return new EngineError('waiting', `The server requires a valid password: ${message}.`, {
       reason: 'password-needed',
-      hint: `Give it in the variable ${passwordVariable} or in ${passwordFile}, or run the command in a terminal.`,
+      hint: `Set it in the environment variable ${passwordVariable} or in ${passwordFile}, or run the command in a terminal.`,
     });
   }
 
@@ -151,7 +151,7 @@ export class TargetServer {
   #find(program: string): string {
     const path = this.client.find(program, this.#context.env);
     if (path !== null) return path;
-    throw new EngineError('not-found', `The program ${program} is not installed on this laptop.`, {
+    throw new EngineError('not-found', `${program} is not installed on this laptop.`, {
       hint: this.client.installAdvice(),
     });
   }

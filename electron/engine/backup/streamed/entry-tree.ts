@@ -57,7 +57,7 @@ export class EntryTree {
   requirePlain(): void {
     const parents = foldersAround([this.files.keys(), this.symlinks.keys(), this.folders]);
     if (this.#isOdd || [...parents].some((parent) => this.files.has(parent) || this.symlinks.has(parent)))
-      throw new NotStreamable('Its entries do not form a plain tree.');
+      throw new NotStreamable('The archive entries do not form a regular file tree.');
   }
 }
 

@@ -54,6 +54,6 @@ export async function withStreamedFiles<Result>(
 export async function useStreamed(task: ReadTask, files: RestoredFiles, by: string): Promise<void> {
   const count = countOf(files.list.length, 'file', 'files');
   task.reading.note({ streamed: true });
-  task.reading.set('restored', levelProven(by, `${count} read in full and counted, without a restore`));
+  task.reading.set('restored', levelProven(by, `${count} fully read and counted, not extracted`));
   await task.use({ path: null, restored: { query: (question) => queryFolder(files, question), files } });
 }

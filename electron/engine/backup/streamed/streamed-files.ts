@@ -211,5 +211,5 @@ function laptopFaultOf(thrown: unknown): InconclusiveError | null {
 const notReadAgain = (): InconclusiveError =>
   new InconclusiveError(
     'changed',
-    'The backup was read to its end, but a second reading did not give the same files. It may have been changed meanwhile. Prove it again.',
+    'The backup was read in full, but a second pass returned different files. It may have been modified in the meantime. Test it again.',
   );

@@ -42,7 +42,7 @@ export async function judgeTogether(
   return [
     ...applications.map((one) => judgeApplication(one, own, beside, rows)),
     ...(compared.length === 0 ? [] : [toJudged('Rows and files', 'compared', compared)]),
-    ...(unseen.length === 0 ? [] : [toJudged('Files that rows name', 'not compared', unseen, ['unknown'])]),
+    ...(unseen.length === 0 ? [] : [toJudged('Referenced files', 'not compared', unseen, ['unknown'])]),
     ...(key === null ? [] : [toJudged('Key and database', 'compared', [key])]),
   ];
 }
@@ -82,7 +82,7 @@ export function withProblems(result: Verdict, problems: readonly Finding[]): Ver
       summary: `${result.summary} ${text}`,
     };
   const { reason: _reason, ...evidence } = result.evidence;
-  return backupFailed(failed.fault, `The files came back, but the backup is not complete. ${text}`, evidence);
+  return backupFailed(failed.fault, `The files are readable, but the backup is incomplete. ${text}`, evidence);
 }
 
 /**
@@ -110,15 +110,15 @@ function judgeApplication(
   const lacking = layouts.filter((layout) => isDatabaseMissing(layout, own, beside));
   const isDatabaseOnly = layouts.length === 0 && !rows.some(({ isCompared }) => isCompared);
   const findings = [
-    ...(unproven.length === 0 ? [] : [note('Not all of its parts are proven.')]),
+    ...(unproven.length === 0 ? [] : [note('Some parts of the application were not verified.')]),
     ...findingsOf(layouts),
     ...lacking.map((layout) => located(describeNoDatabase(layout), layout, layouts)),
-    ...(isDatabaseOnly && rows.length === 0 ? [note('Its files were not looked at.')] : []),
+    ...(isDatabaseOnly && rows.length === 0 ? [note('The application\'s files were not checked.')] : []),
     ...rows.map(({ finding }) => finding),
     ...describeKey(application, [own, ...beside]),
   ];
-  const title = isDatabaseOnly ? 'its database only' : lacking.length > 0 ? 'its files only' : 'application';
-  const said = findings.length > 0 ? findings : [note('Nothing that its layout needs is missing.')];
+  const title = isDatabaseOnly ? 'database only' : lacking.length > 0 ? 'files only' : 'application';
+  const said = findings.length > 0 ? findings : [note('Nothing is missing from the expected layout.')];
   return toJudged(
     application.name,
     title,
@@ -148,7 +148,7 @@ function isDatabaseMissing({ application, root }: FoundLayout, own: Inventory, b
 }
 
 function describeNoDatabase({ application: { name }, withoutDatabase: outcome }: FoundLayout): Finding {
-  const text = `No database of ${name} came back. If it has a backup of its own, prove both with one command.`;
+  const text = `The backup contains no ${name} database. If the database is backed up separately, test both backups in one command.`;
   return outcome === 'fail' ? { outcome, fault: 'missing', text } : { outcome: outcome ?? 'pass', text };
 }
 
@@ -158,6 +158,6 @@ function describeKey({ key }: Application, system: readonly Inventory[]): Findin
   const hasKey = ({ fileLists }: Inventory): boolean =>
     fileLists.some((list) => list.some(({ name, size }) => size > 0 && pattern.test(name)));
   const holder = system.findIndex(hasKey);
-  if (holder < 0) return [note(`Its key, ${key.called}, is not in this backup. ${key.ifAbsent}`)];
-  return [note(`Its key, ${key.called}, is in ${holder === 0 ? 'this backup' : 'a backup beside this one'}.`)];
+  if (holder < 0) return [note(`The key file ${key.called} is not in this backup. ${key.ifAbsent}`)];
+  return [note(`The key file ${key.called} is in ${holder === 0 ? 'this backup' : 'another backup at this location'}.`)];
 }

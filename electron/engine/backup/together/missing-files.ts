@@ -65,10 +65,10 @@ function findEndings({ fileLists }: Inventory, wanted: ReadonlySet<string>): Set
 }
 
 function describe({ known, label, paths, isPartial }: NamedFiles, missing: number | null): Finding {
-  const [one, many] = known?.called ?? [`entry of ${label}`, `entries of ${label}`];
+  const [one, many] = known?.called ?? [`entry in ${label}`, `entries in ${label}`];
   const all = `${isPartial ? 'the first ' : ''}${countOf(paths.length, one, many)}`;
-  if (missing === null) return { outcome: 'pass', text: `The files for ${all} are not among those that were opened.` };
-  if (missing === 0) return { outcome: 'pass', text: `No file is missing for ${all}.` };
-  const text = `${countOf(missing, `${one} has`, `${many} have`)} a row and no file, of ${isPartial ? 'the first ' : ''}${paths.length.toLocaleString('en-US')}.`;
-  return { outcome: 'warn', text, advice: 'Check that all files are backed up, right after the database.' };
+  if (missing === null) return { outcome: 'pass', text: `The files for ${all} were not found in the opened backups.` };
+  if (missing === 0) return { outcome: 'pass', text: `All files are present for ${all}.` };
+  const text = `${countOf(missing, `${one} has`, `${many} have`)} a database row but no file (out of ${isPartial ? 'the first ' : ''}${paths.length.toLocaleString('en-US')}).`;
+  return { outcome: 'warn', text, advice: 'Make sure that all files are backed up immediately after the database.' };
 }

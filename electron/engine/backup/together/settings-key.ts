@@ -46,17 +46,17 @@ export async function trySettingsKeys(
   if (proof === null || proof.verdict === 'cannot-tell')
     return {
       outcome: 'warn',
-      text: 'The Fernet key in the settings could not be tried on the database. Prove the backup again.',
+      text: 'The Fernet key in the config files could not be tested against the database. Test the backup again.',
     };
   const { opened, samples } = proof;
   // A healthy database can still contain values from before a key rotation.
   if (opened > 0)
     return {
       outcome: 'pass',
-      text: `The Fernet key in the settings opens ${opened} of the ${samples} values that were tried.`,
+      text: `The Fernet key in the config files decrypts ${opened} of ${samples} sampled values.`,
     };
   return {
     outcome: 'warn',
-    text: 'The Fernet key in the restored settings does not open the encrypted values of the database. Find the key that the application runs with, and back it up.',
+    text: 'The Fernet key in the restored config files does not decrypt the values in the database. Find the key that the application actually uses, and back it up.',
   };
 }

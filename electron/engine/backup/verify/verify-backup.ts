@@ -56,7 +56,7 @@ export async function verifyBackup(
     return {
       ...verdict,
       outcome: 'warn',
-      summary: `${verdict.summary} But it is empty. Check what the backup job reads.`,
+      summary: `${verdict.summary} However, the backup is empty. Check the source of the backup job.`,
     };
   const madeMs = (tree.state === 'opened' ? tree.timing?.at : undefined) ?? context.clock.now();
   const copy = { name: nameOfCopy(evidence), madeMs: Math.trunc(madeMs), size: evidence.size ?? 0, counts };

@@ -28,7 +28,7 @@ async function proveSource(named: NamedBackup, context: BackupContext, prove: Pr
   const backup = await recogniseNamed(named, context);
   if ('outcome' in backup) return backup;
   const [copy] = backup.copies;
-  if (copy === undefined) throw new Error('a backup was recognised without a copy');
+  if (copy === undefined) throw new Error('a recognised backup series has no restore points');
   const found = await buildSpec({ backup }, copy, context);
   if ('outcome' in found) return found;
   // The schedule is checked against the whole series, unless a single file was requested.

@@ -37,7 +37,7 @@ export function exportMariaDb(
       if (!outcome.ok)
         throw new InconclusiveError(
           'not-exported',
-          `The data cannot be taken out of the scratch server: ${lastErrorLine(outcome)}.`,
+          `Failed to export the data from the temporary server: ${lastErrorLine(outcome)}.`,
         );
     },
   };

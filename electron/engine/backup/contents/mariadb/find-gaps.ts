@@ -22,7 +22,7 @@ export async function findMariaDbGaps(scratch: ScratchMariaDb, charset: string |
     ];
   } catch (thrown) {
     if (!(thrown instanceof QueryFailed)) throw thrown;
-    return [`Its texts, foreign keys and triggers could not be checked: ${queryFaultWithoutValues(thrown)}`];
+    return [`Text columns, foreign keys and triggers could not be checked: ${queryFaultWithoutValues(thrown)}`];
   }
 }
 
@@ -46,7 +46,7 @@ async function findLostText(scratch: ScratchMariaDb, charset: string | null): Pr
   const names = tables.flatMap(([, own], index) => (found.has(String(index)) ? (own[0]?.[1] ?? []) : []));
   if (names.length === 0) return [];
   return [
-    `Text may be lost: the dump was written in ${charset}, which turns ${charset.startsWith('utf8') ? 'emoji' : 'many letters'} into "?", and there are question marks in ${listSome(names)}. Dump with --default-character-set=utf8mb4`,
+    `Text may have been lost: the dump uses ${charset}, which replaces ${charset.startsWith('utf8') ? 'emoji' : 'many characters'} with "?", and question marks were found in ${listSome(names)}. Dump with --default-character-set=utf8mb4`,
   ];
 }
 
@@ -61,7 +61,7 @@ async function findAbsentTables(scratch: ScratchMariaDb): Promise<string[]> {
   if (absent.length === 0) return [];
   const names = [...new Set(absent.map(([, , name]) => name))];
   return [
-    `Foreign keys refer to tables that were not restored: ${listSome(names)}. Check which tables the dump leaves out`,
+    `Foreign keys reference tables that were not restored: ${listSome(names)}. Check which tables the dump excludes`,
   ];
 }
 
@@ -93,7 +93,7 @@ async function findAbsentRoutines(scratch: ScratchMariaDb): Promise<string[]> {
   const absent = [...unknownNames(PROCEDURE_CALL), ...(await notBuiltIn(scratch, unknownNames(FUNCTION_CALL)))];
   if (absent.length === 0) return [];
   return [
-    `Triggers or events call routines that were not restored, so they fail when they run: ${listSome(absent)}. Dump with --routines`,
+    `Triggers or events call routines that were not restored, and will fail when they run: ${listSome(absent)}. Dump with --routines`,
   ];
 }
 

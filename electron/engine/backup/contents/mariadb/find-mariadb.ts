@@ -41,7 +41,7 @@ export function requireMariaDb(env: Readonly<Record<string, string>>): MariaDbPr
   const missing = names.filter((name) => find(name) === null);
   throw new EngineError(
     'not-found',
-    `MariaDB is not installed on this laptop, so nothing can be restored (missing: ${missing.join(', ')}).`,
+    `Cannot restore: MariaDB is not installed on this laptop (missing: ${missing.join(', ')}).`,
     { hint: mariaDbAdvice() },
   );
 }

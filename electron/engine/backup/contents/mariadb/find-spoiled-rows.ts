@@ -40,11 +40,11 @@ export async function findRowsWithoutParent(scratch: ScratchMariaDb): Promise<st
   );
   const found = keys.flatMap(({ table, parent }, index) => {
     const count = counts[index] ?? 0;
-    return count > 0 ? [`${pluralize(count, 'row', 'rows')} of ${table} without one in ${parent}`] : [];
+    return count > 0 ? [`${pluralize(count, 'row', 'rows')} in ${table} with no parent in ${parent}`] : [];
   });
   if (found.length === 0) return [];
   return [
-    `Rows break their foreign keys: ${listSome(found)}. Unless the server has the same fault, the dump was made during writes. Dump with --single-transaction`,
+    `Foreign key violations: ${listSome(found)}. Unless the source has the same violations, the dump was taken during writes. Dump with --single-transaction`,
   ];
 }
 
@@ -74,6 +74,6 @@ export async function findSpoiledBytes(scratch: ScratchMariaDb): Promise<string[
   );
   if (names.length === 0) return [];
   return [
-    `Binary values are spoiled in ${listSome(names)}: a program has taken the dump for text, and replaced their bytes. Dump with --hex-blob and --result-file`,
+    `Binary values are corrupt in ${listSome(names)}: a tool processed the dump as text and replaced bytes. Dump with --hex-blob and --result-file`,
   ];
 }

@@ -45,7 +45,7 @@ export const MARIADB_CLIENT: ServerClient = {
   ],
   complaint(printed) {
     const error = /^ERROR\b.*/mu.exec(printed)?.[0];
-    if (error === undefined) return mostTellingLine(printed) ?? 'it gave no reason';
+    if (error === undefined) return mostTellingLine(printed) ?? 'no error message';
     return /^ERROR 2\d{3} /u.test(error) ? error : mysqlMessageWithoutValues(error);
   },
 };

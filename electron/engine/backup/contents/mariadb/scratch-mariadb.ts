@@ -160,7 +160,7 @@ async function install(parts: Parts): Promise<void> {
   if (outcome.ok) return;
   throw (
     mariaDbLaptopFault(outcome.stderr.text, outcome.stdout.text) ??
-    new EngineError('bad', `The scratch ${flavour.name} server could not be prepared: ${lastErrorLine(outcome)}.`)
+    new EngineError('bad', `Failed to initialise the temporary ${flavour.name} server: ${lastErrorLine(outcome)}.`)
   );
 }
 
@@ -244,7 +244,7 @@ async function ask(parts: Parts, sql: string, database = 'mysql'): Promise<strin
     timeoutMs: QUERY_MS,
   });
   if (!outcome.ok) throw new QueryFailed(mariaDbComplaint(outcome));
-  if (outcome.stdout.truncated) throw new QueryFailed('the answer to the query is too large (over 16 MiB)');
+  if (outcome.stdout.truncated) throw new QueryFailed('the query result is too large (over 16 MiB)');
   return parseXmlRows(outcome.stdout.text);
 }
 

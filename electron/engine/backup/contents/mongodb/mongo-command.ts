@@ -28,9 +28,9 @@ export function mongoCommands(path: string, signal: AbortSignal): MongoCommand {
       const answer = Status.parse(
         deserialize(reply.subarray(HEAD_BYTES), { validation: { utf8: false }, bsonRegExp: true }),
       );
-      if (answer.ok !== 1) throw new QueryFailed(`MongoDB refuses it: ${answer.codeName ?? 'no reason'}`);
+      if (answer.ok !== 1) throw new QueryFailed(`MongoDB returned an error: ${answer.codeName ?? 'unknown error'}`);
       return answer;
     }
-    throw new InconclusiveError('server-ended', 'The scratch MongoDB stopped during a query. Check again.');
+    throw new InconclusiveError('server-ended', 'The temporary MongoDB server stopped during a query. Try again.');
   };
 }

@@ -31,7 +31,7 @@ export async function queryMongo(command: MongoCommand, question: string): Promi
   const collection = rest.join('.');
   // MongoDB returns the same result for a missing collection as for an empty one.
   if ((await listCollections(command, database, { name: collection })).length === 0)
-    throw new QueryFailed(`the dump has no collection ${name}`);
+    throw new QueryFailed(`the collection ${name} was not found in the dump`);
   const pipeline = [{ $match: filter }, ...stagesOf(verb, field)];
   const values = documentsOf(await command(database, { aggregate: collection, pipeline, cursor: ALL })).map(
     ({ value }) => value,
@@ -47,7 +47,7 @@ function parseQuestion(question: string): { verb: string; name: string; field: s
   if (!name.includes('.') || filter === null || ['newest', 'values'].includes(verb) === (field === ''))
     throw new InconclusiveError(
       'unsupported',
-      `"${question}" is not a query of a MongoDB dump. Write "count DATABASE.COLLECTION", or "newest" or "values" with DATABASE.COLLECTION and a field. A filter in JSON may follow.`,
+      `"${question}" is not a valid query for a MongoDB dump. Use "count DATABASE.COLLECTION", or "newest" or "values" followed by DATABASE.COLLECTION and a field. You can append a JSON filter.`,
     );
   const unquote = (word: string): string => z.string().safeParse(parseJson(word)).data ?? word;
   return { verb, name: unquote(name), field: unquote(field), filter };
@@ -91,7 +91,7 @@ async function listCollections(command: MongoCommand, database: string, filter: 
 
 function documentsOf(answer: unknown): Record<string, unknown>[] {
   const { id, firstBatch } = Cursor.parse(answer).cursor;
-  if (id !== 0) throw new QueryFailed('the answer to the query is too large (over 16 MiB)');
+  if (id !== 0) throw new QueryFailed('the query result is too large (over 16 MiB)');
   return firstBatch;
 }
 

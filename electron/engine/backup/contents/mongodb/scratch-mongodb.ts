@@ -44,7 +44,7 @@ export async function startScratchMongoDb(
   if (programs === null)
     throw new InconclusiveError(
       'server-missing',
-      `Only the structure and the checksums of the dump were checked. A restore needs mongod and mongorestore. ${mongoDbAdvice()}`,
+      `Only the structure and checksums of the dump were checked. Restoring it requires mongod and mongorestore. ${mongoDbAdvice()}`,
     );
   const account = serverAccount('MongoDB', ['mongodb', 'nobody']);
   removeLeftoverScratchFolders(context.scratchDir);

@@ -21,7 +21,7 @@ export async function checkPageChecksums(
   areKept: boolean,
 ): Promise<boolean> {
   if (!areKept || cluster.programs.major < 12) return false;
-  context.progress('checking the checksum of every page');
+  context.progress('verifying page checksums');
   const argv = [serverProgram(cluster, 'pg_checksums'), '--check', '-D', cluster.folder.dataDir];
   const outcome = await runServerProgram(context, cluster, argv);
   if (outcome.ok) return true;
@@ -75,11 +75,11 @@ export async function checkRelations(
   const { checked, doubtful } = findings;
   const more = doubtful.length > 3 ? ` and ${doubtful.length - 3} more` : '';
   return {
-    checked: checked === 0 ? 'amcheck is not installed' : `amcheck read ${countOf(checked, 'relation', 'relations')}`,
+    checked: checked === 0 ? 'amcheck is not installed' : `amcheck checked ${countOf(checked, 'relation', 'relations')}`,
     warning:
       doubtful.length === 0
         ? null
-        : `these tables or indexes are empty files or could not be checked, and may be damaged: ${doubtful.slice(0, 3).join(', ')}${more}. Run pg_amcheck on the server, and take a new backup`,
+        : `these tables or indexes have empty files or could not be checked, and may be corrupt: ${doubtful.slice(0, 3).join(', ')}${more}. Run pg_amcheck on the source server, then take a new backup`,
   };
 }
 
@@ -95,7 +95,7 @@ async function checkDatabase(server: ScratchPostgres, database: string, findings
   const relations = lines(await query(listRelations(server.programs.major))).map((line) => line.split('\t'));
   const checks = relations.flatMap(([kind, oid = '', json = '', file, isWhole]) => {
     const name = forPeople(`${String(JSON.parse(json))} in ${database}`);
-    if (file === 'missing') throw new RestoreFailed(`the file of ${name} is missing`);
+    if (file === 'missing') throw new RestoreFailed(`the data file for ${name} is missing`);
     if (file === 'empty') findings.doubtful.push(name);
     const isIndex = kind === 'i';
     if (!amcheck || file === 'empty' || (!isIndex && server.programs.major < 14)) return [];
@@ -145,8 +145,8 @@ async function findDamage(
   }
   throw new RestoreFailed(
     first.isIndex
-      ? `the index ${first.name} is corrupt, so queries on the restored server would return wrong results. Run pg_amcheck and REINDEX on the source, and take a new backup. To recover from this one, start its data folder and run REINDEX`
-      : `the table ${first.name} is damaged. Run pg_amcheck on the source, and take a new backup`,
+      ? `the index ${first.name} is corrupt, so queries on the restored server would return wrong results. Run pg_amcheck and REINDEX on the source, then take a new backup. To recover from this backup, start a server on its data folder and run REINDEX`
+      : `the table ${first.name} is corrupt. Run pg_amcheck on the source, then take a new backup`,
   );
 }
 

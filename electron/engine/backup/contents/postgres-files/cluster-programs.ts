@@ -41,7 +41,7 @@ export function serverProgram({ programs }: PostgresCluster, name: string): stri
   if (path !== null) return path;
   throw new InconclusiveError(
     'tool-missing',
-    `${name} is missing beside the server in ${programs.folder}. Install all programs of this version of PostgreSQL.`,
+    `${name} was not found next to the server in ${programs.folder}. Install the complete set of tools for this PostgreSQL version.`,
   );
 }
 

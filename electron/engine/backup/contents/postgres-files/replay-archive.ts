@@ -26,7 +26,7 @@ export async function replayArchive(task: ReadTask, recovery: Recovery): Promise
     restored = await recovery.start();
   } catch (thrown) {
     if (!(thrown instanceof RestoreFailed)) throw thrown;
-    reading.fail('restored', recovery.by, prefixFault('it cannot be restored', thrown));
+    reading.fail('restored', recovery.by, prefixFault('the restore failed', thrown));
     return -Infinity;
   }
   try {

@@ -46,7 +46,7 @@ const TAKE_OVER = [
 export const RECOVERED_FOLDER = {
   isRestoredFirst: true,
   noteOnFolder:
-    'This is a data folder whose log has been replayed. Give it to the account of PostgreSQL. Before you start it, check postgresql.conf and pg_hba.conf, above all archive_command; the settings of ALTER SYSTEM are not taken over.',
+    'This is a PostgreSQL data folder with its WAL already replayed. Change its owner to the PostgreSQL user. Before starting the server, review postgresql.conf and pg_hba.conf, especially archive_command. ALTER SYSTEM settings were not restored.',
 };
 
 interface StartOptions {
@@ -91,7 +91,7 @@ async function recoverAndCheck(
   const settings = replaceSettings(cluster, control);
   await refuseTablespaceInOwnWal(context, cluster, control);
   if (archive !== undefined) askForRecovery(cluster, archive);
-  context.progress('replaying the write-ahead log');
+  context.progress('replaying the WAL');
   const alone = archive?.needsNetwork !== true;
   await (await startPostgresServer(context, cluster, { withinMs: RECOVERY_MS, settings, alone })).close(RESTART_MS);
   const log = readServerLog(cluster.folder.log);
@@ -118,13 +118,13 @@ async function recoverAndCheck(
       stop: restored.stop,
       isIsolated: restored.isIsolated,
       exported: exportPostgres(restored, context, { database: restored.database, isNamed: true }),
-      detail: `into a scratch PostgreSQL ${cluster.programs.major}, recovery ended; ${hasChecksums ? 'page checksums are correct' : 'the server kept no page checksums'}; ${checked}`,
+      detail: `to a temporary PostgreSQL ${cluster.programs.major} server, recovery finished; ${hasChecksums ? 'page checksums verified' : 'page checksums not verified (disabled, or PostgreSQL older than 12)'}; ${checked}`,
       ...(warning === null ? {} : { warning }),
       lastCommitMs: committed === undefined ? null : Date.parse(`${committed[1] ?? ''}T${committed[2] ?? ''}Z`),
       earlyEnd:
         stoppedAt === null
           ? null
-          : `the recovery ended at the WAL segment ${stoppedAt}, which is missing or damaged, and the archive goes on to the end of ${archive?.newest ?? ''}`,
+          : `recovery stopped at WAL segment ${stoppedAt}, which is missing or corrupt, but the archive continues through ${archive?.newest ?? ''}`,
     };
   } catch (thrown) {
     await server.stop();
@@ -221,7 +221,7 @@ async function takeOver(
 const tablespaceInWal = (): InconclusiveError =>
   new InconclusiveError(
     'unsupported',
-    'A tablespace was created after this backup began. Replaying that would write outside the scratch folder, so Blackstart stops here. Take a new backup, and prove that.',
+    'A tablespace was created after this backup started. Blackstart stopped, because replaying that would write outside the temporary folder. Take a new backup and test it.',
   );
 
 /** Detects a different CPU architecture, different build options, or an extension with custom WAL records. */
@@ -231,6 +231,6 @@ function otherBuild(log: string): InconclusiveError | null {
     ? null
     : new InconclusiveError(
         'version',
-        `The data files need another build of PostgreSQL than this laptop has (${why}). Prove them on a machine like their server.`,
+        `The data files require a different PostgreSQL build than the one on this laptop (${why}). Test them on a machine that matches the source server.`,
       );
 }

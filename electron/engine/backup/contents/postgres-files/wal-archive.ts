@@ -56,7 +56,7 @@ export function writeRestoreCommand(cluster: PostgresCluster, { fetch }: WalArch
 export function findEarlyEnd(log: string, { newest, target }: WalArchive): string | null {
   if (newest === null || target !== undefined) return null;
   const asked = [...log.matchAll(new RegExp(`^${ASKED} ([0-9A-F]{24})$`, 'gmu'))].map(([, name = '']) => name);
-  const last = asked.toSorted().at(-1) ?? 'its first segment';
+  const last = asked.toSorted().at(-1) ?? '(first segment)';
   return asked.length > 0 && last > newest ? null : last;
 }
 

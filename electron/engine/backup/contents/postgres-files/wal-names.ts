@@ -36,14 +36,14 @@ export function findWalGap(
   const sorted = [...new Set(segments)].filter((segment) => segment >= own.first).toSorted();
   const absent = [own.first, own.last].find((segment) => !sorted.includes(segment));
   if (absent !== undefined)
-    return faultDamaged(`the WAL segment ${absent} is not in the archive, and PostgreSQL cannot start without it`);
+    return faultDamaged(`WAL segment ${absent} is missing from the archive, and PostgreSQL cannot start without it`);
   const newest = sorted.at(-1) ?? own.last;
   for (const [index, after] of sorted.entries()) {
     const before = sorted[index - 1];
     if (before === undefined || timelineOf(before) !== timelineOf(after) || follows(before, after)) continue;
     if (after <= own.last || (isToTheEnd && timelineOf(after) === timelineOf(newest)))
       return faultDamaged(
-        `the WAL archive has a gap between ${before} and ${after}, so nothing after it can be recovered. Take a new backup now`,
+        `the WAL archive has a gap between ${before} and ${after}, so later changes cannot be recovered. Take a new backup now`,
       );
   }
   return null;

@@ -19,8 +19,8 @@ export function serverAccount(
   if (findSetpriv() === null)
     throw new EngineError(
       'not-found',
-      `${server} does not run as root, and setpriv (package util-linux) is missing to change the account.`,
-      { hint: 'Run Blackstart as an ordinary user.' },
+      `${server} cannot run as root, and setpriv (package util-linux) is required to switch users.`,
+      { hint: 'Run Blackstart as a non-root user.' },
     );
   const accounts = new Map(
     readFileSync('/etc/passwd', 'utf8')
@@ -34,9 +34,9 @@ export function serverAccount(
   }
   throw new EngineError(
     'not-found',
-    `${server} does not run as root, and there is no account ${names.map((name) => `"${name}"`).join(' or ')} for it.`,
+    `${server} cannot run as root, and the user ${names.map((name) => `"${name}"`).join(' or ')} was not found.`,
     {
-      hint: 'Run Blackstart as an ordinary user.',
+      hint: 'Run Blackstart as a non-root user.',
     },
   );
 }

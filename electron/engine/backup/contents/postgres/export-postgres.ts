@@ -60,7 +60,7 @@ async function writeTable(
   if (tables.some((option) => option.startsWith('--table=_timescaledb_')))
     throw new InconclusiveError(
       'not-exported',
-      `${table} is a hypertable of TimescaleDB, which pg_dump cannot take out alone. Restore the whole database.`,
+      `${table} is a TimescaleDB hypertable, which pg_dump cannot export on its own. Restore the whole database.`,
     );
   const [archive, list, text] = [join(folder, 'dump'), join(folder, 'list'), join(folder, 'text')];
   await run([...dump, ...tables, '--format=custom', '--compress=0', `--file=${archive}`]);

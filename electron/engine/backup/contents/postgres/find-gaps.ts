@@ -30,7 +30,7 @@ interface Gap {
 const HIDDEN_ROWS: Gap = {
   suspects: `SELECT c.oid::regclass::text, 'true' FROM pg_class c WHERE c.relrowsecurity AND ${IS_OWN_TABLE}`,
   describe: (names) =>
-    `The dump was made with --enable-row-security, so it has only those rows of ${names} that its role could see. Dump without that option, as a role with BYPASSRLS`,
+    `The dump was taken with --enable-row-security, so it only contains the rows of ${names} that were visible to the dumping role. Dump without that option, as a role with BYPASSRLS`,
 };
 
 const GAPS: readonly Gap[] = [
@@ -38,14 +38,14 @@ const GAPS: readonly Gap[] = [
     suspects: `SELECT c.oid::regclass::text, 'true' FROM pg_class c WHERE c.relkind = 'p' AND NOT c.relispartition AND ${IS_OWN_TABLE}
       AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid)`,
     describe: (names) =>
-      `A partitioned table has no partitions, and so no rows: ${names}. pg_dump --table leaves partitions out unless its pattern names them`,
+      `A partitioned table has no partitions and therefore no rows: ${names}. pg_dump --table omits partitions unless the pattern matches them`,
   },
   {
     suspects: `SELECT ${COLUMN_NAME}, format('EXISTS (SELECT FROM %s t WHERE t.%2$I::oid >= 16384 AND NOT EXISTS (SELECT FROM pg_largeobject_metadata m WHERE m.oid = t.%2$I::oid))', c.oid::regclass, a.attname)
       FROM ${COLUMNS} JOIN pg_type t ON t.oid = a.atttypid
       WHERE 'oid'::regtype IN (t.oid, t.typbasetype) AND a.attname !~* '${CATALOGUE_NUMBER}' AND NOT c.relispartition AND ${IS_OWN_TABLE}`,
     describe: (names) =>
-      `Rows refer to large objects that the backup does not have: ${names}. With --schema or --table, pg_dump needs -b to include them`,
+      `Rows reference large objects that are missing from the backup: ${names}. With --schema or --table, pg_dump needs -b to include them`,
   },
   {
     suspects: `SELECT ${COLUMN_NAME}, format('(SELECT max(%I) FROM %s) > (SELECT last_value::numeric - (NOT is_called)::int FROM %s)', a.attname, c.oid::regclass, s.seqrelid::regclass)
@@ -56,7 +56,7 @@ const GAPS: readonly Gap[] = [
       ) fed ON fed.rel = c.oid AND fed.num = a.attnum JOIN pg_sequence s ON s.seqrelid = fed.seq
       WHERE s.seqincrement > 0 AND NOT s.seqcycle AND a.atttypid IN ('int2'::regtype, 'int4'::regtype, 'int8'::regtype) AND NOT c.relispartition AND ${IS_OWN_TABLE}`,
     describe: (names) =>
-      `A sequence is behind its table, so new rows can get numbers that are taken: ${names}. After a restore, move it forward with setval`,
+      `A sequence is behind its table, so new rows can get duplicate values: ${names}. Advance it with setval after restoring`,
   },
   {
     suspects: String.raw`SELECT DISTINCT called[1], 'true' FROM pg_proc p,
@@ -64,7 +64,7 @@ const GAPS: readonly Gap[] = [
       WHERE p.oid IN (SELECT tgfoid FROM pg_trigger WHERE NOT tgisinternal AND tgenabled <> 'D')
       AND NOT EXISTS (SELECT FROM pg_proc WHERE proname = lower(called[1])) AND lower(called[1]) NOT IN (SELECT word FROM pg_get_keywords())`,
     describe: (names) =>
-      `Triggers call routines that were not restored, so writing to their tables can fail: ${names}. Check that the dump includes every schema`,
+      `Triggers call routines that were not restored, so writes to their tables can fail: ${names}. Check that the dump includes every schema`,
   },
 ];
 
@@ -87,7 +87,7 @@ export async function findPostgresGaps(query: RestoredQuery, { hidesRows }: { hi
     return warnings;
   } catch (thrown) {
     if (!(thrown instanceof QueryFailed)) throw thrown;
-    return [`Its sequences, partitions and large objects could not be checked: ${queryFaultWithoutValues(thrown)}`];
+    return [`Sequences, partitions and large objects could not be checked: ${queryFaultWithoutValues(thrown)}`];
   }
 }
 

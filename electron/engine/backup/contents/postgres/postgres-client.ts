@@ -45,7 +45,7 @@ export const POSTGRES_CLIENT: ServerClient = {
   ],
   complaint(printed) {
     const error = /\bERROR: +(.*)/u.exec(printed)?.[1];
-    if (error === undefined) return mostTellingLine(printed) ?? 'it gave no reason';
+    if (error === undefined) return mostTellingLine(printed) ?? 'no error message';
     const namesOnly =
       /^(?:permission denied|must be |(?:\w+ ){1,3}\S+ (?:does not exist|already exists|is not available)|unrecognized configuration)/u;
     return namesOnly.test(error) ? error : postgresMessageWithoutValues({ message: error });

@@ -67,7 +67,7 @@ function shortTemp(): string {
   if (folder === undefined) {
     throw new EngineError(
       'refused',
-      `The name of the temporary folder ${tmpdir()} is too long for a server's socket.`,
+      `The temporary folder path ${tmpdir()} is too long for a server socket.`,
       {
         hint: 'Set TMPDIR to a short path, such as /tmp.',
       },

@@ -137,10 +137,10 @@ export function requirePostgres(env: Readonly<Record<string, string>>, major?: n
 }
 
 function notInstalled(major: number | undefined, fit: 'exact' | 'or-newer'): EngineError {
-  const anyVersion = major === undefined ? ' Any version will do that is not older than your backup.' : '';
+  const anyVersion = major === undefined ? ' Any version that is not older than your backup will work.' : '';
   return new EngineError(
     'not-found',
-    `PostgreSQL${major === undefined ? '' : ` ${major}`} is not installed on this laptop, so nothing can be restored.`,
+    `Cannot restore: PostgreSQL${major === undefined ? '' : ` ${major}`} is not installed on this laptop.`,
     { hint: postgresAdvice(major, fit) + anyVersion },
   );
 }
@@ -223,7 +223,7 @@ async function initCluster(
   if (outcome.ok) return;
   const fault = postgresLaptopFault(outcome.stderr.text, outcome.stdout.text);
   throw fault === null
-    ? new EngineError('bad', `The scratch PostgreSQL server could not be prepared: ${lastErrorLine(outcome)}.`)
+    ? new EngineError('bad', `Failed to initialise the temporary PostgreSQL server: ${lastErrorLine(outcome)}.`)
     : new EngineError('disk', fault.message);
 }
 

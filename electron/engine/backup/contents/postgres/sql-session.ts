@@ -70,13 +70,13 @@ class Exchange implements Submittable {
   }
 
   handleCopyInResponse(connection: Connection): void {
-    if (this.#outcome.takeRows === undefined) connection.stream.write(message('f', Buffer.from('no rows came\0')));
+    if (this.#outcome.takeRows === undefined) connection.stream.write(message('f', Buffer.from('no COPY data\0')));
     else this.#outcome.takeRows();
   }
 
   handleReadyForQuery(): void {
     if (this.#bytes > MOST_BYTES)
-      this.#outcome.fail(new RangeError('the answer to the query is too large (over 16 MiB)'));
+      this.#outcome.fail(new RangeError('the query result is too large (over 16 MiB)'));
     else this.#outcome.answer({ fault: null, text: this.#rows.join('\n') });
   }
 
@@ -174,7 +174,7 @@ export class SqlSession {
   /** Returns a promise only if there is backpressure. */
   sendRows(bytes: Buffer): Promise<void> | null {
     const stream = this.#stream;
-    if (stream.destroyed) throw new ConnectionLost('the connection has ended');
+    if (stream.destroyed) throw new ConnectionLost('the connection is closed');
     stream.cork();
     stream.write(header('d', bytes.length));
     const free = stream.write(bytes);

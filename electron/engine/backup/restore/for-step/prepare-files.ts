@@ -40,18 +40,18 @@ export async function prepareFiles(
     signal,
   );
   const what =
-    names === null ? `The folder gets the content of /${top}` : `The folder gets only ${listSome(names)} of /${top}`;
+    names === null ? `The folder is restored from /${top}` : `The restore is limited to ${listSome(names)} from /${top}`;
   return {
     facts: {
       form: names === null ? 'folder' : 'files',
-      amount: `${countOf(files, 'file', 'files')} with ${formatBytes(bytes)}`,
+      amount: `${countOf(files, 'file', 'files')} (${formatBytes(bytes)})`,
       files: String(files),
       // PostgreSQL rejects a world-readable data folder.
       mode: staged.kind === 'plain' && staged.file === null ? '700' : (owners.get(top)?.mode.toString(8) ?? ''),
       main_owner: String(main?.uid ?? 0),
       owners: order.owner === '' ? (main === undefined ? 'present' : 'backup') : 'place',
     },
-    notes: [`${what} in the copy.`, ...(main === undefined ? ['The backup does not say who owned the files.'] : [])],
+    notes: [`${what} in the backup.`, ...(main === undefined ? ['The backup does not record file ownership.'] : [])],
   };
 }
 
@@ -77,7 +77,7 @@ function chooseContent(staged: Staged, { backup: { only }, known_as: path }: Sta
   const [first = ''] = paths;
   if (paths.length === 1 && isFolderIn(staged.folder, first)) return { top: first, names: null };
   if (paths.some((one) => parentOf(one) !== parentOf(first)))
-    throw new EngineError('usage', `Several paths of the backup fit ${only ?? ''}: ${listSome(paths)}.`);
+    throw new EngineError('usage', `Several paths in the backup match ${only ?? ''}: ${listSome(paths)}.`);
   return { top: parentOf(first), names: paths.map((one) => posix.basename(one)) };
 }
 

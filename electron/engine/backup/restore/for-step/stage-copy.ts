@@ -72,7 +72,7 @@ export async function stageCopy(choice: Choice, context: BackupContext): Promise
     if ('outcome' in staged) return staged;
     const missing = findMissing(staged, order, staging.archivesLeft > 0 ? null : wanted);
     if (missing !== null)
-      return backupFailed('wrong-content', `${copy.name} is not as the system file demands. ${missing}`, {});
+      return backupFailed('wrong-content', `${copy.name} does not meet the requirements in the system file. ${missing}`, {});
     const { into, owner } = order;
     const input =
       staged.kind === 'database' && into !== 'folder'
@@ -88,7 +88,7 @@ function findMismatch({ engine }: BackupSpec, target: RestoreOrder['target']): V
   const { content } = FORMATS[engine];
   if (content === FILES || target.kind === 'folder' || takes({ target }, content)) return null;
   const place = programOfTarget(target);
-  return unknown('refused', `This backup (${backupTitle(engine)}) cannot go into ${place}. Correct the step.`);
+  return unknown('refused', `This backup (${backupTitle(engine)}) cannot be restored to ${place}. Fix the step.`);
 }
 
 /** Unlike the command, the step overwrites existing data, so it restores nothing if the required content is corrupt. */
@@ -107,7 +107,7 @@ function chooseStaged(
   if (first.kind === 'database' && (first.table !== null || order.target.kind === 'folder'))
     throw new EngineError(
       'usage',
-      `${order.only ?? ''} is a table, and the step restores only whole databases and files.`,
+      `${order.only ?? ''} is a table, but the step can only restore whole databases and files.`,
     );
   return first;
 }
@@ -118,7 +118,7 @@ function findMissing(staged: Staged, { backup }: StageOrder, wanted: WantedPaths
   if (missing !== null || staged.kind !== 'database' || staged.tables.length === 0) return missing;
   if ((backup.rows ?? []).length > 0) return describeFewRows(backup, staged.tables);
   const { isEmpty, amount } = summarizeTables(staged.tables, { group: 'table', item: 'row' });
-  return isEmpty ? `It is empty: ${amount}.` : null;
+  return isEmpty ? `The backup is empty: ${amount}.` : null;
 }
 
 interface Reading {
@@ -160,21 +160,21 @@ function describeInput(
       ...input.notes,
       ...(staged.kind === 'plain' ? [noteOnFolder].flat() : []),
       ...newest.notes,
-      ['Stock programs open this copy in this way:', ...way].join('\n  '),
+      ['To open this backup with standard tools:', ...way].join('\n  '),
     ],
   };
 }
 
 function newestOf(staged: Staged, { newest: query }: StageOrder, now: number): { at: string | null; notes: string[] } {
-  const byCopy = 'The data lost is counted from the time of the copy';
+  const byCopy = 'Data loss is measured from the backup time';
   if (staged.kind !== 'database' || query.trim() === '') return { at: null, notes: [`${byCopy}.`] };
-  const { newest = { problem: 'this laptop could not restore the dump to ask it' } } = staged;
+  const { newest = { problem: 'this laptop could not restore the dump to query it' } } = staged;
   if ('problem' in newest || Date.parse(newest.at) > now) {
-    const why = 'problem' in newest ? newest.problem : 'its answer lies in the future';
-    return { at: null, notes: [`${byCopy}, and not by the query newest: ${why}.`] };
+    const why = 'problem' in newest ? newest.problem : 'the result is in the future';
+    return { at: null, notes: [`${byCopy}, not with the query in the field newest: ${why}.`] };
   }
   return {
     at: newest.at,
-    notes: newest.hasZone ? [] : ['The time of the newest row has no zone, and is read as UTC.'],
+    notes: newest.hasZone ? [] : ['The timestamp of the latest row has no time zone and is interpreted as UTC.'],
   };
 }

@@ -46,7 +46,7 @@ export async function stageForStep(
   if (other === undefined || !('outcome' in first) || !gaveNoCopy(first)) return first;
   const second = await stageAt(other);
   if ('outcome' in second) return { ...second, summary: `${first.summary} At ${other.at}: ${second.summary}` };
-  return { ...second, notes: [`${first.summary} So the copy comes from ${other.at}.`, ...second.notes] };
+  return { ...second, notes: [`${first.summary} Using the backup at ${other.at} instead.`, ...second.notes] };
 }
 
 /** A slash alone does not indicate a path, because the name of a backup in a dated folder also contains one. */
@@ -72,7 +72,7 @@ function isMeant({ name }: DatedCopy, { copy = '' }: StageOrder): boolean {
 function explain(thrown: unknown, { signal }: BackupContext): Verdict {
   if (!(thrown instanceof EngineError) || !['usage', 'not-found'].includes(thrown.code))
     return findingOf(thrown, signal);
-  return unknown('refused', `${thrown.message} Say what is meant with only or database, in the system file.`);
+  return unknown('refused', `${thrown.message} Set the field only or database in the system file to select what to restore.`);
 }
 
 async function stageSource(
@@ -84,7 +84,7 @@ async function stageSource(
   if ('outcome' in backup) return backup;
   const isEarly = (time: string | undefined): boolean => before === null || Date.parse(time ?? '') < Date.parse(before);
   const named = backup.copies.filter((copy) => isMeant(copy, order));
-  if (named.length === 0) return unknown('refused', `The backup ${order.name} has no copy ${order.copy ?? ''}.`);
+  if (named.length === 0) return unknown('refused', `The backup ${order.name} has no restore point ${order.copy ?? ''}.`);
   for (const copy of named.filter(({ made_at }) => isEarly(made_at))) {
     const input = await stageCopy({ order: demandsOn(copy, backup, order), backup, copy }, context);
     // A full read may reveal that the backup is more recent than its name suggests.
@@ -93,12 +93,12 @@ async function stageSource(
   if (!['', 'latest'].includes(order.copy ?? ''))
     return unknown(
       'refused',
-      `The copy ${order.copy ?? ''} was not made before ${formatUtcDateTime(before ?? '')}. Take another copy.`,
+      `The restore point ${order.copy ?? ''} was not created before ${formatUtcDateTime(before ?? '')}. Select another restore point.`,
     );
   const oldest = formatUtcDateTime(backup.copies.at(-1)?.made_at ?? '');
   return backupFailed(
     'missing',
-    `No copy was made before ${formatUtcDateTime(before ?? '')}. The oldest is of ${oldest}.`,
+    `No restore point was created before ${formatUtcDateTime(before ?? '')}. The oldest is from ${oldest}.`,
     {},
   );
 }
