@@ -44,7 +44,7 @@ export interface CreateOptions {
 export type SheetsPlace = { printer: string | null } | { folder: string };
 
 export function requireTerminal({ terminal }: Session, flags: string, hint: string): void {
-  if (!terminal.interactive) throw new EngineError('usage', `${flags} is missing, and nobody can be asked.`, { hint });
+  if (!terminal.interactive) throw new EngineError('usage', `${flags} is required without a terminal.`, { hint });
 }
 
 export async function askBackups(
@@ -54,7 +54,7 @@ export async function askBackups(
 ): Promise<BackupsPlace | null> {
   const mayAsk = session.terminal.interactive && !isKnown;
   const question =
-    'Where are the backups that the key opens? A folder, a repository or an address; Enter for none yet: ';
+    'Backups encrypted with this key (folder, repository or URL; press Enter to skip): ';
   const typed = options.backups ?? (mayAsk ? await askLine(session, question) : '');
   if (typed === '') return null;
   const named = options.backups !== undefined || typed.includes('://') ? typed : session.typedPath(typed);
@@ -63,9 +63,9 @@ export async function askBackups(
 }
 
 export async function askKeyId(session: Session, backups: BackupsPlace | null): Promise<string> {
-  requireTerminal(session, '--key', 'Give the key a short id, for example --key workshop.');
+  requireTerminal(session, '--key', 'Specify a short key ID, for example --key workshop.');
   const offered = /[a-z][a-z0-9-]{0,40}[a-z0-9]/u.exec(basename(backups?.at ?? '').toLowerCase())?.[0] ?? 'backups';
-  return (await askLine(session, `A short id for the key [${offered}]: `)) || offered;
+  return (await askLine(session, `Key ID [${offered}]: `)) || offered;
 }
 
 export async function askKeySource(
@@ -88,29 +88,29 @@ export async function askKeySource(
   requireTerminal(
     session,
     isAgain ? '--shares or --secret-file' : '--secret-file or --generate',
-    isAgain ? 'Give enough of the old sheets, or the key.' : 'Give the file with the key, or let Blackstart make one.',
+    isAgain ? 'Provide a quorum of the old share sheets, or the key.' : 'Provide a key file, or generate a new key.',
   );
   const more = isAgain
     ? scheme === undefined
       ? ''
-      : ', or "o" to use the old sheets'
-    : ', "p" to make a passphrase, or "a" to make an age identity';
-  const answer = await askLine(session, `Name the file with the key, press Enter to type it${more}: `);
+      : ', "o" to use the old share sheets'
+    : ', "p" to generate a passphrase, "a" to generate an age identity';
+  const answer = await askLine(session, `Key file (Enter to type the key${more}): `);
   if (!isAgain && (answer === 'p' || answer === 'a')) return { generate: answer === 'p' ? 'passphrase' : 'age' };
   if (isAgain && answer === 'o' && before !== null && scheme !== undefined)
     return { shares: await askOldShares(session, before, scheme) };
   if (answer === '') return { given: (await askTwice(session)) ?? new Uint8Array() };
   // The input may be the key itself, so do not echo it in the error.
   if (!existsSync(session.typedPath(answer)))
-    throw new EngineError('not-found', 'There is no such file.', { hint: 'To type the key, first press Enter.' });
+    throw new EngineError('not-found', 'File not found.', { hint: 'To type the key, press Enter first.' });
   return readKey(session.typedPath(answer));
 }
 
 async function askTwice({ io }: Session): Promise<Uint8Array | null> {
-  const first = await askSecret(io, 'The key (hidden while you type): ');
-  const second = first === null ? null : await askSecret(io, 'The key once more: ');
+  const first = await askSecret(io, 'Key (input hidden): ');
+  const second = first === null ? null : await askSecret(io, 'Confirm key: ');
   if (first === null || (second !== null && Buffer.from(first).equals(second))) return first;
-  throw new EngineError('usage', 'The two keys are not the same.', { hint: 'Type the same key twice.' });
+  throw new EngineError('usage', 'The keys do not match.', { hint: 'Enter the same key twice.' });
 }
 
 async function askOldShares(session: Session, key: RegisteredKey, scheme: ShareScheme): Promise<ShareInput[]> {
@@ -142,10 +142,10 @@ export async function askPeople(
 ): Promise<Pick<SplitPlan, 'people' | 'threshold'>> {
   const once = async (): Promise<Pick<SplitPlan, 'people' | 'threshold'>> => {
     if (options.people === undefined)
-      requireTerminal(session, '--people', 'Name one person for each sheet, or one alone for a sealed copy.');
+      requireTerminal(session, '--people', 'Specify one custodian per share sheet, or a single custodian for a sealed copy.');
     const people = namesIn(
       options.people ?? [
-        await askLine(session, 'Who gets a sheet? Names with commas between; one name for a sealed copy: '),
+        await askLine(session, 'Custodians (comma-separated; a single name creates a sealed copy): '),
       ],
     );
     const threshold = options.threshold ?? (people.length < 2 ? 1 : await askThreshold(session, people.length));
@@ -156,10 +156,10 @@ export async function askPeople(
 }
 
 async function askThreshold(session: Session, total: number): Promise<number> {
-  requireTerminal(session, '--threshold', 'Say how many sheets rebuild the key, for example --threshold 3.');
+  requireTerminal(session, '--threshold', 'Specify how many shares are required to reconstruct the key, for example --threshold 3.');
   const offered = Math.floor(total / 2) + 1;
   for (;;) {
-    const answer = await askLine(session, `How many of the ${total} sheets rebuild the key? [${offered}]: `);
+    const answer = await askLine(session, `Shares required to reconstruct the key, out of ${total} [${offered}]: `);
     if (/^\d*$/u.test(answer)) return answer === '' ? offered : Number(answer);
   }
 }
@@ -170,7 +170,7 @@ export function sheetsPlaceOf(session: Session, { printer, folder }: CreateOptio
   requireTerminal(
     session,
     '--printer or --folder',
-    'Say where the sheets go: to a printer, or into a folder as pages to print.',
+    'Specify a printer, or an output folder for printable share sheets.',
   );
   return null;
 }
@@ -179,7 +179,7 @@ export async function askSheetsPlace(session: Session, { env }: EscrowRegisterHo
   const printers = listPrinters(env);
   const offered = existsSync('/dev/shm') ? `/dev/shm/${key}-sheets` : `${key}-sheets`;
   if (printers.length > 0) session.terminal.progress(`Printers: ${printers.join(', ')}. ${WHAT_KEEPS_SHEETS.printer}`);
-  session.terminal.progress(`A folder gets one page a person, which any browser prints. ${WHAT_KEEPS_SHEETS.folder}`);
-  const answer = await askLine(session, `Name ${printers.length > 0 ? 'a printer or ' : ''}a folder [${offered}]: `);
+  session.terminal.progress(`If you choose a folder, Blackstart writes one printable HTML file per custodian. ${WHAT_KEEPS_SHEETS.folder}`);
+  const answer = await askLine(session, `Output ${printers.length > 0 ? 'printer or ' : ''}folder [${offered}]: `);
   return printers.includes(answer) ? { printer: answer } : { folder: session.typedPath(answer || offered) };
 }

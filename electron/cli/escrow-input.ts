@@ -49,14 +49,14 @@ export function listShareFiles({ path }: Session, named: readonly string[]): str
     const absolute = path(name);
     const state = statSync(absolute, { throwIfNoEntry: false });
     if (state === undefined)
-      throw new EngineError('not-found', `The share file or folder ${name} does not exist.`, {
+      throw new EngineError('not-found', `Share file or folder ${name} not found.`, {
         hint: hintForMissing(absolute),
       });
     return state.isDirectory() ? shareFilesIn(absolute) : [absolute];
   });
   if (files.length === 0)
-    throw new EngineError('not-found', `No share file was found in ${named.join(', ')}.`, {
-      hint: 'Put each share into a file of its own.',
+    throw new EngineError('not-found', `No share files found in ${named.join(', ')}.`, {
+      hint: 'Save each share in a separate file.',
     });
   return files;
 }
@@ -66,7 +66,7 @@ export async function readShareInput(session: Session, named: string, scheme: Sh
   if (named !== '-') return { label: basename(named), bytes: readShareFile(session.path(named), scheme) };
   if (scheme === 'ssss' && session.terminal.interactive)
     return { label: 'the share', bytes: await typeShareOrSheet(session.io) };
-  return { label: 'the share', bytes: await fromStdin(session, 'Share (hidden while you type): ') };
+  return { label: 'the share', bytes: await fromStdin(session, 'Share (input hidden): ') };
 }
 
 /** Reads an unsplit key. `-` reads stdin. */
@@ -76,12 +76,12 @@ export async function readKeyInput(session: Session, named: string, format?: Esc
   const path = session.path(named);
   const state = statSync(path, { throwIfNoEntry: false });
   if (state === undefined)
-    throw new EngineError('not-found', `The secret file ${named} does not exist.`, { hint: hintForMissing(path) });
+    throw new EngineError('not-found', `Secret file ${named} not found.`, { hint: hintForMissing(path) });
   if (!state.isFile() || state.size > SIZE_LIMITS.secret) {
     const locked = state.isFile() ? describeLockedFile(headOf(path)) : null;
-    const why = state.isFile() ? `: ${locked ?? `it has ${state.size} bytes`}` : '';
-    throw new EngineError('refused', `${named} cannot be a key file${why}.`, {
-      hint: locked === null ? 'Name the file that holds the key.' : 'Keep the file as it is.',
+    const why = state.isFile() ? `: ${locked ?? `its size is ${state.size} bytes`}` : '';
+    throw new EngineError('refused', `${named} is not a valid key file${why}.`, {
+      hint: locked === null ? 'Specify the file that contains the key.' : 'Do not modify the file.',
     });
   }
   return session.read(named, SIZE_LIMITS.secret);

@@ -25,16 +25,16 @@ export interface TypedEntry {
  */
 export function typeKey(io: ProcessContext, format: EscrowFormat | undefined): Promise<string> {
   const questions = new Questions(io);
-  const prompt = 'Secret (hidden while you type): ';
+  const prompt = 'Secret (input hidden): ';
   if (format === 'age') return requireAnswer(questions.hiddenLines(prompt, nextLineOfIdentity));
   const isInLines = format !== undefined && (FORMATS_IN_LINES.has(format) || format === 'pkcs8');
   if (!isInLines) return requireAnswer(questions.hidden(prompt));
   questions.say(
-    'Type or paste each line as it stands, with its number. Leave out lines that begin with #. An empty line ends the key.',
+    'Type or paste each line as printed, including its number. Skip lines that start with #. Finish with an empty line.',
   );
   return requireAnswer(
     questions.hiddenLines(prompt, (typed) =>
-      typed.at(-1)?.trim() === '' && !HEADING.test(typed.at(-2) ?? '') ? null : 'Next line (hidden): ',
+      typed.at(-1)?.trim() === '' && !HEADING.test(typed.at(-2) ?? '') ? null : 'Next line (input hidden): ',
     ),
   );
 }
@@ -45,7 +45,7 @@ function nextLineOfIdentity(typed: readonly string[]): string | null {
     .filter((line) => !line.startsWith('#'))
     .join('')
     .replace(/[\s-]/gu, '');
-  return solid.length >= 71 || typed.at(-1)?.trim() === '' ? null : 'Next line (hidden; empty if there is none): ';
+  return solid.length >= 71 || typed.at(-1)?.trim() === '' ? null : 'Next line (input hidden; press Enter if there is none): ';
 }
 
 /**
@@ -60,18 +60,18 @@ export async function typeEntries(
   const questions = new Questions(io);
   if (isWholeKeyFormat(format)) {
     const key = { label: 'the typed key', text: await typeKey(io, format) };
-    if (FORMATS_TYPED_TWICE.has(format) && (await requireAnswer(questions.hidden('The same again: '))) !== key.text)
-      throw new EngineError('usage', 'The two entries are not the same, so nothing was enrolled.', {
-        hint: 'Run the command again and type the same twice.',
+    if (FORMATS_TYPED_TWICE.has(format) && (await requireAnswer(questions.hidden('Confirm secret: '))) !== key.text)
+      throw new EngineError('usage', 'The entries do not match. Nothing was enrolled.', {
+        hint: 'Run the command again and enter the same value twice.',
       });
     return [key];
   }
-  questions.say('Type each share on one line, as it stands on the paper. An empty line says that there are no more.');
-  if (format === 'ssss') questions.say('Of a sheet that Blackstart printed, type line 1 with its check group.');
+  questions.say('Type each share on one line, as printed. Finish with an empty line.');
+  if (format === 'ssss') questions.say('For a Blackstart share sheet, type line 1 including its checksum.');
   const entries: TypedEntry[] = [];
   while (entries.length < (total ?? Infinity)) {
     const label = `entry ${entries.length + 1}`;
-    const text = await requireAnswer(questions.hidden(`Share, ${label} (hidden while you type): `));
+    const text = await requireAnswer(questions.hidden(`Share, ${label} (input hidden): `));
     if (text.trim() === '') break;
     const sheet = format === 'ssss' ? await typeRestOfSheet(io, text) : null;
     entries.push({ label, text: sheet ?? (await correctText(io, format, text)) });
@@ -86,8 +86,8 @@ export async function correctEntries(
   entries: readonly TypedEntry[],
 ): Promise<TypedEntry[] | null> {
   const which =
-    entries.length === 1 ? 'Correct it? Type y' : `To correct an entry, type its number, 1 to ${entries.length}`;
-  const answer = (await requireAnswer(new Questions(io).line(`${which}. Enter alone gives up: `))).trim();
+    entries.length === 1 ? 'Type y to correct the entry' : `To correct an entry, type its number (1 to ${entries.length})`;
+  const answer = (await requireAnswer(new Questions(io).line(`${which}, or press Enter to cancel: `))).trim();
   if (answer === '' || /^n/iu.test(answer)) return null;
   const chosen = entries.length === 1 ? entries[0] : entries[Number(answer) - 1];
   if (chosen === undefined) return correctEntries(io, format, entries);
@@ -123,12 +123,12 @@ async function correctText(io: ProcessContext, format: EscrowFormat, typed: stri
         ? `${text.replace(/\s/gu, '').length} characters in ${parts.length} groups of four`
         : pluralize(parts.length, unit, `${unit}s`);
     const name = (
-      await requireAnswer(questions.line(`  ${size}. Number of a ${unit} to look at, or Enter to go on: `))
+      await requireAnswer(questions.line(`  ${size}. Type a ${unit} number to review it, or press Enter to continue: `))
     ).trim();
     if (name === '') return text;
     const part = parts.find((one) => one.name === name);
     if (part === undefined) {
-      questions.say(`  There is no such ${unit}. If one is missing, type it behind the one before it.`);
+      questions.say(`  No such ${unit}. To insert a missing ${unit}, append it to the previous one.`);
       continue;
     }
     text =
@@ -142,7 +142,7 @@ async function askAgain(io: ProcessContext, name: string, shown: string, isLine:
   const plain = shown.replace(/\s+/gu, ' ');
   io.stderr.write(`${plain}\n`);
   try {
-    const typed = await requireAnswer(new Questions(io).hidden(`  Type ${name} again, or Enter: `));
+    const typed = await requireAnswer(new Questions(io).hidden(`  Retype ${name}, or press Enter to keep it: `));
     if (typed === '') return shown;
     if (!isLine) return typed;
     const number = /^\s*\w+\s*:/u.test(typed) ? '' : (/^\s*\w+\s*:/u.exec(shown)?.[0] ?? '');

@@ -34,9 +34,9 @@ async function typeLine(io: ProcessContext, label: string, note = '', first?: st
     if (fitsCheckGroup(line)) return line;
     const isWithoutCheck = [SHARE_LINE_DIGITS, KEY_LINE_DIGITS].includes(typedDigits(line).length);
     const advice = isWithoutCheck
-      ? `Type its check group too: the ${CHECK_DIGITS} characters at its right.`
+      ? `Include the ${CHECK_DIGITS} characters in the Check column.`
       : 'Type it again.';
-    new Questions(io).say(`  Line ${label} does not fit its check group. ${advice}`);
+    new Questions(io).say(`  Line ${label} does not match its checksum. ${advice}`);
   }
   return null;
 }
@@ -50,7 +50,7 @@ export async function typeSheet(
   layout: SheetLayout,
   number: number | null,
 ): Promise<Uint8Array | null> {
-  session.terminal.progress('Type each line with its check group. It is hidden while you type. An empty line stops.');
+  session.terminal.progress('Type each line including its checksum (Check column). Input is hidden. An empty line cancels.');
   const lines: TypedLine[] = [];
   for (const label of lineLabels(layout)) {
     const line = await typeLine(session.io, label);
@@ -61,7 +61,7 @@ export async function typeSheet(
 }
 
 export async function typeShareOrSheet(io: ProcessContext): Promise<Uint8Array> {
-  const first = await askHidden(io, 'Share, or line 1 of its sheet with the check group (hidden while you type): ');
+  const first = await askHidden(io, 'Share, or line 1 of its sheet including the checksum (input hidden): ');
   return Buffer.from((await typeRestOfSheet(io, first)) ?? first);
 }
 
@@ -76,12 +76,12 @@ export async function typeRestOfSheet(io: ProcessContext, first: string): Promis
   for (const prefix of ['', 'W'])
     for (let count = 1; ; count += 1) {
       const label = `${prefix}${count}`;
-      const line = await typeLine(io, label, ' (Enter if there is none)', label === '1' ? first : undefined);
+      const line = await typeLine(io, label, ' (press Enter if there is none)', label === '1' ? first : undefined);
       if (line === null) break;
       lines.push([label, line]);
     }
   for (;;) {
-    const number = await askLine({ io }, '  Number of the sheet: ');
+    const number = await askLine({ io }, '  Sheet number: ');
     if (/^\d{1,3}$/u.test(number)) return typedSheetText(Number(number), lines);
   }
 }

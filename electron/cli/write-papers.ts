@@ -24,12 +24,12 @@ export function writePapers({ terminal, path }: Session, named: PaperFiles, sour
     return file === undefined ? [] : [[paper, path(file)] as const];
   });
   if (files.length === 0 || files[0]?.[1] === files[1]?.[1])
-    throw new EngineError('usage', 'Each paper needs a file of its own to be written to.', {
+    throw new EngineError('usage', 'Each document requires a separate output file.', {
       hint: 'Add --sheet FILE, --handout FILE, or both.',
     });
   for (const [paper, file] of files) {
     writeReport(file, renderExercisePaper(paper, source));
-    terminal.line(`Written: ${file}`);
+    terminal.line(`Wrote ${file}`);
   }
   return Object.fromEntries(files);
 }

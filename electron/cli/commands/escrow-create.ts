@@ -37,29 +37,29 @@ import { printNextStep, readBackSheets } from './escrow-read-back.ts';
 
 export function escrowCreateCommand(): CliCommand {
   return new CliCommand('create')
-    .description('split a key among people and print a sheet for each, which also works without Blackstart')
-    .option('--key <id>', 'a short id for the key')
-    .option('--backups <place>', 'folder, repository or address of the backups that the key opens')
-    .option('--people <name...>', 'who gets a sheet; one person alone gets a sealed copy of the whole key')
-    .option('--threshold <k>', 'how many sheets rebuild the key', wholeNumber(1, MOST_SHEETS))
-    .option('--secret-file <file>', 'file with the passphrase or the key; - reads standard input')
-    .choiceOption('--generate <kind>', 'make a new key, and show it once', NewKeyKind.options)
-    .option('--new-key-file <file>', 'with --generate: write the key to this new file and do not show it')
-    .option('--unused-key', 'no backup was made with the given key yet, so do not try it now')
-    .option('--printer [name]', 'print the sheets with lp; default: the default printer')
-    .option('--folder <dir>', 'write the sheets into this folder, as pages that a browser prints')
-    .option('--reshare', 'split the enrolled key again, for example because somebody left')
-    .option('--shares <file...>', 'with --reshare: photos or files of enough old sheets, in place of the key')
-    .option('--rotate', 'replace the enrolled key with this one')
-    .option('--title <text>', 'what the sheets call the backups')
-    .option('--organisation <name>', 'stands at the top of each sheet')
-    .option('--stanza <name>', 'stanza of pgBackRest; host, tag or path of restic; series of Borg')
-    .option('--endpoint <url>', 'address of the object store, if it is not AWS')
-    .option('--region <name>', 'region of the object store')
-    .option('--credentials <source>', 'keys of the object store, as for "prove"; they are not printed')
+    .description('split a key among custodians and print share sheets that also work without Blackstart')
+    .option('--key <id>', 'short key ID')
+    .option('--backups <place>', 'folder, repository or URL of the backups encrypted with the key')
+    .option('--people <name...>', 'custodians; a single custodian gets a sealed copy of the full key')
+    .option('--threshold <k>', 'number of shares required to reconstruct the key', wholeNumber(1, MOST_SHEETS))
+    .option('--secret-file <file>', 'passphrase or key file; - reads standard input')
+    .choiceOption('--generate <kind>', 'generate a new key and show it once', NewKeyKind.options)
+    .option('--new-key-file <file>', 'with --generate: write the key to this new file instead of showing it')
+    .option('--unused-key', 'skip the decryption test because no backup uses the key yet')
+    .option('--printer [name]', 'print the share sheets with lp; default: the system default printer')
+    .option('--folder <dir>', 'write the share sheets to this folder as printable HTML files')
+    .option('--reshare', 're-split the enrolled key, for example after a custodian leaves')
+    .option('--shares <file...>', 'with --reshare: photos or files of a quorum of old share sheets, instead of the key')
+    .option('--rotate', 'replace the enrolled key with a new one')
+    .option('--title <text>', 'name of the backups, as printed on the share sheets')
+    .option('--organisation <name>', 'organisation name for the share sheet header')
+    .option('--stanza <name>', 'pgBackRest stanza; restic host, tag or path; Borg series')
+    .option('--endpoint <url>', 'object store endpoint, if not AWS')
+    .option('--region <name>', 'object store region')
+    .option('--credentials <source>', 'object store credentials, as for "prove"; not printed on the share sheets')
     .option(...BY_OPTION)
     .note(
-      'At a terminal it asks for what is missing, and then reads the sheets back. Otherwise finish with "escrow read-back".',
+      'In a terminal, this command prompts for missing options and then reads the share sheets back. Otherwise, finish with "escrow read-back".',
     )
     .example(
       'blackstart escrow create --key workshop --backups /mnt/restic --secret-file password.txt --people Nina,Tomas,Aylin,Jonas,Mira --threshold 3 --folder /dev/shm/sheets',
@@ -131,28 +131,28 @@ function requireFittingOptions({ terminal, path }: Session, options: CreateOptio
     const given = Object.entries(group).flatMap(([flag, value]) => (value === undefined ? [] : [flag]));
     if (given.length > 1)
       throw new EngineError('usage', `${given.join(' and ')} cannot be used together.`, {
-        hint: 'Give only one of them.',
+        hint: 'Specify only one of them.',
       });
   }
   if (generate !== undefined && newKeyFile === undefined && !terminal.interactive)
-    throw new EngineError('usage', 'A new key is shown only at a terminal, because other output may end in a log.', {
-      hint: 'Add --new-key-file FILE, and give that file to the backup job.',
+    throw new EngineError('usage', 'A new key is only shown in a terminal, because redirected output may end up in a log.', {
+      hint: 'Add --new-key-file FILE, and configure the backup job to use that file.',
     });
   if (newKeyFile !== undefined && generate === undefined)
-    throw new EngineError('usage', '--new-key-file is for a key that Blackstart makes.', {
-      hint: 'Add --generate, or give your key with --secret-file.',
+    throw new EngineError('usage', '--new-key-file requires --generate.', {
+      hint: 'Add --generate, or provide an existing key with --secret-file.',
     });
   if (newKeyFile !== undefined && (existsSync(path(newKeyFile)) || !isFolder(dirname(path(newKeyFile)))))
-    throw new EngineError('refused', `${newKeyFile} exists already, or its folder does not.`, {
-      hint: 'Name a new file in a folder that exists.',
+    throw new EngineError('refused', `${newKeyFile} already exists, or its parent folder does not exist.`, {
+      hint: 'Specify a new file in an existing folder.',
     });
   for (const [flag, text] of [
     ['--title', options.title],
     ['--organisation', options.organisation],
   ] as const)
     if (text !== undefined && !/^\P{C}{1,100}$/u.test(text))
-      throw new EngineError('usage', `${flag} is empty, too long, or cannot be printed.`, {
-        hint: 'Write one line of at most 100 letters.',
+      throw new EngineError('usage', `${flag} is empty, too long, or contains non-printable characters.`, {
+        hint: 'Use a single line of at most 100 characters.',
       });
 }
 
@@ -181,14 +181,14 @@ function putOut({ terminal }: Session, draft: EscrowDraft, place: SheetsPlace): 
   const what =
     people.length === 1
       ? 'One sealed copy'
-      : `${pluralize(people.length, 'sheet', 'sheets')}, of which any ${threshold} rebuild the key`;
+      : `${pluralize(people.length, 'share sheet', 'share sheets')} (any ${threshold} reconstruct the key)`;
   terminal.line(
-    `${what}: ${files.length === 0 ? 'sent to the printer.' : 'open each page in a browser and print it.'}`,
+    `${what}: ${files.length === 0 ? 'sent to the printer.' : 'open each file in a browser and print it.'}`,
   );
   for (const [at, name] of people.entries()) terminal.line(`  ${files[at] ?? `Sheet ${at + 1}`}  ${name}`);
   if (draft.layout.wrapped_sha256 !== null)
     terminal.line(
-      'ssss cannot give this key back as it is, so age wrapped it. Each sheet also has the wrapped key, in lines that begin with W.',
+      'ssss cannot reproduce this key exactly, so it was wrapped with age. Each sheet includes the wrapped key in the lines that start with W.',
     );
   return files;
 }
@@ -196,13 +196,13 @@ function putOut({ terminal }: Session, draft: EscrowDraft, place: SheetsPlace): 
 function handOverNewKey({ terminal, path, io }: Session, { made, secret }: ChosenKey, file: string | undefined): void {
   if (made === null) return;
   if (file === undefined)
-    io.stderr.write(`\nThe new key, which is shown only now:\n\n  ${secret.toString('latin1')}\n\n`);
+    io.stderr.write(`\nNew key (shown only once):\n\n  ${secret.toString('latin1')}\n\n`);
   else {
     withDiskErrors(`writing the new key to ${file}`, () => {
       writeSecretDurably(path(file), Buffer.concat([secret, Buffer.from('\n')]));
     });
-    terminal.line(`The new key is in ${path(file)}.`);
+    terminal.line(`Wrote the new key to ${path(file)}.`);
   }
-  if (made.recipient !== null) terminal.line(`Its public key: ${made.recipient}`);
-  terminal.line(`${NEW_KEY_ADVICE[made.kind]} The key stays unproven until it has opened a backup.`);
+  if (made.recipient !== null) terminal.line(`Public key: ${made.recipient}`);
+  terminal.line(`${NEW_KEY_ADVICE[made.kind]} The key is not verified until it has decrypted a backup.`);
 }

@@ -16,7 +16,7 @@ import { Id } from '../../contract/scalars.ts';
 
 export function escrowCustodianCommand(): CliCommand {
   return new CliCommand('custodian')
-    .description('record who holds which share')
+    .description('manage share custodians')
     .addCommand(setCustodianCommand())
     .addCommand(revokeCommand());
 }
@@ -37,17 +37,17 @@ interface CustodianOptions {
 
 function setCustodianCommand(): CliCommand {
   return new CliCommand('set')
-    .description('record who holds a share; options that you omit stay unchanged')
-    .requiredOption('--key <id>', 'id of the key')
-    .requiredOption('--share <x>', 'number of the share', wholeNumber())
-    .option('--key-version <n>', 'version of the key; default: the current one', wholeNumber())
-    .option('--name <name>', 'name of the custodian')
-    .option('--role <text>', 'role of the custodian')
-    .option('--acknowledged <day>', 'day on which the custodian accepted the duty in writing')
-    .option('--deputy <name>', 'name of the deputy')
-    .option('--place <text>', 'where the share is kept')
-    .option('--bag <number>', 'number of the tamper-evident bag')
-    .option('--seal <number>', 'number of the seal')
+    .description('assign a custodian to a share; omitted options keep their values')
+    .requiredOption('--key <id>', 'key ID')
+    .requiredOption('--share <x>', 'share number', wholeNumber())
+    .option('--key-version <n>', 'key version; default: the current version', wholeNumber())
+    .option('--name <name>', 'custodian name')
+    .option('--role <text>', 'custodian role')
+    .option('--acknowledged <day>', 'date the custodian accepted the role in writing')
+    .option('--deputy <name>', 'deputy name')
+    .option('--place <text>', 'storage location of the share')
+    .option('--bag <number>', 'tamper-evident bag number')
+    .option('--seal <number>', 'seal number')
     .option(...BY_OPTION)
     .example(
       'blackstart escrow custodian set --key ampora-master --share 2 --name "Mei Tanaka" --place "Munich, bank deposit" --bag B-20418',
@@ -89,28 +89,28 @@ function setCustodianCommand(): CliCommand {
 
 function revokeCommand(): CliCommand {
   return new CliCommand('revoke')
-    .description('revoke a custodian who has left; their shares no longer count')
-    .argument('<name>', 'name of the custodian')
-    .requiredOption('--reason <text>', 'the reason, for the record')
+    .description('revoke a custodian who has left; their shares no longer count towards the quorum')
+    .argument('<name>', 'custodian name')
+    .requiredOption('--reason <text>', 'reason, recorded in the audit log')
     .option(...BY_OPTION)
     .example('blackstart escrow custodian revoke "David Moreau" --reason "left the company"')
     .handle(({ terminal, writer }, name: string, { reason, by }: { reason: string; by?: string }) => {
       const held = revokeCustodian(writer().escrow.host, name, reason, actorName(by));
       terminal.document({ revoked: name, held });
-      terminal.line(`${name} is revoked. Shares that they held no longer count.`);
+      terminal.line(`Revoked ${name}. Their shares no longer count towards the quorum.`);
       for (const { key, version, x } of held)
         terminal.line(
-          `  share ${x} of ${key} version ${version}: re-split the key (escrow enroll --reshare) and have the old shares destroyed`,
+          `  share ${x} of ${key} version ${version}: re-split the key (escrow enroll --reshare) and destroy the old shares`,
         );
     });
 }
 
 export function escrowAwayCommand(): CliCommand {
   return new CliCommand('away')
-    .description('record that a custodian is away, or is back')
-    .argument('<name>', 'name of the custodian')
-    .option('--until <day>', 'last day of the absence')
-    .option('--back', 'the custodian is back')
+    .description('mark a custodian as away or back')
+    .argument('<name>', 'custodian name')
+    .option('--until <day>', 'last day of absence')
+    .option('--back', 'mark the custodian as back')
     .option(...BY_OPTION)
     .example('blackstart escrow away "Mei Tanaka" --until 2026-12-31')
     .handle(
@@ -139,20 +139,20 @@ interface DestroyedOptions {
 
 export function escrowDestroyedCommand(): CliCommand {
   return new CliCommand('destroyed')
-    .description('record that old shares were destroyed')
-    .requiredOption('--key <id>', 'id of the key')
-    .option('--key-version <n>', 'version of the key; default: the current one', wholeNumber())
+    .description('record the destruction of old shares')
+    .requiredOption('--key <id>', 'key ID')
+    .option('--key-version <n>', 'key version; default: the current version', wholeNumber())
     .requiredOption(
       '--generation <n>',
-      'which split of the key: 1 for the first shares, 2 after the first re-split',
+      'share generation: 1 for the original shares, 2 after the first re-split',
       wholeNumber(),
     )
     .requiredOption('--share <x...>', 'numbers of the destroyed shares', (x, all: number[] = []) => [
       ...all,
       wholeNumber()(x),
     ])
-    .requiredOption('--how <text>', 'how they were destroyed, and the evidence')
-    .option('--witness <name>', 'name of a witness')
+    .requiredOption('--how <text>', 'destruction method and evidence')
+    .option('--witness <name>', 'witness name')
     .option(...BY_OPTION)
     .example(
       'blackstart escrow destroyed --key ampora-master --generation 1 --share 1 2 3 --how "shredded, DIN 66399 P-7" --witness "Ruth Adeyemi"',
@@ -165,17 +165,17 @@ export function escrowDestroyedCommand(): CliCommand {
           { how, by: actorName(by), witness: witness ?? null },
         );
         terminal.document({ key, generation, destroyed: shares });
-        terminal.line(`Recorded: shares ${shares.join(', ')} of generation ${generation} of ${key} were destroyed.`);
+        terminal.line(`Recorded shares ${shares.join(', ')} of ${key} (generation ${generation}) as destroyed.`);
       },
     );
 }
 
 export function escrowRetireCommand(): CliCommand {
   return new CliCommand('retire')
-    .description('retire a key version that no backup needs any more')
-    .requiredOption('--key <id>', 'id of the key')
-    .requiredOption('--key-version <n>', 'version of the key', wholeNumber())
-    .requiredOption('--reason <text>', 'the reason, for the record')
+    .description('retire a key version that is no longer needed for any backup')
+    .requiredOption('--key <id>', 'key ID')
+    .requiredOption('--key-version <n>', 'key version', wholeNumber())
+    .requiredOption('--reason <text>', 'reason, recorded in the audit log')
     .option(...BY_OPTION)
     .example('blackstart escrow retire --key ampora-master --key-version 2 --reason "its last backup was deleted"')
     .handle(
@@ -185,17 +185,17 @@ export function escrowRetireCommand(): CliCommand {
       ) => {
         retireKeyVersion(writer().escrow.host, key, version, reason, actorName(by));
         terminal.document({ key, retired: version });
-        terminal.line(`Version ${version} of ${key} is retired.`);
+        terminal.line(`Retired ${key} version ${version}.`);
       },
     );
 }
 
 export function escrowObserveCommand(): CliCommand {
   return new CliCommand('observe')
-    .description('record which key the newest backup was encrypted with, to notice a key rotation')
-    .requiredOption('--key <id>', 'id of the escrowed key')
-    .requiredOption('--set <id>', 'id of the backup set')
-    .requiredOption('--fingerprint <text>', 'key id, recipient or fingerprint that the backup names')
+    .description('record which key encrypted the latest backup, to detect key rotation')
+    .requiredOption('--key <id>', 'ID of the escrowed key')
+    .requiredOption('--set <id>', 'backup set ID')
+    .requiredOption('--fingerprint <text>', 'key ID, recipient or fingerprint found in the backup')
     .option(...BY_OPTION)
     .example('blackstart escrow observe --key ampora-master --set daily --fingerprint sha256:9f86…')
     .handle(
@@ -205,15 +205,15 @@ export function escrowObserveCommand(): CliCommand {
       ) => {
         recordKeyFingerprint(writer().escrow.host, key, parseValue(Id, '--set', set), fingerprint, actorName(by));
         terminal.document({ key, set, fingerprint });
-        terminal.line(`The newest backup of ${set} names the key ${fingerprint}.`);
+        terminal.line(`Recorded key ${fingerprint} for the latest backup of ${set}.`);
       },
     );
 }
 
 export function escrowPlaceCommand(): CliCommand {
   return new CliCommand('place')
-    .description('set the folder where runs look for share files, such as a USB stick of the custodians')
-    .requiredOption('--key <id>', 'id of the key')
+    .description('set the folder that runs search for share files, such as the custodians\' USB drive')
+    .requiredOption('--key <id>', 'key ID')
     .option('--folder <dir>', 'folder to search; omit to clear the setting')
     .option(...BY_OPTION)
     .example('blackstart escrow place --key ampora-master --folder /media/custodians')

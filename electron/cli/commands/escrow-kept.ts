@@ -30,12 +30,12 @@ const FLAGS = [
 
 export function escrowKeptCommand(): CliCommand {
   return new CliCommand('kept')
-    .description('say where a secret of a recovery is kept; without a place, Blackstart asks again')
-    .requiredOption('--system <id>', 'the system whose recovery needs the secret')
-    .requiredOption('--secret <name>', 'name of the secret')
-    .repeatableOption('--in <system>', 'a system or a password manager that holds it')
-    .repeatableOption('--with <person>', 'a person who knows it or has it on paper')
-    .repeatableOption('--at <place>', 'a place where it lies on paper or on a stick')
+    .description('record where a recovery secret is stored; omit the location to mark it as unknown')
+    .requiredOption('--system <id>', 'system that needs the secret for recovery')
+    .requiredOption('--secret <name>', 'secret name')
+    .repeatableOption('--in <system>', 'system or password manager that stores the secret')
+    .repeatableOption('--with <person>', 'person who knows the secret or has a printed copy')
+    .repeatableOption('--at <place>', 'location of a printed copy or USB drive')
     .option(...BY_OPTION)
     .example('blackstart escrow kept --system shop --secret backup_passphrase --in Vaultwarden --at "Safe, room 12"')
     .handle((session, options: KeptOptions) => {
@@ -60,11 +60,11 @@ export function printPaperAlone(session: Session, { systems, warnings, secrets }
   for (const { words } of warnings) terminal.line(`  ${terminal.paint('amber', '!')} ${words}`);
   for (const { system, secret, kept } of secrets) {
     if (kept.length > 0) {
-      terminal.line(`  The secret ${secret} of ${system} is kept ${describeKeepers(kept)}.`);
+      terminal.line(`  Secret ${secret} of ${system} is stored ${describeKeepers(kept)}.`);
       continue;
     }
     terminal.line(
-      `  ? Where is the secret ${secret} of ${system} kept? Add --in SYSTEM, --with PERSON or --at PLACE to:`,
+      `  ? Location of secret ${secret} of ${system} is unknown. To set it, add --in SYSTEM, --with PERSON or --at PLACE to:`,
     );
     terminal.line(`      ${session.command(['escrow', 'kept', '--system', system, '--secret', secret])}`);
   }

@@ -58,31 +58,31 @@ interface EnrollOptions {
 
 export function escrowEnrollCommand(): CliCommand {
   return new CliCommand('enroll')
-    .description('register a key: stores hashes of the key and its shares, never the values')
-    .requiredOption('--key <id>', 'id of the key, as runbooks name it')
-    .requiredOption('--scheme <scheme>', `format of the key or its shares: ${EscrowFormat.options.join(', ')}`)
-    .option('--threshold <t>', 'how many shares are needed to rebuild the key', wholeNumber())
-    .option('--shares <n>', 'how many shares exist; default: the number of files', wholeNumber())
-    .option('--from-dir <dir>', 'folder with the share files, one share in each; without it, you type the shares')
-    .option('--secret-file <file>', 'file with the whole key; - reads standard input; without it, you type the key')
-    .option('--public-key <file>', 'for a paperkey printout: the OpenPGP public key, which the register then keeps')
-    .option('--backups <place>', 'file or folder of backups to try the key on at once')
-    .option('--no-diffusion', 'for ssss: the shares were made with -D')
-    .option('--generated', 'the key was generated with 128 or more random bits (a faster hash is then safe)')
+    .description('enroll a key; stores only hashes of the key and its shares')
+    .requiredOption('--key <id>', 'key ID, as used in runbooks')
+    .requiredOption('--scheme <scheme>', `key or share format: ${EscrowFormat.options.join(', ')}`)
+    .option('--threshold <t>', 'number of shares required to reconstruct the key', wholeNumber())
+    .option('--shares <n>', 'total number of shares; default: the number of files', wholeNumber())
+    .option('--from-dir <dir>', 'folder with one file per share; omit to type the shares')
+    .option('--secret-file <file>', 'file with the full key; - reads standard input; omit to type the key')
+    .option('--public-key <file>', 'for a paperkey printout: the OpenPGP public key, which is stored in the register')
+    .option('--backups <place>', 'backup file or folder to test the key against immediately')
+    .option('--no-diffusion', 'for ssss: the shares were created with -D')
+    .option('--generated', 'the key has at least 128 random bits, so a faster hash is safe')
     .option(
       '--passphrase-env <variable>',
-      'environment variable with the passphrase of the SLIP-39 shares or of the key file',
+      'environment variable with the passphrase for the SLIP-39 shares or key file',
     )
-    .option('--title <text>', 'title of the key')
+    .option('--title <text>', 'display name of the key')
     .option('--purpose <text>', 'purpose of the key')
-    .option('--algorithm <text>', 'algorithm of the key, for example AES-256')
-    .option('--fingerprint <text>', 'public fingerprint, to compare with the one that backups name')
-    .option('--witnesses <n>', 'how many witnesses each verification needs (dual control)', wholeNumber())
-    .option('--every-share <period>', 'how often each share must be checked; default: 6mo')
-    .option('--every-quorum <period>', 'how often the key must be rebuilt and tested; default: 1y')
+    .option('--algorithm <text>', 'key algorithm, for example AES-256')
+    .option('--fingerprint <text>', 'public fingerprint, compared with the fingerprint found in backups')
+    .option('--witnesses <n>', 'number of witnesses required for each verification (dual control)', wholeNumber())
+    .option('--every-share <period>', 'interval between share checks; default: 6mo')
+    .option('--every-quorum <period>', 'interval between key reconstruction tests; default: 1y')
     .option('--rotate', 'replace the enrolled key with a new one')
-    .option('--reshare', 'register new shares of the same key')
-    .option('--correct', 'enrol the same key or shares again, after a typo in the enrolment')
+    .option('--reshare', 'enroll new shares of the same key')
+    .option('--correct', 're-enroll the same key or shares to fix a typo in the enrollment')
     .option('--arn <arn>', 'for kms-wrapped: ARN of the wrapping key')
     .option('--key-version <version>', 'for kms-wrapped: version of the wrapping key')
     .option('--last-unwrapped <time>', 'for kms-wrapped: when the key was last unwrapped online')
@@ -108,16 +108,16 @@ async function enroll(session: Session, options: EnrollOptions): Promise<Finishe
   const kinds = (['rotate', 'reshare', 'correct'] as const).filter((kind) => options[kind] === true);
   if (kinds.length > 1)
     throw new EngineError('usage', `${kinds.map((kind) => `--${kind}`).join(' and ')} cannot be used together.`, {
-      hint: 'Use --rotate for a new key, --reshare for new shares of the same key, and --correct after a typo.',
+      hint: 'Use --rotate for a new key, --reshare for new shares of the same key, or --correct to fix a typo.',
     });
   const { everyShare, everyQuorum, publicKey } = options;
   const scheme = parseChoice(EscrowFormat, options.scheme, `Unknown scheme "${options.scheme}".`);
   if (options.threshold === undefined && (scheme === 'vault' || scheme === 'ssss' || scheme === 'gfsplit'))
-    throw new EngineError('usage', `--threshold is missing: ${scheme} shares do not say how many of them are needed.`, {
-      hint: 'Add --threshold N: the number of shares that rebuild the key.',
+    throw new EngineError('usage', `--threshold is required because ${scheme} shares do not include their threshold.`, {
+      hint: 'Add --threshold N, where N is the number of shares required to reconstruct the key.',
     });
   if (publicKey !== undefined && scheme !== 'openpgp')
-    throw new EngineError('usage', '--public-key belongs to a paperkey printout.', {
+    throw new EngineError('usage', '--public-key only applies to paperkey printouts.', {
       hint: 'Use it with --scheme openpgp.',
     });
   const request: Asked = {
@@ -163,7 +163,7 @@ async function enrollTyped(session: Session, request: Asked): Promise<FinishedEn
   const mayBeLocked =
     scheme === 'borg' ? backups !== undefined : scheme !== 'age' && FORMATS_WITH_PASSPHRASE.has(scheme);
   const passphrase =
-    request.passphrase ?? (mayBeLocked ? await askSecret(io, 'Its passphrase (Enter if there is none): ') : null);
+    request.passphrase ?? (mayBeLocked ? await askSecret(io, 'Passphrase (press Enter for none): ') : null);
   try {
     for (;;) {
       const shares = entries.map(({ label, text }) => ({ label, bytes: Buffer.from(text), typed: true }));
@@ -193,11 +193,11 @@ async function offerBackup(
   if (!cannotCheckEachOther(scheme, threshold, given)) return undefined;
   const questions = new Questions(session.io);
   questions.say(
-    `Exactly ${threshold} shares cannot be checked against each other, so a typo would not show. A backup that they open proves them.`,
+    `With exactly ${threshold} shares, no cross-check is possible and a typo would go undetected. Decrypting a backup verifies them.`,
   );
   for (;;) {
     const named = (
-      await requireAnswer(questions.line('File or folder of a backup to try now (Enter to skip): '))
+      await requireAnswer(questions.line('Backup file or folder to test now (press Enter to skip): '))
     ).trim();
     if (named === '') return undefined;
     try {
@@ -216,16 +216,16 @@ async function readKeyFiles(
   { secretFile, fromDir }: EnrollOptions,
 ): Promise<ShareInput[]> {
   const scheme = ShareScheme.safeParse(format).data;
-  const orType = FILE_ONLY_FORMATS.has(format) ? '' : ' To type from paper, run the command at a terminal.';
+  const orType = FILE_ONLY_FORMATS.has(format) ? '' : ' To type from a printout, run the command in a terminal.';
   if (scheme === undefined) {
     if (secretFile !== undefined) return [{ label: secretFile, bytes: await readKeyInput(session, secretFile) }];
-    throw new EngineError('usage', `--secret-file is missing: a key held as ${format} is enrolled as one file.`, {
-      hint: `Give the file, or - to read standard input.${orType}`,
+    throw new EngineError('usage', `--secret-file is required because a ${format} key is enrolled from a single file.`, {
+      hint: `Specify the key file, or - to read standard input.${orType}`,
     });
   }
   if (fromDir === undefined)
-    throw new EngineError('usage', '--from-dir is missing: the folder with the share files, one share in each.', {
-      hint: `Add --from-dir FOLDER.${orType}`,
+    throw new EngineError('usage', '--from-dir is required.', {
+      hint: `Add --from-dir FOLDER, with one file per share in the folder.${orType}`,
     });
   return readShareInputs(session, [fromDir], scheme);
 }
@@ -233,27 +233,27 @@ async function readKeyFiles(
 function printEnrolled({ terminal }: Session, summary: FinishedEnrolment, words: string | null): void {
   const { key, version, generation, scheme, threshold, total, shares, superseded } = summary;
   terminal.line(
-    `${summary.verified && summary.opens_backups !== false ? terminal.paint('green', 'In escrow') : terminal.paint('amber', 'In escrow, not verified')}: ${key} version ${version}, generation ${generation}, ${scheme}${total > 1 ? `, ${threshold} of ${total}` : ''}`,
+    `${summary.verified && summary.opens_backups !== false ? terminal.paint('green', 'Enrolled') : terminal.paint('amber', 'Enrolled, not verified')}: ${key} version ${version}, generation ${generation}, ${scheme}${total > 1 ? `, ${threshold} of ${total}` : ''}`,
   );
-  if (words !== null || shares.length > 0) terminal.line('Public fingerprints, as words (they are not secret):');
+  if (words !== null || shares.length > 0) terminal.line('Public fingerprints as words (not secret):');
   if (words !== null) terminal.line(`  key: ${words}`);
   for (const { slot, file, commitment } of shares)
     terminal.line(`  ${slot} (${file}): ${commitmentToWords(commitment.digest)}`);
   if (total > shares.length && shares.length > 0)
     terminal.line(
-      `  ${total - shares.length} shares were not given, so they can be checked later only together with others.`,
+      `  ${total - shares.length} shares were not provided and can only be verified later together with other shares.`,
     );
   if (superseded !== null)
     terminal.line(
-      `  The shares of generation ${superseded.generation} are no longer valid. Have them destroyed, then record it with "blackstart escrow destroyed".`,
+      `  The generation ${superseded.generation} shares are no longer valid. Destroy them, then record that with "blackstart escrow destroyed".`,
     );
-  if (scheme === 'kms-wrapped') terminal.line('  This key cannot be verified offline; the record says so.');
+  if (scheme === 'kms-wrapped') terminal.line('  This key cannot be verified offline. This is noted in the audit log.');
   for (const note of summary.notes) terminal.line(note);
   if (summary.verified) return;
   terminal.line(
     summary.opens_backups === false
-      ? 'Compare each share with its paper, then enrol them again with --correct.'
-      : 'To try a backup now, enrol them again with: --correct --backups FILE',
+      ? 'Compare each share with its printed copy, then re-enroll the shares with --correct.'
+      : 'To test against a backup now, re-enroll the shares with: --correct --backups FILE',
   );
 }
 
@@ -272,23 +272,23 @@ interface CombineOptions {
 
 export function escrowCombineCommand(): CliCommand {
   return new CliCommand('combine')
-    .description('emergency only: rebuild the key and write it to a file (recorded)')
-    .requiredOption('--scheme <scheme>', `how the key was split: ${ShareScheme.options.join(', ')}`)
+    .description('emergency only: reconstruct the key and write it to a file (audited)')
+    .requiredOption('--scheme <scheme>', `secret sharing scheme: ${ShareScheme.options.join(', ')}`)
     .requiredOption(
       '--shares <file...>',
-      'share files or photos of sheets, one share in each, or a folder of them; - to type them',
+      'share files or share sheet photos (one per share), or a folder of them; - to type the shares',
     )
-    .requiredOption('--out <file>', 'file to write the key to; must not exist yet')
-    .option('--i-understand', 'confirm that the key will be readable in that file')
-    .option('--key <id>', 'id of the enrolled key; default: the key that the shares belong to')
-    .option('--key-version <n>', 'version of the key', wholeNumber())
+    .requiredOption('--out <file>', 'output file for the key; must not exist')
+    .option('--i-understand', 'confirm that the key will be written to the file unencrypted')
+    .option('--key <id>', 'ID of the enrolled key; default: detected from the shares')
+    .option('--key-version <n>', 'key version', wholeNumber())
     .option(
       '--threshold <t>',
-      'how many shares are needed, for a key that is not enrolled; default: all that you give',
+      'number of shares required, for a key that is not enrolled; default: all shares provided',
       wholeNumber(),
     )
-    .option('--no-diffusion', 'for ssss: the shares were made with -D')
-    .option('--passphrase-env <variable>', 'environment variable with the passphrase of the SLIP-39 shares')
+    .option('--no-diffusion', 'for ssss: the shares were created with -D')
+    .option('--passphrase-env <variable>', 'environment variable with the passphrase for the SLIP-39 shares')
     .option(...BY_OPTION)
     .example(
       'blackstart escrow combine --scheme vault --shares 1.share 3.share 4.share --out /dev/shm/master.key --i-understand',
@@ -300,8 +300,8 @@ async function combine(session: Session, options: CombineOptions) {
   if (options.iUnderstand !== true)
     throw new EngineError(
       'usage',
-      'Nothing was done: this command writes the key to a file, and you have to confirm that.',
-      { hint: 'To go ahead, add --i-understand, and write to a folder in memory such as /dev/shm.' },
+      'This command writes the key to a file and requires confirmation. Nothing was written.',
+      { hint: 'To continue, add --i-understand. Write to an in-memory folder such as /dev/shm.' },
     );
   const scheme = parseChoice(ShareScheme, options.scheme, `Unknown share scheme "${options.scheme}".`);
   const passphrase = passphraseFromVariable(session, options.passphraseEnv);
@@ -321,14 +321,14 @@ async function combine(session: Session, options: CombineOptions) {
     const { terminal } = session;
     terminal.document({ combined: made, ok: true, proven: made.proven !== 'nothing' });
     terminal.line(
-      `Wrote ${made.bytes} bytes to ${made.path} (0600). ${made.proven === 'nothing' ? terminal.paint('red', 'NOT VERIFIED: this key is not enrolled, so Blackstart cannot tell whether it is the right one') : `It is ${made.key === null ? 'proven' : `${made.key} version ${made.version ?? '?'}`}: ${made.detail}`}.`,
+      `Wrote ${made.bytes} bytes to ${made.path} (0600). ${made.proven === 'nothing' ? terminal.paint('red', 'NOT VERIFIED: this key is not enrolled, so Blackstart cannot confirm that it is correct') : `The key is ${made.key === null ? 'verified' : `${made.key} version ${made.version ?? '?'}`}: ${made.detail}`}.`,
     );
     if (made.leftOut.length > 0)
       terminal.line(
-        terminal.paint('amber', `Not used, because they are not the enrolled shares: ${made.leftOut.join(', ')}`),
+        terminal.paint('amber', `Skipped shares that do not match the enrolled ones: ${made.leftOut.join(', ')}`),
       );
     terminal.line(
-      'Delete the file as soon as you have used it. Put the shares back under seal: they have been opened.',
+      'Delete the file immediately after use, and reseal the opened shares.',
     );
     return EXIT.good;
   } finally {

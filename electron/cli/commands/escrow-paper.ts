@@ -23,9 +23,9 @@ import { systemClock } from '../../engine/base/platform/clock.ts';
 export function escrowStatusCommand(): CliCommand {
   return new CliCommand('status')
     .description(
-      'show which key opens which backups, who holds the shares, and what is due; status 1 if a key is not reliable',
+      'show keys, backup coverage, custodians and due verifications; exits with 1 if a key is not reliable',
     )
-    .option('--key <id>', 'only for this key')
+    .option('--key <id>', 'show only this key')
     .example('blackstart escrow status --json')
     .handle((session, { key }: { key?: string }) => {
       const { terminal, reader } = session;
@@ -49,10 +49,10 @@ function onlyKey(view: Shown, key: string): Shown {
   const keys = view.keys.filter((one) => one.key === key);
   const [found] = keys;
   if (found === undefined)
-    throw new EngineError('not-found', `There is no escrowed key "${key}" on this laptop.`, {
+    throw new EngineError('not-found', `Escrowed key "${key}" was not found on this laptop.`, {
       hint:
         view.keys.length === 0
-          ? 'To enrol a key, run: blackstart escrow enroll'
+          ? 'To enroll a key, run: blackstart escrow enroll'
           : `Escrowed keys: ${view.keys.map((one) => one.key).join(', ')}.`,
     });
   return {
@@ -77,7 +77,7 @@ function printStatus(terminal: Terminal, shown: Shown): void {
   const { headline, detail, state, keys, due, away, combines } = registerForPeople(shown);
   terminal.line(terminal.paint(COLOUR[state], headline));
   terminal.line(`  ${detail}`);
-  if (keys.length === 0) terminal.line('  To split a key and print its sheets, run: blackstart escrow create');
+  if (keys.length === 0) terminal.line('  To split a key and print share sheets, run: blackstart escrow create');
   for (const key of keys) printKey(terminal, key);
   for (const { custodian, until } of away)
     terminal.line(`Away: ${custodian}${until === null ? '' : ` until ${until}`}`);
@@ -85,13 +85,13 @@ function printStatus(terminal: Terminal, shown: Shown): void {
     terminal.line(
       terminal.paint(
         outcome === 'refused' ? 'dim' : 'amber',
-        `Emergency rebuild on ${at.slice(0, 10)} by ${by}: ${key ?? 'a key that is not enrolled'}, written to ${out}, ${outcome === 'unknown' ? 'outcome unknown' : outcome}`,
+        `Emergency reconstruction on ${at.slice(0, 10)} by ${by}: ${key ?? 'unenrolled key'}, output file ${out}, ${outcome === 'unknown' ? 'outcome unknown' : outcome}`,
       ),
     );
   if (due.length > 0) terminal.line('Due');
   for (const { key, what, at, overdue, days } of due)
     terminal.line(
-      `  ${at.slice(0, 10)}  ${overdue ? terminal.paint('red', days === 0 ? 'due now' : `${pluralize(-days, 'day', 'days')} late`) : `in ${pluralize(days, 'day', 'days')}`}  ${key}: ${what}`,
+      `  ${at.slice(0, 10)}  ${overdue ? terminal.paint('red', days === 0 ? 'due now' : `${pluralize(-days, 'day', 'days')} overdue`) : `in ${pluralize(days, 'day', 'days')}`}  ${key}: ${what}`,
     );
 }
 
@@ -99,12 +99,12 @@ function printKey(terminal: Terminal, key: EscrowKeyView): void {
   terminal.line(`${terminal.paint('bold', key.title)} (${key.key}): ${terminal.paint(COLOUR[key.state], key.state)}`);
   for (const version of key.versions) {
     terminal.line(
-      `  version ${version.version}, ${version.state}, ${version.scheme}, generation ${version.generation}${version.words === null ? '' : `, check words: ${version.words}`}`,
+      `  version ${version.version}, ${version.state}, ${version.scheme}, generation ${version.generation}${version.words === null ? '' : `, fingerprint: ${version.words}`}`,
     );
     terminal.line(`    ${quorumSentences(version.quorum)}.`);
     for (const share of version.shares)
       terminal.line(
-        `    ${share.slot.padEnd(10)} ${share.state.padEnd(12)} ${share.custody?.custodian ?? 'no custodian named'}${share.custody?.place == null ? '' : `, ${share.custody.place}`}`,
+        `    ${share.slot.padEnd(10)} ${share.state.padEnd(12)} ${share.custody?.custodian ?? 'no custodian'}${share.custody?.place == null ? '' : `, ${share.custody.place}`}`,
       );
     for (const cell of key.matrix.filter((one) => one.version === version.version))
       terminal.line(
@@ -114,7 +114,7 @@ function printKey(terminal: Terminal, key: EscrowKeyView): void {
   for (const { severity, words } of key.alarms)
     terminal.line(`  ${terminal.paint(severity === 'bad' ? 'red' : 'amber', severity === 'bad' ? '✕' : '!')} ${words}`);
   if (key.alarms.some(({ kind }) => kind === 'unfinished'))
-    terminal.line(`  To go on, run: blackstart escrow read-back --key ${key.key}`);
+    terminal.line(`  To resume, run: blackstart escrow read-back --key ${key.key}`);
 }
 
 type Paper = Parameters<typeof renderEscrowDocument>[1];
@@ -152,31 +152,31 @@ async function writePaper(
 export function escrowExportCommand(): CliCommand {
   return new CliCommand('export')
     .description(
-      'write the hashes of the shares (commitments) to a signed file, with which a custodian can check a share',
+      'export the public hashes of the shares to a signed file that custodians can use to verify their shares',
     )
-    .requiredOption('--key <id>', 'id of the key')
-    .option('--key-version <n>', 'version of the key; default: the current one', wholeNumber())
-    .requiredOption('-o, --output <file>', 'file to write; - writes to standard output')
+    .requiredOption('--key <id>', 'key ID')
+    .option('--key-version <n>', 'key version; default: the current version', wholeNumber())
+    .requiredOption('-o, --output <file>', 'output file; - writes to standard output')
     .example('blackstart escrow export --key ampora-master -o ampora-master.commitments')
     .handle((session, options: PaperOptions) => writePaper(session, 'commitments', options));
 }
 
 export function escrowCardCommand(): CliCommand {
   return new CliCommand('card')
-    .description('write cards to print for the custodians: what they hold, how and when to check it; without secrets')
-    .requiredOption('--key <id>', 'id of the key')
-    .option('--key-version <n>', 'its version', wholeNumber())
-    .option('--share <x>', 'only for this share; default: all shares', wholeNumber())
-    .requiredOption('-o, --output <file>', 'HTML file to write; - writes to standard output')
+    .description('export printable custodian cards with share details, verification steps and due dates; no secrets included')
+    .requiredOption('--key <id>', 'key ID')
+    .option('--key-version <n>', 'key version', wholeNumber())
+    .option('--share <x>', 'export only this share; default: all shares', wholeNumber())
+    .requiredOption('-o, --output <file>', 'HTML output file; - writes to standard output')
     .example('blackstart escrow card --key ampora-master --share 2 -o card.html')
     .handle((session, options: PaperOptions) => writePaper(session, 'card', options));
 }
 
 export function escrowCalendarCommand(): CliCommand {
   return new CliCommand('ics')
-    .description('write a calendar file with the verifications that are due')
-    .option('--key <id>', 'only for this key')
-    .requiredOption('-o, --output <file>', '.ics file to write; - writes to standard output')
+    .description('export verification due dates as a calendar file')
+    .option('--key <id>', 'export only this key')
+    .requiredOption('-o, --output <file>', '.ics output file; - writes to standard output')
     .example('blackstart escrow ics -o escrow.ics')
     .handle((session, options: PaperOptions) => writePaper(session, 'calendar', options));
 }
@@ -191,14 +191,14 @@ function formatByName(file: string): RecordFormat {
 
 export function escrowRecordCommand(): CliCommand {
   return new CliCommand('record')
-    .description('print or save the record of a verification')
-    .argument('<id>', 'id of the verification, or "last"')
+    .description('show or export a verification record')
+    .argument('<id>', 'verification ID, or "last"')
     .choiceOption(
       '--format <format>',
-      'format of the record; default: by the name of the file, else json',
+      'output format; default: inferred from the file name, otherwise json',
       RECORD_FORMATS,
     )
-    .option('-o, --output <file>', 'file to write; default: standard output')
+    .option('-o, --output <file>', 'output file; default: standard output')
     .example('blackstart escrow record last -o verification.html')
     .handle((session, id: string, { format: named, output }: { format?: RecordFormat; output?: string }) => {
       const format = named ?? formatByName(output ?? '');
@@ -218,10 +218,10 @@ export function escrowRecordCommand(): CliCommand {
 
 export function escrowSignCommand(): CliCommand {
   return new CliCommand('sign')
-    .description('sign the record of a verification, as its operator or as a witness')
-    .argument('<id>', 'id of the verification, or "last"')
-    .requiredOption('--as <person>', 'id of the enrolled person')
-    .option('--passphrase-env <variable>', 'environment variable with their passphrase')
+    .description('sign a verification record as operator or witness')
+    .argument('<id>', 'verification ID, or "last"')
+    .requiredOption('--as <person>', 'ID of the enrolled signer')
+    .option('--passphrase-env <variable>', 'environment variable with the signer\'s passphrase')
     .option('--role <role>', 'operator or witness', 'witness')
     .example('blackstart escrow sign last --as ruth-adeyemi')
     .handle(
@@ -236,8 +236,8 @@ export function escrowSignCommand(): CliCommand {
           });
         const given = passphraseFromVariable(session, passphraseEnv);
         if (given === undefined && !session.terminal.interactive)
-          throw new EngineError('usage', 'Without a terminal, --passphrase-env is required.', {
-            hint: 'Put the passphrase into an environment variable and name that with --passphrase-env.',
+          throw new EngineError('usage', '--passphrase-env is required without a terminal.', {
+            hint: 'Store the passphrase in an environment variable and pass its name to --passphrase-env.',
           });
         const { host } = session.writer().escrow;
         const { id } = requireVerification(host.registerState(), wanted);
@@ -252,13 +252,13 @@ export function escrowSignCommand(): CliCommand {
 
 export function escrowNetworkCommand(): CliCommand {
   return new CliCommand('network')
-    .description('check that the network is off; sends nothing; status 1 if it is on')
+    .description('check that this laptop is offline, without sending traffic; exits with 1 if it is online')
     .example('blackstart escrow network')
     .handle(({ terminal }) => {
       const look = inspectNetwork(Date.now());
       terminal.document(look);
       terminal.line(look.words);
-      terminal.line(`  Looked at: ${look.how}.`);
+      terminal.line(`  Checked: ${look.how}.`);
       return look.off ? EXIT.good : EXIT.bad;
     });
 }

@@ -22,17 +22,17 @@ interface ProveOptions {
 export function escrowProveCommand(): CliCommand {
   return new CliCommand('prove')
     .description(
-      'check that a key decrypts a backup or another sample (level L4; needs no data folder, records nothing)',
+      'verify that a key decrypts a backup or other sample (level L4; needs no data folder and records nothing)',
     )
-    .requiredOption('--secret-file <file>', 'file with the key; - reads standard input')
+    .requiredOption('--secret-file <file>', 'key file; - reads standard input')
     .requiredOption(
       '--known-answer <file>',
       'YAML file that describes the encrypted sample (repeatable)',
       (value: string, all: string[] | undefined) => [...(all ?? []), value],
     )
-    .option('--passphrase-env <variable>', 'environment variable with the passphrase of the key file')
+    .option('--passphrase-env <variable>', 'environment variable with the key file passphrase')
     .addOption(
-      new Option('--format <format>', 'format of the key file; default: recognised from the file').choices(
+      new Option('--format <format>', 'key file format; default: auto-detect').choices(
         KeyFormat.options.filter((one) => one !== 'kms-wrapped'),
       ),
     )
@@ -72,8 +72,8 @@ async function proveWhole({ folderOptions }: Session, key: KeyFile, trials: read
       { nodePath: folderOptions.nodePath },
     );
     if (verdict.proofs.length === 0)
-      throw new EngineError('refused', `The key cannot be used: ${verdict.key.detail}.`, {
-        hint: 'Check that the file is the key, and that its format is right (--format).',
+      throw new EngineError('refused', `Cannot use the key: ${verdict.key.detail}.`, {
+        hint: 'Check that the file contains the key and that --format is correct.',
       });
     return verdict.proofs.flatMap(({ id, proof }) => {
       const trial = trials[Number(id)];

@@ -30,19 +30,19 @@ type Reading = SheetReading & { file: string };
 
 export function escrowReadBackCommand(): CliCommand {
   return new CliCommand('read-back')
-    .description('finish an escrow: read its sheets back from paper, and open a backup with the key that they make')
-    .requiredOption('--key <id>', 'id of the key')
-    .option('--sheets <file...>', 'photos or scans of the sheets, or files with their typed lines, or a folder of them')
-    .option('--backups <place>', 'where the backups are, if "escrow create" was not told')
+    .description('finish escrow setup: read back the printed share sheets and decrypt a backup with the reconstructed key')
+    .requiredOption('--key <id>', 'key ID')
+    .option('--sheets <file...>', 'photos, scans or typed text files of the share sheets, or a folder of them')
+    .option('--backups <place>', 'backup location, if not passed to "escrow create"')
     .option(...BY_OPTION)
-    .note('Without --sheets, it asks for each sheet. Status 5 says that the escrow is not finished yet.')
+    .note('Without --sheets, this command prompts for each sheet. Exit code 5 means that escrow setup is incomplete.')
     .example('blackstart escrow read-back --key workshop --sheets 1.jpg 2.jpg 3.jpg 4.jpg 5.jpg')
     .handle(async (session, { key, sheets, backups, by }: ReadBackOptions) => {
       const { host } = (await session.signing()).escrow;
       const readBack = new SheetReadBack(host, key);
       if (sheets === undefined && !session.terminal.interactive)
-        throw new EngineError('usage', '--sheets is missing, and nobody can be asked.', {
-          hint: 'Give a photo or a scan of each sheet, or a file with its typed lines.',
+        throw new EngineError('usage', '--sheets is required without a terminal.', {
+          hint: 'Provide a photo, scan or typed text file for each share sheet.',
         });
       if (backups !== undefined)
         defineBackupSet(
@@ -122,7 +122,7 @@ async function readOne({ terminal }: Session, readBack: SheetReadBack, input: Sh
 }
 
 function nameOf({ generation }: SheetReadBack, x: number): string {
-  return `Sheet ${x}, ${generation.shares.get(x)?.custody?.custodian ?? 'no custodian named'}`;
+  return `Sheet ${x}, ${generation.shares.get(x)?.custody?.custodian ?? 'no custodian'}`;
 }
 
 /** Prompts for the unread sheets first, then for as many others as are needed to reach the threshold. */
@@ -132,13 +132,13 @@ async function askForSheets(session: Session, readBack: SheetReadBack): Promise<
   const readings: Reading[] = [];
   if (unread.length > 0)
     session.terminal.progress(
-      '\nRead each sheet back from paper, so that a bad print shows today and not in an outage.',
+      '\nRead back each printed share sheet to catch misprints now rather than during an incident.',
     );
   for (const x of [...unread, ...others]) {
     if (others.includes(x)) {
       if (isProven || readBack.needed === 0) break;
       session.terminal.progress(
-        `To open a backup, the key needs ${pluralize(readBack.needed, 'more sheet', 'more sheets')}.`,
+        `Decrypting a backup requires ${pluralize(readBack.needed, 'more sheet', 'more sheets')}.`,
       );
     }
     while (!readBack.held.includes(x)) {
@@ -164,17 +164,17 @@ export async function askForSheet(
   scheme: ShareScheme = 'ssss',
 ): Promise<ShareInput | null> {
   for (;;) {
-    const answer = await askLine(session, `${name}. Name its photo or file, press Enter to type it, or "s" to skip: `);
+    const answer = await askLine(session, `${name}. Photo or file (Enter to type the sheet, "s" to skip): `);
     if (answer.toLowerCase() === 's') return null;
     if (answer !== '') {
       const path = session.typedPath(answer);
       // The input may be a line from the sheet, so do not echo it in the error.
       if (!existsSync(path))
-        throw new EngineError('not-found', 'There is no such file.', { hint: 'To type the sheet, first press Enter.' });
+        throw new EngineError('not-found', 'File not found.', { hint: 'To type the sheet, press Enter first.' });
       const [input, ...more] = readShareInputs(session, [path], scheme);
       if (input !== undefined && more.length === 0) return input;
-      throw new EngineError('usage', 'This folder holds several sheets.', {
-        hint: 'Name the picture of this sheet, or a folder with its pages.',
+      throw new EngineError('usage', 'The folder contains more than one share sheet.', {
+        hint: 'Specify the image of this sheet, or a folder that contains only its pages.',
       });
     }
     const bytes = await type();
@@ -183,7 +183,7 @@ export async function askForSheet(
 }
 
 async function prove({ terminal, command }: Session, readBack: SheetReadBack): Promise<VerificationRecord> {
-  terminal.progress('Making the key from the paper alone, and trying it on the backups…');
+  terminal.progress('Reconstructing the key from the printed shares only and testing it against the backups…');
   const record = await readBack.prove();
   terminal.line(
     `${record.ok ? terminal.paint('green', '✓') : terminal.paint('red', '✕')} ${capitalize(record.result)}`,
@@ -191,7 +191,7 @@ async function prove({ terminal, command }: Session, readBack: SheetReadBack): P
   for (const deviation of record.deviations)
     terminal.line(`  ${terminal.paint('amber', '!')} ${toSentence(deviation)}`);
   terminal.line(
-    `Recorded as ${record.id}. The page for an auditor: ${command(['escrow', 'record', record.id, '-o', 'record.html'])}`,
+    `Recorded as ${record.id}. To export the report for an auditor, run: ${command(['escrow', 'record', record.id, '-o', 'record.html'])}`,
   );
   return record;
 }
@@ -200,17 +200,17 @@ export function printNextStep({ terminal, command }: Session, readBack: SheetRea
   const { unread, is_proven: isProven } = readBack.progress();
   if (unread.length === 0 && isProven) {
     terminal.line(
-      `${terminal.paint('green', 'The escrow is finished.')} Hand out the sheets, and delete every file and photo of them.`,
+      `${terminal.paint('green', 'Escrow setup complete.')} Hand out the share sheets and delete all files and photos of them.`,
     );
     return;
   }
   const { threshold } = readBack.generation.enrolled;
-  terminal.line(terminal.paint('amber', 'The escrow is not finished.'));
+  terminal.line(terminal.paint('amber', 'Escrow setup is incomplete.'));
   for (const x of unread) terminal.line(`  ${nameOf(readBack, x)}: not read back yet.`);
   if (!isProven)
     terminal.line(
-      `  The key is unproven until ${threshold === 1 ? 'the sheet has' : `${threshold} sheets, read in one go, have`} opened a backup.`,
+      `  The key is not verified until ${threshold === 1 ? 'the sheet has' : `${threshold} sheets, read in one session, have`} decrypted a backup.`,
     );
-  terminal.line(`To go on, run: ${command(['escrow', 'read-back', '--key', readBack.key])}`);
-  terminal.line('  It asks for each sheet. To give photos or scans at once, add --sheets FILE…');
+  terminal.line(`To resume, run: ${command(['escrow', 'read-back', '--key', readBack.key])}`);
+  terminal.line('  The command prompts for each sheet. To pass photos or scans instead, add --sheets FILE…');
 }

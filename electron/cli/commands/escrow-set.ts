@@ -30,18 +30,18 @@ interface SetOptions extends SourceOptions {
 
 export function escrowSetCommand(): CliCommand {
   const command = new CliCommand('set')
-    .description('register a set of backups that are encrypted with a key, or remove it')
-    .requiredOption('--key <id>', 'id of the key')
-    .option('--backups <place>', 'file, pattern, folder, repository, s3:// or sftp:// address, as prove takes it')
-    .option('--set <id>', 'id of the backup set (default: made from the name of the place)')
-    .option('--title <text>', 'title of the backup set');
+    .description('add or remove a set of backups encrypted with a key')
+    .requiredOption('--key <id>', 'key ID')
+    .option('--backups <place>', 'file, pattern, folder, repository, or s3:// or sftp:// URL, as for "prove"')
+    .option('--set <id>', 'backup set ID; default: derived from the backup location')
+    .option('--title <text>', 'display name of the backup set');
   return withPlaceOptions(command)
-    .option('--known-answer <file>', 'YAML file that describes an encryption that Blackstart does not recognise')
-    .option('--samples <pattern>', 'the same as --backups')
-    .option('--oldest <file>', 'the oldest backup, if it is not the oldest of the place')
-    .option('--newest <file>', 'the newest backup, if it is not the newest of the place')
-    .option('--remove', 'remove the backup set (its history is kept)')
-    .option('--reason <text>', 'reason for removing it')
+    .option('--known-answer <file>', 'YAML file that describes the encryption, if Blackstart does not detect it')
+    .option('--samples <pattern>', 'alias for --backups')
+    .option('--oldest <file>', 'oldest backup; default: the oldest in the backup location')
+    .option('--newest <file>', 'latest backup; default: the latest in the backup location')
+    .option('--remove', 'remove the backup set but keep its history')
+    .option('--reason <text>', 'reason for removal')
     .option(...BY_OPTION)
     .example('blackstart escrow set --key ampora-master --backups /mnt/nas/restic')
     .handle((session, options: SetOptions) => (options.remove === true ? remove : define)(session, options));
@@ -51,7 +51,7 @@ async function define(session: Session, options: SetOptions): Promise<ExitStatus
   const { terminal, writer, readText, path } = session;
   const { key, set: id, title, knownAnswer, backups, samples = backups, oldest, newest, by } = options;
   if (backups !== undefined && samples !== backups)
-    throw new EngineError('usage', 'Give --backups or --samples, not both.', { hint: 'Leave out --samples.' });
+    throw new EngineError('usage', '--backups and --samples cannot be used together.', { hint: 'Remove --samples.' });
   const answer = knownAnswer === undefined ? undefined : parseKnownAnswer(readText(knownAnswer), path(knownAnswer));
   const at = (named = ''): string | null => (named === '' ? null : sourceOf(session, named, options).at);
   const { endpoint, region, credentials, stanza } = sourceOf(session, '.', options);
@@ -60,29 +60,29 @@ async function define(session: Session, options: SetOptions): Promise<ExitStatus
   const set = defineBackupSet(host, key, { id, title, answer, ...place }, actorName(by));
   const found = await findBackupsOfSet(host.backups, set, answer !== undefined);
   terminal.document({ key, set, found });
-  terminal.line(`Registered: ${set.title} is a backup set of ${key}.`);
+  terminal.line(`Registered backup set ${set.title} for ${key}.`);
   for (const backup of found.backups)
     terminal.line(`  ${describeBackupInSet(backup, answer !== undefined, host.clock.now())}`);
   for (const obstacle of found.obstacles) terminal.line(`  ${terminal.paint('amber', '!')} ${obstacle}.`);
   const { scheme } = currentGeneration(currentVersion(requireKey(host.registerState(), key))).enrolled;
   const input = isWholeKeyFormat(scheme) ? '--secret-file FILE' : '--shares FOLDER';
   terminal.line(
-    `To try the key on its oldest and newest backup, run: blackstart escrow verify --key ${key} ${input} --backups`,
+    `To test the key against the oldest and latest backups, run: blackstart escrow verify --key ${key} ${input} --backups`,
   );
   return EXIT.good;
 }
 
 function remove({ terminal, writer }: Session, { key, set, reason, by }: SetOptions): ExitStatus {
   if (set === undefined)
-    throw new EngineError('usage', '--set is missing: say which backup set is removed.', {
-      hint: 'To see the sets, run: blackstart escrow status',
+    throw new EngineError('usage', '--set is required with --remove.', {
+      hint: 'To list the backup sets, run: blackstart escrow status',
     });
   if (reason === undefined)
-    throw new EngineError('usage', '--reason is missing: say why the backup set is removed.', {
-      hint: 'Add --reason TEXT. The record keeps it.',
+    throw new EngineError('usage', '--reason is required with --remove.', {
+      hint: 'Add --reason TEXT. The reason is recorded in the audit log.',
     });
   removeBackupSet(writer().escrow.host, key, set, reason, actorName(by));
   terminal.document({ key, removed: set });
-  terminal.line(`Removed: backup set ${set} of ${key}. Its history is kept.`);
+  terminal.line(`Removed backup set ${set} from ${key}. Its history is kept.`);
   return EXIT.good;
 }

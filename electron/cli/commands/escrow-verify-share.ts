@@ -28,10 +28,10 @@ interface ShareOptions {
 
 export function escrowVerifyShareCommand(): CliCommand {
   return new CliCommand('verify-share')
-    .description('check that one share is unchanged (level L1; the key is not rebuilt)')
-    .option('--key <id>', 'id of the key; not needed with --commitments')
-    .requiredOption('--share <file...>', 'file with the share, or a photo of its sheet; - reads standard input')
-    .option('--commitments <file>', 'file from "escrow export"; then no data folder is needed')
+    .description('verify that a single share is unchanged (level L1; does not reconstruct the key)')
+    .option('--key <id>', 'key ID; not required with --commitments')
+    .requiredOption('--share <file...>', 'share file or share sheet photo; - reads standard input')
+    .option('--commitments <file>', 'file created by "escrow export"; no data folder is needed with this option')
     .repeatableOption('--trust <vkey>', 'with --commitments: the public key that must have signed the file')
     .example('blackstart escrow verify-share --key ampora-master --share - < my.share')
     .handle((session, options: ShareOptions) =>
@@ -49,8 +49,8 @@ async function inputsFor(session: Session, named: readonly string[], scheme: Sha
 
 async function verifyHere(session: Session, { key, share }: ShareOptions): Promise<ExitStatus> {
   if (key === undefined)
-    throw new EngineError('usage', '--key is missing.', {
-      hint: 'Add --key ID, or give the public commitments with --commitments FILE.',
+    throw new EngineError('usage', '--key is required.', {
+      hint: 'Add --key ID, or provide the public hashes with --commitments FILE.',
     });
   const { host } = session.writer().escrow;
   const { scheme } = toShareSet(currentVersion(requireKey(host.registerState(), key)), [], undefined);
@@ -78,8 +78,8 @@ async function verifyAlone(session: Session, { key, share, trust }: ShareOptions
     trust.map((text) => parseVerifier(readVerifierKey(session, text))),
   );
   if (key !== undefined && key !== file.key)
-    throw new EngineError('refused', `These commitments belong to the key ${file.key}, not to ${key}.`, {
-      hint: 'Use the commitments of that key, or remove --key.',
+    throw new EngineError('refused', `These public hashes belong to key ${file.key}, not ${key}.`, {
+      hint: 'Use the public hashes of that key, or remove --key.',
     });
   const shares = await inputsFor(session, share, file.scheme);
   try {
@@ -108,10 +108,10 @@ async function verifyAlone(session: Session, { key, share, trust }: ShareOptions
               : 'no-match';
       const detail =
         result === 'match'
-          ? 'This is the enrolled share, unchanged.'
+          ? 'The share matches the enrolled share.'
           : result === 'superseded'
-            ? `This is an old share of generation ${generation ?? '?'}. Generation ${file.generation} replaced it: destroy it.`
-            : (fault?.detail ?? 'This is not the share that was enrolled.');
+            ? `This share is from generation ${generation ?? '?'}, which was superseded by generation ${file.generation}. Destroy it.`
+            : (fault?.detail ?? 'The share does not match the enrolled share.');
       return { label: shares[index]?.label ?? '', x, slot, generation, result, detail };
     });
     return answer(session, { key: file.key, version: file.version, generation: file.generation, signers }, seen);
@@ -130,7 +130,7 @@ function answer(
 ): ExitStatus {
   const [only] = shares;
   if (shares.length === 1 && only?.result === 'unreadable')
-    throw new EngineError('refused', `${only.label} cannot be read as a share: ${only.detail}.`, {
+    throw new EngineError('refused', `Cannot read ${only.label} as a share: ${only.detail}.`, {
       hint: 'Type or copy the share again. Nothing was stored.',
     });
   const ok = shares.every(({ result }) => result === 'match');

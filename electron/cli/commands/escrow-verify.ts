@@ -47,34 +47,34 @@ interface VerifyOptions {
 export function escrowVerifyCommand(): CliCommand {
   return new CliCommand('verify')
     .description(
-      'check that the shares fit together (level L2), rebuild the enrolled key (L3), and open the backups (L4)',
+      'verify that the shares are consistent (level L2), reconstruct the enrolled key (L3) and decrypt the backups (L4)',
     )
-    .requiredOption('--key <id>', 'id of the key')
+    .requiredOption('--key <id>', 'key ID')
     .option(
       '--shares <file...>',
-      'share files or photos of sheets, one share in each, or a folder of them; - to type them',
+      'share files or share sheet photos (one per share), or a folder of them; - to type the shares',
     )
-    .option('--secret-file <file>', 'file with the whole key, if it was not split; - reads standard input')
+    .option('--secret-file <file>', 'key file, if the key was not split; - reads standard input')
     .option(
       '--passphrase-env <variable>',
-      'environment variable with the passphrase of the SLIP-39 shares or of the key file',
+      'environment variable with the passphrase for the SLIP-39 shares or key file',
     )
     .repeatableOption(
       '--known-answer <file>',
       'YAML file that describes an encrypted sample, such as a backup, that the key must decrypt',
     )
-    .option('--set <id>', 'the backup set that the sample belongs to')
-    .option('--sample <which>', 'whether the sample is the oldest or the newest backup of that set')
-    .option('--backups', 'open the oldest and the newest backup of every backup set, also of systems that name the key')
-    .option('--key-version <n>', 'version of the key; default: the version that the shares belong to', wholeNumber())
+    .option('--set <id>', 'backup set that the sample belongs to')
+    .option('--sample <which>', 'position of the sample in that set: "oldest" or "newest"')
+    .option('--backups', 'decrypt the oldest and latest backups of every backup set, including those of systems that use the key')
+    .option('--key-version <n>', 'key version; default: detected from the shares', wholeNumber())
     .option('--purpose <purpose>', `purpose of the verification: ${VerificationPurpose.options.join(', ')}`, 'routine')
-    .option('--operator <person>', 'enrolled person who carries out the verification')
-    .option('--operator-env <variable>', 'environment variable with their passphrase, to sign the record')
+    .option('--operator <person>', 'enrolled person who performs the verification')
+    .option('--operator-env <variable>', 'environment variable with the operator\'s passphrase, used to sign the verification record')
     .repeatableOption(
       '--witness <person=variable>',
-      'enrolled witness; with =VARIABLE, the passphrase in that environment variable signs the record',
+      'enrolled witness; add =VARIABLE to sign the verification record with the passphrase in that environment variable',
     )
-    .repeatableOption('--deviation <text>', 'a deviation, for the record')
+    .repeatableOption('--deviation <text>', 'deviation to include in the verification record')
     .example('blackstart escrow verify --key ampora-master --shares /media/stick/shares --backups')
     .handle(async (session, options: VerifyOptions) => {
       const done = await verify(session, options);
@@ -96,12 +96,12 @@ async function verify(session: Session, options: VerifyOptions): Promise<Verific
   const purpose = parseChoice(
     VerificationPurpose,
     options.purpose,
-    `--purpose: "${options.purpose}" is not a known purpose.`,
+    `Unknown --purpose "${options.purpose}".`,
   );
   const brought = await readKeyMaterial(session, options, currentGeneration(keyVersion).enrolled);
   const many = 'shares' in brought && brought.shares.length > 1;
   const network = many ? inspectNetwork(host.clock.now()) : null;
-  if (network !== null && !network.off) session.terminal.progress(`${network.words} The record will say so.`);
+  if (network !== null && !network.off) session.terminal.progress(`${network.words} This will be noted in the verification record.`);
   const id = newEscrowRecordId(host.clock.now());
   const witnesses = people.witnesses.map(({ id: person, name }) => ({ id: person, name }));
   if (network !== null)
@@ -121,7 +121,7 @@ async function verify(session: Session, options: VerifyOptions): Promise<Verific
         witnesses,
         network,
         id,
-        deviations: [...options.deviation, ...(network?.off === false ? ['The network was not off'] : [])],
+        deviations: [...options.deviation, ...(network?.off === false ? ['The laptop was not offline'] : [])],
       },
       network === null ? [] : [toEscrowEvent('escrow.ceremony-ended', { id, how: 'finished', reason: 'recorded' })],
     );
@@ -146,9 +146,9 @@ async function readKeyMaterial(
   if ((shares === undefined) === (secretFile === undefined))
     throw new EngineError(
       'usage',
-      shares === undefined ? 'The shares or the key file are missing.' : 'Give --shares or --secret-file, not both.',
+      shares === undefined ? '--shares or --secret-file is required.' : '--shares and --secret-file cannot be used together.',
       {
-        hint: 'Use --shares for a key that was split, and --secret-file for one that was not.',
+        hint: 'Use --shares for a split key and --secret-file for an unsplit key.',
       },
     );
   if (secretFile !== undefined)
@@ -159,14 +159,14 @@ async function readKeyMaterial(
   if (split === undefined)
     throw new EngineError(
       'usage',
-      `This key was not split into shares (${scheme}). Give the key itself with --secret-file.`,
+      `This key was not split into shares (${scheme}). Provide the key with --secret-file.`,
     );
   return { shares: await readOrTypeShares(session, shares ?? [], split) };
 }
 
 function trialsFor(session: Session, { knownAnswer, set, sample }: VerifyOptions): SampleTrial[] {
   if (sample !== undefined && sample !== 'oldest' && sample !== 'newest')
-    throw new EngineError('usage', '--sample must be oldest or newest.', {
+    throw new EngineError('usage', '--sample must be "oldest" or "newest".', {
       hint: 'Add --sample oldest or --sample newest.',
     });
   return readKnownAnswers(session, knownAnswer, { set: set ?? null, which: sample ?? 'given' });
@@ -241,7 +241,7 @@ function printVerified({ terminal }: Session, { record }: VerificationOutcome): 
   for (const proof of withoutRepeats(record.proofs)) {
     const { verdict, strength, detail } = proof;
     const sign = verdict === 'cannot-tell' ? terminal.paint('amber', '?') : mark(verdict === 'opens');
-    const answer = verdict === 'opens' ? `opens (${strength})` : TRIAL_VERDICTS[verdict];
+    const answer = verdict === 'opens' ? `decrypts (${strength})` : TRIAL_VERDICTS[verdict];
     terminal.line(`  ${sign} ${describeCopy(proof, Date.parse(record.ended_at))} ${answer}: ${detail}`);
   }
   for (const deviation of record.deviations) terminal.line(`  ${terminal.paint('amber', '!')} ${deviation}`);

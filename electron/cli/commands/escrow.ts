@@ -27,7 +27,7 @@ import { escrowReadBackCommand } from './escrow-read-back.ts';
 
 export function escrowCommand(): CliCommand {
   const escrow = new CliCommand('escrow').description(
-    'escrowed keys: print shares for custodians, and check that they still make the key that opens your backups',
+    'key escrow: print shares for custodians and verify that they still reconstruct your backup key',
   );
   for (const make of [
     escrowCreateCommand,

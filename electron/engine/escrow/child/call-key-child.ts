@@ -81,12 +81,12 @@ function readReply(exitCode: number | null, output: readonly Buffer[], complaint
 
 function withoutVerdict(exitCode: number | null, complaint: string): EngineError {
   if (complaint.startsWith('ENOSPC') || complaint.startsWith('EDQUOT'))
-    return new EngineError('disk', 'The disk of this laptop is too full for the decrypted backup.', {
-      hint: 'Free some space on the disk of the data folder.',
+    return new EngineError('disk', 'Not enough disk space on this laptop for the decrypted backup.', {
+      hint: 'Free up space on the disk that contains the data folder.',
     });
   return new EngineError(
     'internal',
-    `The key check ended without a verdict (${exitCode === null ? 'it was ended' : `exit code ${exitCode}`}, ${/^[A-Z_]{2,40}/u.exec(complaint)?.[0] ?? 'no reason given'}).`,
+    `The key verification process exited without a result (${exitCode === null ? 'terminated' : `exit code ${exitCode}`}, ${/^[A-Z_]{2,40}/u.exec(complaint)?.[0] ?? 'reason unknown'}).`,
   );
 }
 

@@ -25,7 +25,7 @@ export function decodeFrame(bytes: Buffer): DecodedFrame {
   return {
     header: JSON.parse(bytes.toString('utf8', 4, at)),
     take(length) {
-      if (at + length > bytes.length) throw new RangeError('the frame is cut off');
+      if (at + length > bytes.length) throw new RangeError('truncated frame');
       at += length;
       return bytes.subarray(at - length, at);
     },

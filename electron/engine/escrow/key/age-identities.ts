@@ -15,9 +15,9 @@ const ARMORED = '-----BEGIN AGE ENCRYPTED FILE-----';
 export async function openAgeIdentity({ bytes, passphrase }: KeyInput): Promise<OpenedKey | string> {
   const start = bytes.toString('latin1', 0, 64).trimStart();
   if (!start.startsWith(SEALED) && !start.startsWith(ARMORED)) return fromFile(bytes);
-  if (passphrase === null) return 'the identity file is encrypted: its passphrase is needed';
+  if (passphrase === null) return 'the identity file is encrypted and requires a passphrase';
   const plain = await unseal(bytes, start.startsWith(ARMORED), passphrase);
-  if (plain === null) return 'the passphrase does not open the identity file, or the file is damaged';
+  if (plain === null) return 'the passphrase is incorrect, or the identity file is corrupt';
   const opened = await fromFile(plain);
   plain.fill(0);
   return opened;
@@ -38,10 +38,10 @@ async function fromFile(bytes: Buffer): Promise<OpenedKey | string> {
   const withoutComments = bytes.toString('latin1').replace(/^[ \t]*#.*$/gmu, '');
   const text = readTypedText(Buffer.from(withoutComments, 'latin1'), MAX_KEY_BYTES);
   if (typeof text !== 'string' && text.code === 'empty') return 'the file contains no age identity';
-  if (typeof text !== 'string') return `the identity file cannot be read: ${text.detail}`;
+  if (typeof text !== 'string') return `the identity file is unreadable: ${text.detail}`;
   const identities = joinIdentities(nonEmptyLines(removeNumbering(text)));
   const foreign = identities.findIndex((line) => !/^AGE-SECRET-KEY-(?:PQ-)?1/u.test(line));
-  if (foreign >= 0) return `line ${foreign + 1} of the identities ${whatLineIs(identities[foreign] ?? '')}`;
+  if (foreign >= 0) return `identity line ${foreign + 1} ${whatLineIs(identities[foreign] ?? '')}`;
   const recipients = await Promise.all(identities.map(recipientOf));
   if (recipients.length === 0) return 'the file contains no age identity';
   const damaged = recipients.indexOf(null);
@@ -91,16 +91,16 @@ function correctLookAlikes(identity: string): string {
 function describeTypo(identity: string, number: number): string {
   const { length } = dataOf(identity);
   return length === DATA_LENGTH
-    ? `identity ${number} has a wrong character, as its checksum shows: compare it with the paper`
-    : `identity ${number} has ${length} characters after ${PREFIX}, and its checksum needs ${DATA_LENGTH}: compare it with the paper`;
+    ? `identity ${number} has an invalid checksum: compare it with the printout to find the typo`
+    : `identity ${number} has ${length} characters after ${PREFIX}, expected ${DATA_LENGTH}: compare it with the printout`;
 }
 
 function whatLineIs(line: string): string {
   const plugin = /^AGE-PLUGIN-([A-Z0-9+._-]+?)-1/u.exec(line)?.[1]?.toLowerCase();
   if (plugin !== undefined)
-    return `belongs to the age plugin ${plugin}, which has the key: only the program age can use it`;
-  if (/^age1/u.test(line)) return 'is a recipient, which is the public part: an identity begins with AGE-SECRET-KEY-';
-  return 'is not an age identity: those begin with AGE-SECRET-KEY-';
+    return `refers to a key held by the age plugin ${plugin}, so only age itself can use it`;
+  if (/^age1/u.test(line)) return 'is a recipient (public key): identities start with AGE-SECRET-KEY-';
+  return 'is not an age identity: identities start with AGE-SECRET-KEY-';
 }
 
 async function recipientOf(identity: string): Promise<string | null> {

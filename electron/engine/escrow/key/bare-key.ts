@@ -25,12 +25,12 @@ export function openPassphraseKey(bytes: Buffer): OpenedKey | string {
   const end = text.indexOf('\n');
   const line = end < 0 ? text : Buffer.from(removeFinalNewline(text.subarray(0, end + 1)));
   if (line.length === 0)
-    return end < 0 ? 'the passphrase is empty' : 'the first line, which is the passphrase, is empty';
+    return end < 0 ? 'the passphrase is empty' : 'the passphrase is read from the first line, which is empty';
   if (text.some((byte) => byte < 0x20 && byte !== 0x09 && byte !== 0x0a && byte !== 0x0d) || line.includes('\r'))
-    return 'it contains control characters, so it is no passphrase that anybody can type: a key file of bytes has the format raw';
+    return 'the passphrase contains control characters that cannot be typed: use the raw format for a binary key file';
   if (text.toString('latin1', line.length).trim() === '') return bareKey(line);
   const note =
-    'The file has several lines, and only the first is the passphrase, as gpg and openssl read such a file. If your program reads the whole file, enrol it again in the format raw.';
+    'The file has multiple lines. Only the first is used as the passphrase, as in gpg and openssl. If your backup tool reads the whole file, re-enroll it in raw format.';
   return describeOtherKeyFormat('passphrase', bytes) ?? { ...bareKey(line), note };
 }
 
@@ -50,22 +50,22 @@ function recoveryGroups(bytes: Buffer): string[] | null {
 function openRecoveryDigits(groups: readonly string[], typed: Buffer): OpenedKey | string {
   const wrong = groups.flatMap((group, at) => (Number(group) % 11 === 0 ? [] : [at + 1]));
   if (wrong.length === 1 || wrong.length === 2)
-    return `it is a BitLocker recovery password with a typo in group ${wrong.join(' and in group ')}: compare the six digits with the paper`;
+    return `the BitLocker recovery password has a typo in group ${wrong.join(' and group ')}: compare the six digits with the printout`;
   const key = bareKey(Buffer.from(groups.join('-')));
   return key.material.equals(typed)
     ? key
-    : { ...key, note: 'The 48 digits are read with hyphens between their groups, as BitLocker writes them.' };
+    : { ...key, note: 'The 48 digits were normalised to the BitLocker format, with hyphens between the groups.' };
 }
 
 /** The canary receives the encoded text, because it decodes the key according to its own `key.encoding`. */
 export function openEncodedKey(bytes: Buffer, encoding: 'hex' | 'base64'): OpenedKey | string {
   const typed = readTypedText(bytes, MAX_KEY_BYTES);
-  if (typeof typed !== 'string') return `the key cannot be read: ${typed.detail}`;
+  if (typeof typed !== 'string') return `the key is unreadable: ${typed.detail}`;
   const plain = withoutLineMarks(typed);
   const text = Buffer.from(encoding === 'hex' ? correctHexDigits(removeGrouping(plain)) : plain.replace(/\s/gu, ''));
   const material = encoding === 'hex' ? fromHex(text) : fromBase64(text);
   return material === null
-    ? `the key is not valid ${encoding}: characters are missing or wrong`
+    ? `the key is not valid ${encoding}: characters are missing or invalid`
     : bareKey(material, text);
 }
 

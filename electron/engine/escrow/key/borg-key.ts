@@ -24,7 +24,7 @@ export function isBorgPaperKey(bytes: Buffer): boolean {
 
 export function openBorgKey(bytes: Buffer): OpenedKey | string {
   const text = readTypedText(bytes, MAX_KEY_BYTES);
-  if (typeof text !== 'string') return `the Borg key cannot be read: ${text.detail}`;
+  if (typeof text !== 'string') return `the Borg key is unreadable: ${text.detail}`;
   const isFile = text.startsWith('BORG_KEY ');
   const key = isFile ? readKeyFile(text) : readPaper(nonEmptyLines(text));
   if (typeof key === 'string') return key;
@@ -45,18 +45,18 @@ function readKeyFile(text: string): BorgKey | string {
   const [, id, body = ''] = /^BORG_KEY ([0-9a-f]{64})\n([^]*)$/u.exec(text) ?? [];
   const bytes = fromBase64(Buffer.from(body.replace(/\s/gu, '')));
   return id === undefined || bytes === null
-    ? 'characters of the Borg key file are missing or wrong: use the file that "borg key export" wrote'
+    ? 'the Borg key file has missing or invalid characters: use the original output of "borg key export"'
     : { repository: id.slice(0, ID_DIGITS), bytes };
 }
 
 function readPaper(lines: readonly string[]): BorgKey | string {
   const at = lines.findIndex((line) => ID_LINE.test(line));
   if (at < 0)
-    return 'it is not a Borg key: a paper key has a line that begins with "id:", and a key file begins with BORG_KEY';
+    return 'not a Borg key: expected a paper key with an "id:" line, or a key file that starts with BORG_KEY';
   const id = correctHexDigits((lines[at] ?? '').replace(/^\s*id\s*:|\s/giu, '')).toLowerCase();
   const [, checked = '', count = '', repository = '', total, check] = /^((\d+)\/(\w+)\/(\w+))-(\w+)$/u.exec(id) ?? [];
   if (check !== checksum(checked, 2))
-    return `the line "id:" of the ${WHAT} does not fit its checksum: compare that line with the paper`;
+    return `the "id:" line of the ${WHAT} does not match its checksum: compare it with the printout`;
   const body = readNumberedLines(lines.slice(at + 1).join('\n')).slice(0, Number(count));
   const fault = describeLineFault(
     body,
@@ -64,11 +64,11 @@ function readPaper(lines: readonly string[]): BorgKey | string {
     (line, number) => lineCheck(line.subarray(0, -1), number) === line.toString('hex', line.length - 1),
   );
   if (fault !== null) return fault;
-  if (body.length < Number(count)) return `line ${body.length + 1} of the ${WHAT} is missing: it has ${count} lines`;
+  if (body.length < Number(count)) return `line ${body.length + 1} of the ${WHAT} is missing: expected ${count} lines`;
   const bytes = Buffer.concat(body.flatMap((line) => line.bytes?.subarray(0, -1) ?? []));
   return checksum(bytes, 12) === total
     ? { repository, bytes }
-    : `a line of the ${WHAT} has a typo that its own short checksum does not show: compare every line with the paper`;
+    : `the ${WHAT} has a typo that the per-line checksums did not catch: compare every line with the printout`;
 }
 
 /** Reproduces Borg's output exactly, without `BORG_ADVICE`. */

@@ -13,19 +13,19 @@ const PRIVATE = /PRIVATE KEY|SECRET-KEY|PuTTY-User-Key-File/u;
 /** File types that contain only public material. */
 const PUBLIC: readonly (readonly [begin: RegExp, what: string])[] = [
   [/^-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----/mu, 'a certificate'],
-  [/^-----BEGIN (?:NEW )?CERTIFICATE REQUEST-----/mu, 'a certificate request'],
+  [/^-----BEGIN (?:NEW )?CERTIFICATE REQUEST-----/mu, 'a certificate signing request'],
   [/^-----BEGIN PGP PUBLIC KEY BLOCK-----/mu, 'an OpenPGP public key'],
   [/^-----BEGIN (?:RSA )?PUBLIC KEY-----|^---- BEGIN SSH2 PUBLIC KEY ----/mu, 'a public key'],
-  [/^(?:ssh-(?:rsa|dss|ed25519)|ecdsa-sha2-\S+|sk-\S+@openssh\.com) AAAA/mu, 'a public key of SSH'],
-  [/^age1[a-z0-9]{20,}\s*$/u, 'an age recipient, which is the public part'],
+  [/^(?:ssh-(?:rsa|dss|ed25519)|ecdsa-sha2-\S+|sk-\S+@openssh\.com) AAAA/mu, 'an SSH public key'],
+  [/^age1[a-z0-9]{20,}\s*$/u, 'an age recipient (public key)'],
 ];
 
 const FORMATS: Readonly<Partial<Record<KeyFormat, string>>> = {
-  age: 'an identity of age',
+  age: 'an age identity',
   openpgp: 'an OpenPGP key',
-  borg: 'the key of a Borg repository',
+  borg: 'a Borg repository key',
   pkcs12: 'a PKCS#12 file',
-  pkcs8: 'a private key in PEM or DER',
+  pkcs8: 'a PEM or DER private key',
   jwk: 'a JWK',
 };
 
@@ -34,7 +34,7 @@ export function describePublicFile(bytes: Buffer): string | null {
   const text = bytes.toString('latin1');
   if (PRIVATE.test(text)) return null;
   const what = PUBLIC.find(([begin]) => begin.test(text))?.[1] ?? (isDerCertificate(bytes) ? 'a certificate' : null);
-  return what === null ? null : `this is ${what}, not the private key, which is in another file`;
+  return what === null ? null : `expected a private key but found ${what}: use the private key file`;
 }
 
 /**
@@ -43,10 +43,10 @@ export function describePublicFile(bytes: Buffer): string | null {
  */
 export function describeOtherKeyFormat(format: KeyFormat, bytes: Buffer): string | null {
   if (bytes.toString('latin1', 0, 64).trimStart().startsWith('PuTTY-User-Key-File-'))
-    return 'this is a PuTTY key (.ppk), which Blackstart cannot read: convert it with "puttygen KEY.ppk -O private-openssh -o KEY.pem", and give that file as pkcs8';
+    return 'PuTTY keys (.ppk) are not supported: convert the key with "puttygen KEY.ppk -O private-openssh -o KEY.pem" and use that file with the pkcs8 format';
   const shape = detectKeyFormat(bytes);
   const named = shape === 'openpgp' && isPaperkey(bytes) ? 'a paperkey printout' : FORMATS[shape];
-  return shape === format || named === undefined ? null : `this is ${named}: its format is ${shape}, not ${format}`;
+  return shape === format || named === undefined ? null : `this is ${named}: use the ${shape} format instead of ${format}`;
 }
 
 function isDerCertificate(bytes: Buffer): boolean {

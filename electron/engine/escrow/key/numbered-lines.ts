@@ -38,12 +38,12 @@ export function describeLineFault(
   if (gap >= 0)
     return (lines[gap]?.number ?? 0) > gap
       ? `line ${gap + 1} of the ${what} is missing, or its number is mistyped`
-      : `the line after line ${gap} of the ${what} stands twice, or its number is mistyped`;
+      : `the line after line ${gap} of the ${what} is a duplicate, or its number is mistyped`;
   const wrong = lines
     .filter(({ bytes, number }) => bytes === null || !isRight(bytes, number))
     .map(({ number }) => number);
   if (wrong.length === 0) return null;
   return wrong.length === 1
-    ? `line ${wrong.join()} of the ${what} does not fit its checksum: compare that line with the paper`
-    : `lines ${wrong.slice(0, 20).join(', ')} of the ${what} do not fit their checksums: compare those lines with the paper`;
+    ? `line ${wrong.join()} of the ${what} does not match its checksum: compare it with the printout`
+    : `lines ${wrong.slice(0, 20).join(', ')} of the ${what} do not match their checksums: compare them with the printout`;
 }

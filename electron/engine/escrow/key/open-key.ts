@@ -12,9 +12,9 @@ import { describeLockedFile } from './locked-file.ts';
 /** Returns the key, or an error message that contains no key material. */
 export async function openKey(format: KeyFormat, input: KeyInput): Promise<OpenedKey | string> {
   const locked = describeLockedFile(input.bytes);
-  if (input.bytes.length > MAX_KEY_BYTES) return locked ?? `it has ${input.bytes.length} bytes, too many for a key`;
+  if (input.bytes.length > MAX_KEY_BYTES) return locked ?? `the input is too large for a key (${input.bytes.length} bytes)`;
   if (locked !== null && format !== 'raw') return locked;
-  if (input.bytes.length === 0) return 'it is empty';
+  if (input.bytes.length === 0) return 'the input is empty';
   const bytes = format === 'raw' ? input.bytes : toPlainUtf8(input.bytes); // Every byte of a raw key is significant.
   const opened = describePublicFile(bytes) ?? (await openByAny(format, { ...input, bytes }));
   return typeof opened === 'string' ? (describeOtherKeyFormat(format, bytes) ?? opened) : opened;
@@ -28,7 +28,7 @@ async function openByAny(format: KeyFormat, input: KeyInput): Promise<OpenedKey 
     if (typeof opened !== 'string') return opened;
     first ??= opened;
   }
-  return first ?? 'it cannot be opened';
+  return first ?? 'the key is unreadable';
 }
 
 async function openFormat(format: KeyFormat, input: KeyInput): Promise<OpenedKey | string> {
@@ -53,6 +53,6 @@ async function openFormat(format: KeyFormat, input: KeyInput): Promise<OpenedKey
     case 'passphrase':
       return openPassphraseKey(input.bytes);
     case 'kms-wrapped':
-      return 'a key that a key service wrapped cannot be opened offline';
+      return 'a KMS-wrapped key cannot be decrypted offline';
   }
 }

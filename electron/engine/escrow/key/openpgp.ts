@@ -26,7 +26,7 @@ const EXPORT_PUBLIC_KEY = ['--armor', '--export-options', 'no-export-attributes'
 export async function openOpenpgp(input: KeyInput): Promise<OpenedKey | string> {
   const { passphrase, programs } = input;
   const gpg = openGpgHome(programs);
-  if (gpg === null) return 'gpg is not installed on this laptop, and it is needed to read OpenPGP keys';
+  if (gpg === null) return 'gpg is required to read OpenPGP keys but is not installed on this laptop';
   try {
     const isPrintout = isPaperkey(input.bytes) || hasNumberedHexLines(input.bytes);
     const bytes = isPrintout ? restorePaperkey(input, gpg.folder) : input.bytes;
@@ -36,12 +36,12 @@ export async function openOpenpgp(input: KeyInput): Promise<OpenedKey | string> 
     const [primary] = parts;
     if (primary === undefined) return whatElse(bytes);
     if (parts.filter((part) => part.primary).length > 1)
-      return 'the file contains several OpenPGP keys; put each into its own file';
+      return 'the file contains multiple OpenPGP keys: save each in a separate file';
     const there = parts.filter((part) => part.there);
     if (!there.some((part) => canBeUsed(gpg, part.fingerprint, passphrase)))
       return passphrase === null
-        ? 'the key cannot be used: it is locked with a passphrase, or damaged'
-        : 'the passphrase does not unlock the key, or the key cannot be used';
+        ? 'the key is passphrase-protected or corrupt'
+        : 'the passphrase is incorrect, or the key is unusable';
     const material = Buffer.from(there.map((part) => part.fingerprint).join('\n'));
     return {
       material,
@@ -61,9 +61,9 @@ function whatElse(bytes: Buffer): string {
   const first = readPacketHeader(file, 0);
   const version = first === null ? 0 : (file[first.start] ?? 0);
   if (first?.tag === PACKET_TAG.publicKey)
-    return 'this is an OpenPGP public key, not the secret key, which is in another file';
+    return 'expected an OpenPGP secret key but found a public key: use the secret key file';
   if (first?.tag === PACKET_TAG.secretKey && version > 4)
-    return `this is an OpenPGP key of version ${version}, which the gpg on this laptop cannot read: use a newer program, such as sq`;
+    return `the installed gpg does not support version ${version} OpenPGP keys: use a newer tool such as sq`;
   return 'the file is not an OpenPGP secret key that gpg can read';
 }
 

@@ -19,11 +19,11 @@ export const isOpensshKey = (text: string): boolean => text.includes('-----BEGIN
 /** Returns the key, or an error message that contains no key material. */
 export function readOpensshKey(text: string): KeyObject | string {
   const body = Buffer.from(ARMOR.exec(text)?.[1] ?? '', 'base64');
-  if (body.toString('latin1', 0, MAGIC.length) !== MAGIC) return 'the OpenSSH key is cut off or damaged';
+  if (body.toString('latin1', 0, MAGIC.length) !== MAGIC) return 'the OpenSSH key is truncated or corrupt';
   try {
     return readKey(fieldsOf(body.subarray(MAGIC.length)));
   } catch (thrown) {
-    if (thrown instanceof RangeError) return 'the OpenSSH key is cut off or damaged';
+    if (thrown instanceof RangeError) return 'the OpenSSH key is truncated or corrupt';
     throw thrown;
   }
 }
@@ -75,7 +75,7 @@ function fieldsOf(data: Buffer): Fields {
   };
   const bytes = (): Buffer => {
     const length = number();
-    if (at + length > data.length) throw new RangeError('behind the end');
+    if (at + length > data.length) throw new RangeError('read past end of data');
     at += length;
     return data.subarray(at - length, at);
   };
@@ -90,19 +90,19 @@ function readKey(file: Fields): KeyObject | string {
   const cipher = file.text();
   file.text(); // Skip the KDF name.
   file.bytes();
-  if (file.number() !== 1) return 'the file contains several OpenSSH keys; put each into its own file';
+  if (file.number() !== 1) return 'the file contains multiple OpenSSH keys: save each in a separate file';
   file.bytes(); // Skip the public key, which is repeated in the private section.
   if (cipher !== 'none')
-    return 'this OpenSSH key is locked with a passphrase, and Blackstart cannot unlock it: copy the file into memory (/dev/shm), remove the passphrase of the copy with "ssh-keygen -p -N \'\' -f COPY", use the copy, and delete it';
+    return 'passphrase-protected OpenSSH keys are not supported: copy the file to an in-memory folder (/dev/shm), remove the passphrase with "ssh-keygen -p -N \'\' -f COPY", use the copy, then delete it';
   const inner = fieldsOf(file.bytes());
-  if (inner.number() !== inner.number()) return 'the OpenSSH key is damaged: its check numbers differ';
+  if (inner.number() !== inner.number()) return 'the OpenSSH key is corrupt: its check integers do not match';
   const kind = inner.text();
   const jwk = jwkOf(kind, inner);
   if (jwk === null)
-    return `this is a key of the kind ${/^[\w@.-]{1,60}$/u.test(kind) ? kind : 'unknown'}, which is not supported${kind.startsWith('sk-') ? ': its secret is in a security key' : ''}`;
+    return `key type ${/^[\w@.-]{1,60}$/u.test(kind) ? kind : 'unknown'} is not supported${kind.startsWith('sk-') ? ': the private key is stored on a hardware security key' : ''}`;
   return (
     attempt(() => createPrivateKey({ key: jwk, format: 'jwk' })) ??
-    'the OpenSSH key is damaged: its numbers do not make a key'
+    'the OpenSSH key is corrupt: its parameters are invalid'
   );
 }
 

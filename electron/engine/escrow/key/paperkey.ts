@@ -43,13 +43,13 @@ export function restorePaperkey({ bytes, publicKey, programs }: KeyInput, folder
   if (typeof data === 'string') return data;
   const fingerprint = data.toString('hex', ...FINGERPRINT).toUpperCase();
   if (publicKey === undefined)
-    return `this is a ${WHAT}, which makes a key only together with the public key ${fingerprint}. Export that with "gpg --export", and enrol both: --public-key FILE, and --correct if the key is enrolled already`;
+    return `this ${WHAT} can only be restored with public key ${fingerprint}. Export it with "gpg --export" and enroll both using --public-key FILE. Add --correct if the key is already enrolled`;
   const ring = removeArmor(publicKey);
   if (readPacketHeader(ring, 0)?.tag !== PACKET_TAG.publicKey)
-    return `the file given as the public key of the ${WHAT} is not an OpenPGP public key: make it with "gpg --export ${fingerprint}"`;
+    return `the public key file for the ${WHAT} is not an OpenPGP public key: create it with "gpg --export ${fingerprint}"`;
   const program = findProgramPath('paperkey', { PATH: programs });
   if (program === null)
-    return `this is a ${WHAT}, and the program paperkey is not on this laptop: install the package paperkey`;
+    return `paperkey is required to read a ${WHAT} but is not installed on this laptop: install the paperkey package`;
   writeFileSync(join(folder, 'public'), ring, { mode: 0o600 });
   const { status, stdout } = runBlocking([program, '--pubring', 'public', '--input-type', 'raw'], {
     input: data,
@@ -59,16 +59,16 @@ export function restorePaperkey({ bytes, publicKey, programs }: KeyInput, folder
     keepsOutput: true,
     encoding: 'latin1',
   });
-  if (status !== 0) return `the program paperkey cannot read these data: a part of the ${WHAT} may be missing`;
+  if (status !== 0) return `paperkey cannot read the data: part of the ${WHAT} may be missing`;
   return stdout === ''
-    ? `the ${WHAT} belongs to the key ${fingerprint}, and the public key is another one`
+    ? `the public key does not match the ${WHAT}, which belongs to key ${fingerprint}`
     : Buffer.from(stdout, 'latin1');
 }
 
 /** Returns the data followed by the overall checksum, which is printed alone on the last line. */
 function readPrintout(bytes: Buffer): Buffer | string {
   const text = readTypedText(bytes, MAX_KEY_BYTES);
-  if (typeof text !== 'string') return `the ${WHAT} cannot be read: ${text.detail}`;
+  if (typeof text !== 'string') return `the ${WHAT} is unreadable: ${text.detail}`;
   const lines = readNumberedLines(text);
   const total = lines.at(-1)?.bytes;
   const hasTotal = lines.length > 1 && total?.length === CRC_BYTES;
@@ -76,11 +76,11 @@ function readPrintout(bytes: Buffer): Buffer | string {
   const fault = describeLineFault(body, WHAT, (line) => line.length > CRC_BYTES && endsWithItsCrc(line));
   if (fault !== null) return fault;
   if (!hasTotal || lines.at(-1)?.number !== lines.length)
-    return `line ${body.length + 1} of the ${WHAT} is missing: the last line has only six digits`;
+    return `line ${body.length + 1} of the ${WHAT} is missing: expected a last line with only six digits`;
   const data = Buffer.concat([...body.flatMap((line) => line.bytes?.subarray(0, -CRC_BYTES) ?? []), total]);
   return endsWithItsCrc(data)
     ? data
-    : `line ${lines.length} of the ${WHAT}, the checksum of all lines, does not fit them: compare that line with the paper, and look for a 00 too many or too few at the end of another`;
+    : `the overall checksum in line ${lines.length} of the ${WHAT} does not match: compare that line with the printout, and check the other lines for an extra or missing 00 at the end`;
 }
 
 /** Checks the CRC-24 defined in RFC 9580, section 6.1. */

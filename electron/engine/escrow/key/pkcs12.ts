@@ -22,19 +22,19 @@ const ParsedSafe = z.object({ safeContents: z.array(z.object({ value: z.instance
 export async function openPkcs12({ bytes, passphrase }: KeyInput): Promise<OpenedKey | string> {
   const password = Buffer.from(removeFinalNewline(passphrase ?? Buffer.alloc(0)));
   const pfx = attempt(() => PFX.fromBER(arrayBuffer(bytes)));
-  if (pfx === null) return 'the file is not a PKCS#12 file, or it is damaged';
+  if (pfx === null) return 'the file is not a PKCS#12 file, or it is corrupt';
   if (pfx.macData === undefined)
     await pfx.parseInternalValues({ password: arrayBuffer(password), checkIntegrity: false });
   else if (!(await macHolds(pfx, password)) && !macHoldsByOpenssl(pfx, bytes, password))
     return passphrase === null
-      ? 'the PKCS#12 file is locked: its passphrase is needed'
-      : 'the passphrase does not open the PKCS#12 file, or the file is damaged';
+      ? 'the PKCS#12 file is encrypted and requires a passphrase'
+      : 'the passphrase is incorrect, or the PKCS#12 file is corrupt';
   const keys = (await bagsOf(pfx, password)).flatMap((bag) => keyOf(bag, password) ?? []);
   const [key] = keys;
   if (key === undefined)
-    return `the PKCS#12 file contains no private key that can be opened${pfx.macData === undefined ? ', or the passphrase is wrong' : ''}`;
+    return `the PKCS#12 file contains no readable private key${pfx.macData === undefined ? ', or the passphrase is incorrect' : ''}`;
   return keys.length > 1
-    ? `the PKCS#12 file contains ${keys.length} private keys; put each into its own file`
+    ? `the PKCS#12 file contains ${keys.length} private keys: save each in a separate file`
     : openKeyObject(key);
 }
 

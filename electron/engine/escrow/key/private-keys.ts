@@ -33,7 +33,7 @@ const KeySet = z.looseObject({ keys: z.array(z.unknown()) });
 
 /** Node 22 reports post-quantum keys as corrupt. */
 const KNOWS_POST_QUANTUM = 'decapsulate' in crypto;
-const NEEDS_NEWER_NODE = 'this is a post-quantum key, which needs Node 24.7 or newer, so it was not checked';
+const NEEDS_NEWER_NODE = 'the key was not checked because post-quantum keys require Node 24.7 or later';
 
 /** Looks for the ML-KEM, ML-DSA or SLH-DSA OID at the start of a PEM or DER PKCS#8 key. */
 function isPostQuantum(bytes: Buffer): boolean {
@@ -45,7 +45,7 @@ function isPostQuantum(bytes: Buffer): boolean {
 export function openPkcs8({ bytes, passphrase }: KeyInput): OpenedKey | string {
   const text = bytes.toString('latin1', 0, 4096);
   const locked = text.includes('BEGIN ENCRYPTED PRIVATE KEY') || text.includes('Proc-Type: 4,ENCRYPTED');
-  if (locked && passphrase === null) return 'the key is locked: its passphrase is needed';
+  if (locked && passphrase === null) return 'the key is encrypted and requires a passphrase';
   if (!KNOWS_POST_QUANTUM && isPostQuantum(bytes)) return NEEDS_NEWER_NODE;
   const unlock = passphrase === null ? {} : { passphrase: Buffer.from(removeFinalNewline(passphrase)) };
   if (isOpensshKey(text)) {
@@ -56,8 +56,8 @@ export function openPkcs8({ bytes, passphrase }: KeyInput): OpenedKey | string {
     const key = attempt(() => createPrivateKey({ key: bytes, format: 'pem', ...unlock }));
     if (key === null)
       return locked
-        ? 'the passphrase does not unlock the key, or the key is damaged'
-        : 'the file is not a private key in PEM, or it is damaged';
+        ? 'the passphrase is incorrect, or the key is corrupt'
+        : 'the file is not a PEM private key, or it is corrupt';
     return openKeyObject(key);
   }
   for (const type of ['pkcs8', 'pkcs1', 'sec1'] as const) {
@@ -65,8 +65,8 @@ export function openPkcs8({ bytes, passphrase }: KeyInput): OpenedKey | string {
     if (key !== null) return openKeyObject(key);
   }
   return passphrase === null
-    ? 'the file is not a private key in PEM or DER, or it is locked'
-    : 'the file is not a private key in PEM or DER, or the passphrase does not unlock it';
+    ? 'the file is not a PEM or DER private key, or it is encrypted'
+    : 'the file is not a PEM or DER private key, or the passphrase is incorrect';
 }
 
 export function openJwk({ bytes }: KeyInput): OpenedKey | string {
@@ -75,13 +75,13 @@ export function openJwk({ bytes }: KeyInput): OpenedKey | string {
   if (set !== undefined && set.length !== 1)
     return set.length === 0
       ? 'the JWK set contains only public keys'
-      : `the JWK set contains ${set.length} secret keys; put each into its own file`;
+      : `the JWK set contains ${set.length} secret keys: save each in a separate file`;
   const json = set?.[0] ?? whole;
   const oct = Oct.safeParse(json).data;
   if (oct !== undefined) {
     const material = fromBase64(Buffer.from(oct.k.replace(/-/gu, '+').replace(/_/gu, '/')));
     return material === null
-      ? '"k" of the JWK is not valid base64url'
+      ? 'the JWK "k" parameter is not valid base64url'
       : {
           material,
           secret: Buffer.from(material),
@@ -92,11 +92,11 @@ export function openJwk({ bytes }: KeyInput): OpenedKey | string {
   const jwk = Asymmetric.safeParse(json).data;
   if (jwk === undefined)
     return PublicHalf.safeParse(json).success
-      ? 'this is a public JWK, not the private one, which has a number "d"'
-      : 'the file is not a JWK with a private key';
+      ? 'expected a private JWK but found a public one (no "d" parameter)'
+      : 'the file is not a private JWK';
   if (!KNOWS_POST_QUANTUM && jwk.kty === 'AKP') return NEEDS_NEWER_NODE;
   const key = attempt(() => createPrivateKey({ key: jwk, format: 'jwk' }));
-  return key === null ? 'the JWK is damaged: its numbers do not make a key' : openKeyObject(key);
+  return key === null ? 'the JWK is corrupt: its parameters are invalid' : openKeyObject(key);
 }
 
 /**
@@ -107,8 +107,8 @@ export function openKeyObject(key: KeyObject): OpenedKey | string {
   const open = createPublicKey(key);
   const fitting = fits(key, open);
   if (fitting === null)
-    return `this is a key of the kind ${algorithmOf(key)}, which Blackstart cannot use, so it was not checked`;
-  if (!fitting) return 'the private key is damaged: it does not fit its public key';
+    return `the key was not checked because key type ${algorithmOf(key)} is not supported`;
+  if (!fitting) return 'the private key is corrupt: it does not match its public key';
   const spki = open.export({ type: 'spki', format: 'der' });
   const secret = Buffer.from(key.export({ type: 'pkcs8', format: 'pem' }));
   return {

@@ -56,11 +56,11 @@ export function splitLayout(bytes: Buffer, layout: string): Map<string, Buffer> 
 export function layoutProblem(layout: string, needed: readonly string[]): string | null {
   const fields = layout.split(',').map((field) => field.trim());
   const bad = fields.find((field) => !/^[a-z_]+(?::[1-9]\d{0,4})?$/u.test(field));
-  if (bad !== undefined) return `the layout has a part "${bad}", which is neither NAME nor NAME:BYTES`;
+  if (bad !== undefined) return `invalid layout field "${bad}": expected NAME or NAME:BYTES`;
   const names = fields.map((field) => field.split(':')[0] ?? '');
   const missing = needed.find((name) => !names.includes(name));
-  if (missing !== undefined) return `the layout names no "${missing}"`;
+  if (missing !== undefined) return `the layout has no "${missing}" field`;
   if (fields.filter((field) => !field.includes(':')).length > 1)
-    return 'the layout has more than one part without a length';
+    return 'the layout has more than one field without a length';
   return null;
 }

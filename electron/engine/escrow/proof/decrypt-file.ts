@@ -36,7 +36,7 @@ export async function decryptFile(
   } catch (thrown) {
     if (!isBeginning) rmSync(to, { force: true });
     if (isLaptopFault(thrown)) throw thrown;
-    return 'the key does not open the backup, or the backup is damaged or cut off';
+    return 'the key does not decrypt the backup, or the backup is corrupt or truncated';
   }
 }
 
@@ -54,7 +54,7 @@ async function unsealInto(
       return unsealAge(answer, secret, from, to);
     case 'aead': {
       if (statSync(from).size > AEAD_BYTES)
-        return { undecided: 'Blackstart cannot open an AEAD message of this size (over 1 GiB)' };
+        return { undecided: 'AEAD messages larger than 1 GiB are not supported' };
       const plain = openAeadSample(answer, secret, readFileSync(from));
       if (typeof plain === 'string') return plain;
       writeFileSync(to, plain, { mode: 0o600 });
@@ -67,7 +67,7 @@ async function unsealInto(
     case 'openpgp':
     case 'public-key-match':
     case 'command':
-      return { undecided: `Blackstart cannot open backups that are encrypted as ${answer.kind}` };
+      return { undecided: `Blackstart cannot decrypt backups with encryption type ${answer.kind}` };
   }
 }
 
@@ -79,11 +79,11 @@ async function unsealOpenssl(
   to: string,
 ): Promise<DecryptionFault | null> {
   if (getCipherInfo(answer.cipher) === undefined)
-    return { undecided: `Blackstart does not support the cipher ${answer.cipher}` };
+    return { undecided: `cipher ${answer.cipher} is not supported` };
   if (answer.encoding !== undefined && answer.encoding !== 'raw') return unsealOpensslText(answer, secret, from, to);
   const header = firstBytes(from, SALT_HEADER_BYTES);
   if (header.toString('latin1', 0, 8) !== 'Salted__' || header.length < SALT_HEADER_BYTES)
-    return 'the backup was not written by `openssl enc` with a password: it does not begin with "Salted__"';
+    return 'the backup is not a password-based `openssl enc` file: it does not start with "Salted__"';
   const { key, iv } = deriveOpensslKey(answer, secret, header.subarray(8));
   const decipher = createDecipheriv(answer.cipher, key, iv);
   key.fill(0);
@@ -98,10 +98,10 @@ async function unsealOpenssl(
 /** Handles the base64 output of `openssl enc -a`. */
 function unsealOpensslText(answer: OpensslEncAnswer, secret: Buffer, from: string, to: string): DecryptionFault | null {
   if (statSync(from).size > TEXT_BYTES)
-    return { undecided: 'Blackstart cannot open a backup of this size (over 256 MiB) in a text form' };
+    return { undecided: 'text-encoded backups larger than 256 MiB are not supported' };
   const bytes = decodeStrictly(readFileSync(from), answer.encoding ?? 'raw');
   if (bytes?.toString('latin1', 0, 8) !== 'Salted__' || bytes.length < SALT_HEADER_BYTES)
-    return 'the backup was not written by `openssl enc` with a password, or not in the stated encoding';
+    return 'the backup is not a password-based `openssl enc` file, or it does not use the specified encoding';
   const { key, iv } = deriveOpensslKey(answer, secret, bytes.subarray(8, SALT_HEADER_BYTES));
   const decipher = createDecipheriv(answer.cipher, key, iv);
   key.fill(0);
@@ -118,12 +118,12 @@ async function unsealAge(
   to: string,
 ): Promise<DecryptionFault | null> {
   const foreign = answer.identity === 'passphrase' ? null : foreignIdentity(secret.toString('utf8'));
-  if (foreign !== null) return { undecided: `${foreign}, so only the program age can open this file` };
+  if (foreign !== null) return { undecided: `${foreign}, so only age itself can decrypt this file` };
   const decrypter = createAgeDecrypter(answer, secret);
   if (typeof decrypter === 'string') return decrypter;
   if (firstBytes(from, 10).toString('latin1') === '-----BEGIN') {
     if (statSync(from).size > TEXT_BYTES)
-      return { undecided: 'Blackstart cannot open an armored backup of this size (over 256 MiB)' };
+      return { undecided: 'armored backups larger than 256 MiB are not supported' };
     writeFileSync(to, await decrypter.decrypt(armor.decode(readFileSync(from, 'latin1'))), { mode: 0o600 });
     return null;
   }

@@ -13,7 +13,7 @@ type Derivation = z.output<typeof KeyDerivation>;
  */
 export function deriveKey(secret: Buffer, derivation: Derivation, length: number, salt?: Buffer): Buffer | string {
   const material = decodeStrictly(secret, derivation.encoding);
-  if (material === null) return `the secret is not ${derivation.encoding}`;
+  if (material === null) return `the secret is not valid ${derivation.encoding}`;
   if (material.length === 0) return 'the secret is empty';
   const ownSalt = salt ?? Buffer.from(derivation.salt ?? '', 'utf8');
   const digest = derivation.digest ?? 'sha256';
@@ -21,7 +21,7 @@ export function deriveKey(secret: Buffer, derivation: Derivation, length: number
   const key = stretch(material, derivation, bytes, ownSalt, digest);
   if (key.length === length) return key;
   key.fill(0);
-  return `the key has ${key.length} bytes, and the cipher needs ${length}`;
+  return `the key is ${key.length} bytes long, but the cipher requires ${length}`;
 }
 
 function stretch(material: Buffer, derivation: Derivation, bytes: number, salt: Buffer, digest: string): Buffer {

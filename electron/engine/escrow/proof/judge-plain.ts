@@ -40,31 +40,31 @@ export function judgePlaintext(
   whole: boolean,
   paddingBits: number,
 ): SampleVerdict {
-  if (head.length === 0) return sampleRefused('the sample contains nothing');
+  if (head.length === 0) return sampleRefused('the sample contains no data');
   if (wanted.plain_sha256 !== undefined) return judgeDigest(head, wanted.plain_sha256, whole);
   if (wanted.magic !== undefined) return judgeMagic(head, wanted.magic, paddingBits);
   const known = Object.keys(MAGIC).find((name) => startsWith(head, name));
-  if (known !== undefined) return sampleOpened('structural', `the plain text begins as ${known} does`);
-  if (isText(head)) return sampleOpened('structural', 'the plain text is readable text');
+  if (known !== undefined) return sampleOpened('structural', `the plaintext has a ${known} header`);
+  if (isText(head)) return sampleOpened('structural', 'the plaintext is readable text');
   return sampleUndecided(
-    '1 of 200 wrong keys would pass, because nothing in the decrypted text can be recognised: give `magic` or `plain_sha256`',
+    'the plaintext has no recognisable format, so 1 in 200 wrong keys would pass: set `magic` or `plain_sha256`',
   );
 }
 
 function judgeDigest(plain: Buffer, sha256: string, whole: boolean): SampleVerdict {
-  if (!whole) return sampleUndecided('the sample is too large to compare its digest');
+  if (!whole) return sampleUndecided('the sample is too large for a digest comparison');
   const digest = createHash('sha256').update(plain).digest('hex');
   return digest === sha256.replace(/^sha256:/u, '')
-    ? sampleOpened('authenticated', 'the plain text has the recorded digest')
-    : sampleRefused('the plain text does not have the recorded digest');
+    ? sampleOpened('authenticated', 'the plaintext matches the recorded digest')
+    : sampleRefused('the plaintext does not match the recorded digest');
 }
 
 function judgeMagic(head: Buffer, magic: string, paddingBits: number): SampleVerdict {
   const bits = magicBytes(magic).bytes.length * 8 + paddingBits;
-  if (!startsWith(head, magic)) return sampleRefused(`the plain text does not begin as ${magic} does`);
+  if (!startsWith(head, magic)) return sampleRefused(`the plaintext does not have a ${magic} header`);
   return bits >= ENOUGH_BITS
-    ? sampleOpened('structural', `the plain text begins as ${magic} does`)
-    : sampleUndecided(`${magic} is too short to tell a right key from a wrong one`);
+    ? sampleOpened('structural', `the plaintext has a ${magic} header`)
+    : sampleUndecided(`${magic} is too short to detect a wrong key`);
 }
 
 function startsWith(head: Buffer, magic: string): boolean {
@@ -92,11 +92,11 @@ const STRENGTHS: readonly ProofStrength[] = ['none', 'structural', 'authenticate
 export function toKeyProof(verdicts: readonly SampleVerdict[]): Omit<KeyProof, 'sample_sha256'> {
   const [samples, opened] = [verdicts.length, verdicts.filter(({ opens }) => opens === true).length];
   if (samples === 0)
-    return { verdict: 'refused', strength: 'none', detail: 'there is no sample to test the key with', samples, opened };
+    return { verdict: 'refused', strength: 'none', detail: 'no sample is available to test the key against', samples, opened };
   const worst = verdicts.find(({ opens }) => opens === false) ?? verdicts.find(({ opens }) => opens === null);
   if (worst !== undefined) {
     const detail =
-      samples === 1 ? worst.detail : `${samples - opened} of ${samples} samples did not open: ${worst.detail}`;
+      samples === 1 ? worst.detail : `${samples - opened} of ${samples} samples were not decrypted: ${worst.detail}`;
     return { verdict: worst.opens === false ? 'refused' : 'cannot-tell', strength: 'none', detail, samples, opened };
   }
   const strength = STRENGTHS.find((one) => verdicts.some((verdict) => verdict.strength === one)) ?? 'none';

@@ -19,7 +19,7 @@ export function proveAead(answer: Aead, secret: Buffer, sample: EncryptedSample)
   const plain = openAeadSample(answer, secret, sample.head);
   if (typeof plain === 'string') return sampleRefused(plain);
   if (answer.plain_sha256 === undefined)
-    return sampleOpened('authenticated', 'the key opens the sample; its authentication tag matches');
+    return sampleOpened('authenticated', 'the key decrypts the sample and the authentication tag matches');
   return judgePlaintext(plain, { plain_sha256: answer.plain_sha256 }, true, 0);
 }
 
@@ -31,12 +31,12 @@ export function openAeadSample(answer: Aead, secret: Buffer, stored: Buffer): Bu
   if (typeof key === 'string') return key;
   const plain = openAead(answer, key, parts);
   key.fill(0);
-  return plain ?? 'the key does not open the sample: its authentication tag does not match';
+  return plain ?? 'the key does not decrypt the sample: authentication tag mismatch';
 }
 
 function weakTag(layout: string): string | null {
   const bytes = Number(/(?:^|,)\s*tag:(\d+)/u.exec(layout)?.[1] ?? 0);
-  return bytes < STRONG_TAG_BYTES ? `a tag of ${bytes} bytes is too short to prove anything` : null;
+  return bytes < STRONG_TAG_BYTES ? `a ${bytes}-byte tag is too short to verify the key` : null;
 }
 
 interface AeadParts {
@@ -54,15 +54,15 @@ function aeadParts(answer: Aead, stored: Buffer): AeadParts | string {
     const start =
       answer.encoding === undefined || answer.encoding === 'raw' ? 0 : stored.findIndex((byte) => byte > 0x20);
     if (start < 0 || !stored.subarray(start, start + prefix.length).equals(prefix))
-      return `the sample does not begin with "${answer.prefix}"`;
+      return `the sample does not start with "${answer.prefix}"`;
     value = stored.subarray(start + prefix.length);
   }
   const bytes = decodeStrictly(value, answer.encoding ?? 'raw');
-  if (bytes === null) return `the sample is not ${answer.encoding ?? 'raw'}`;
+  if (bytes === null) return `the sample is not valid ${answer.encoding ?? 'raw'}`;
   const parts = splitLayout(bytes, answer.layout);
   const [nonce, ct, tag] = [parts?.get('nonce'), parts?.get('ct'), parts?.get('tag')];
   if (nonce === undefined || ct === undefined || tag === undefined)
-    return `the sample of ${bytes.length} bytes is too short for the layout ${answer.layout}`;
+    return `the sample (${bytes.length} bytes) is too short for layout ${answer.layout}`;
   return { nonce, ct, tag, salt: parts?.get('salt') };
 }
 

@@ -24,29 +24,29 @@ export async function proveAge(given: AgeAnswer, secret: Buffer, sample: Encrypt
   const hasPassphrase = typeof file !== 'string' && file.subarray(0, 64).includes('\n-> scrypt ');
   const answer: AgeAnswer = hasPassphrase ? { ...given, identity: 'passphrase' } : given;
   const foreign = answer.identity === 'passphrase' ? null : foreignIdentity(secret.toString('utf8'));
-  if (foreign !== null) return sampleUndecided(`${foreign}: only the program age can open this file`);
+  if (foreign !== null) return sampleUndecided(`${foreign}, so only age itself can decrypt this file`);
   const decrypter = createAgeDecrypter(answer, secret);
   if (typeof decrypter === 'string') return sampleRefused(decrypter);
   if (typeof file === 'string') return sampleRefused(file);
   const headerEnd = headerLength(file);
-  if (headerEnd === null) return sampleRefused('the sample is not an age file, or its header is cut off');
+  if (headerEnd === null) return sampleRefused('the sample is not an age file, or its header is truncated');
   if (sample.tail.length === 0 && file.length - headerEnd < SMALLEST_BODY)
-    return sampleRefused('the sample is cut off after its header');
+    return sampleRefused('the sample is truncated after its header');
   const fault = await openingFault(decrypter, file, headerEnd, sample.tail.length === 0);
   if (fault !== null) return sampleRefused(fault);
   if (answer.plain_sha256 === undefined)
     return sampleOpened(
       'authenticated',
-      `the identity opens the file key; the header's code matches${sample.tail.length === 0 ? ', and the file was read to its end' : ''}`,
+      `the identity decrypts the file key and the header MAC matches${sample.tail.length === 0 ? '; the file was read in full' : ''}`,
     );
-  if (sample.tail.length > 0) return sampleUndecided('the sample is too large to compare its digest');
+  if (sample.tail.length > 0) return sampleUndecided('the sample is too large for a digest comparison');
   return judgePlaintext(Buffer.from(await decrypter.decrypt(file)), { plain_sha256: answer.plain_sha256 }, true, 0);
 }
 
 /** Describes identities that are valid but not supported by the age library. */
 export function foreignIdentity(text: string): string | null {
   const plugin = /^AGE-PLUGIN-([A-Z0-9+._-]+?)-1/mu.exec(text)?.[1];
-  if (plugin !== undefined) return `the age plugin ${plugin.toLowerCase()} has the key`;
+  if (plugin !== undefined) return `the key is held by the age plugin ${plugin.toLowerCase()}`;
   return isOpensshKey(text) ? 'the secret is an SSH key' : null;
 }
 
@@ -81,14 +81,14 @@ async function openingFault(
   try {
     await decrypter.decryptHeader(file.subarray(0, headerEnd));
   } catch {
-    return 'this key does not open the file: it was encrypted for another key, or its header is damaged';
+    return 'the key does not decrypt the file: it was encrypted for a different key, or its header is corrupt';
   }
   if (!whole) return null;
   try {
     await decrypter.decrypt(file);
     return null;
   } catch {
-    return 'the identity opens the header, but the rest of the file is damaged or cut off';
+    return 'the identity decrypts the header, but the rest of the file is corrupt or truncated';
   }
 }
 
@@ -104,7 +104,7 @@ function headerLength(file: Buffer): number | null {
 /** Returns the file in binary form, or an error message. */
 function unarmored(answer: AgeAnswer, sample: EncryptedSample): Buffer | string {
   const bytes = decodeStrictly(sample.head, answer.encoding ?? 'raw');
-  if (bytes === null) return `the sample is not ${answer.encoding ?? 'raw'}`;
+  if (bytes === null) return `the sample is not valid ${answer.encoding ?? 'raw'}`;
   if (
     !bytes
       .subarray(0, ARMOR.length + 8)
@@ -115,7 +115,7 @@ function unarmored(answer: AgeAnswer, sample: EncryptedSample): Buffer | string 
     return bytes;
   if (sample.tail.length > 0) return startOfArmor(bytes, sample.tail);
   return (
-    attempt(() => Buffer.from(armor.decode(bytes.toString('latin1')))) ?? 'the armored age file is damaged or cut off'
+    attempt(() => Buffer.from(armor.decode(bytes.toString('latin1')))) ?? 'the armored age file is corrupt or truncated'
   );
 }
 
@@ -123,7 +123,7 @@ function unarmored(answer: AgeAnswer, sample: EncryptedSample): Buffer | string 
 function startOfArmor(head: Buffer, tail: Buffer): Buffer | string {
   const lines = head.toString('latin1').trimStart().split(/\r?\n/u).slice(1, -1);
   if (!tail.toString('latin1').trimEnd().endsWith(ARMOR_END))
-    return 'the armored age file is cut off: its last line is missing';
-  if (lines.some((line) => !/^[A-Za-z0-9+/]{64}$/u.test(line))) return 'the armored age file is damaged';
+    return 'the armored age file is truncated: its last line is missing';
+  if (lines.some((line) => !/^[A-Za-z0-9+/]{64}$/u.test(line))) return 'the armored age file is corrupt';
   return Buffer.from(lines.join(''), 'base64');
 }

@@ -33,14 +33,14 @@ interface Block {
 export function proveOpensslEnc(answer: OpensslEncAnswer, secret: Buffer, sample: EncryptedSample): SampleVerdict {
   const info = getCipherInfo(answer.cipher);
   if (info === undefined || (info.mode !== 'cbc' && info.mode !== 'ctr'))
-    return sampleUndecided(`Blackstart does not support the cipher ${answer.cipher}`);
+    return sampleUndecided(`cipher ${answer.cipher} is not supported`);
   const stored = sample.tail.length === 0 ? decodeStrictly(sample.head, answer.encoding ?? 'raw') : sample.head;
-  if (stored === null) return sampleRefused(`the sample is not ${answer.encoding ?? 'raw'}`);
+  if (stored === null) return sampleRefused(`the sample is not valid ${answer.encoding ?? 'raw'}`);
   if (!stored.subarray(0, 8).equals(SALTED))
     return sampleRefused(
-      'the sample was not written by `openssl enc` with a password: it does not begin with "Salted__"',
+      'the sample is not a password-based `openssl enc` file: it does not start with "Salted__"',
     );
-  if (stored.length < SALT_HEADER_BYTES + 1) return sampleRefused('the sample is cut off after its salt');
+  if (stored.length < SALT_HEADER_BYTES + 1) return sampleRefused('the sample is truncated after its salt');
   const block = { cipher: answer.cipher, ...deriveOpensslKey(answer, secret, stored.subarray(8, SALT_HEADER_BYTES)) };
   const size = sample.tail.length === 0 ? stored.length : sample.size;
   const text = stored.subarray(SALT_HEADER_BYTES);
@@ -85,7 +85,7 @@ export function proveAesCbc(answer: AesCbc, secret: Buffer, sample: EncryptedSam
   const stored = decodeStrictly(sample.head, answer.encoding ?? 'raw');
   const parts = stored === null ? null : splitLayout(stored, layout);
   const text = parts?.get('ct');
-  if (text === undefined) return sampleRefused('the sample is not in the stated encoding and layout');
+  if (text === undefined) return sampleRefused('the sample does not match the specified encoding and layout');
   const key = deriveKey(secret, answer.key, answer.key.length ?? 32, parts?.get('salt'));
   if (typeof key === 'string') return sampleRefused(key);
   const iv = parts?.get('iv') ?? key.subarray(0, BLOCK); // AesEngine in sqlalchemy-utils uses the start of the key as the IV.
@@ -112,8 +112,8 @@ export function proveCbcHmac(answer: CbcHmac, secret: Buffer, sample: EncryptedS
   const parts = stored === null ? null : splitLayout(stored, layout);
   const [iv, text, mac] = [parts?.get('iv'), parts?.get('ct'), parts?.get('mac')];
   if (stored === null || iv?.length !== BLOCK || text === undefined || mac === undefined)
-    return sampleRefused('the sample is not in the stated encoding and layout');
-  if (mac.length < SHORTEST_MAC) return sampleUndecided(`a code of ${mac.length} bytes is too short to prove anything`);
+    return sampleRefused('the sample does not match the specified encoding and layout');
+  if (mac.length < SHORTEST_MAC) return sampleUndecided(`a ${mac.length}-byte MAC is too short to verify the key`);
   const wanted =
     answer.key.length ?? (answer.key.kdf === 'none' ? (decodeStrictly(secret, answer.key.encoding)?.length ?? 0) : 64);
   const key = deriveKey(secret, answer.key, wanted, parts?.get('salt'));
@@ -136,24 +136,24 @@ function openCbcHmac(
   const half = key.length >= 48 ? key.length / 2 : 0;
   const [macKey, cipherKey] = [half === 0 ? key : key.subarray(0, half), key.subarray(half)];
   const cipher = `aes-${cipherKey.length * 8}-cbc`;
-  if (getCipherInfo(cipher) === undefined) return sampleRefused(`a key of ${key.length} bytes is not an AES key`);
+  if (getCipherInfo(cipher) === undefined) return sampleRefused(`a ${key.length}-byte key is not a valid AES key`);
   const code = createHmac(answer.digest ?? 'sha256', macKey)
     .update(covered)
     .digest()
     .subarray(0, mac.length);
   if (code.length !== mac.length || !timingSafeEqual(code, mac))
-    return sampleRefused('the key does not open the sample: its authentication code does not match');
+    return sampleRefused('the key does not decrypt the sample: MAC mismatch');
   if (text.length === 0 || text.length % BLOCK !== 0)
-    return sampleRefused('the sample is cut off: it does not end with a whole block');
+    return sampleRefused('the sample is truncated: its last block is incomplete');
   return judgeAuthenticated({ cipher, key: cipherKey, iv }, text, answer.plain_sha256);
 }
 
 /** Called after the MAC has matched. The padding and digest must be valid too. */
 function judgeAuthenticated(block: Block, text: Buffer, digest: string | undefined): SampleVerdict {
   const padded = decipherTail(block, text.subarray(-2 * BLOCK));
-  if (padded === null) return sampleRefused('the authentication code matches, but another key encrypted the sample');
+  if (padded === null) return sampleRefused('the MAC matches, but the sample was encrypted with a different key');
   if (digest === undefined)
-    return sampleOpened('authenticated', 'the key opens the sample; its authentication code matches');
+    return sampleOpened('authenticated', 'the key decrypts the sample and the MAC matches');
   const plain = decipherHead(block, text);
   return judgePlaintext(plain.subarray(0, plain.length - padded), { plain_sha256: digest }, true, 0);
 }
@@ -170,11 +170,11 @@ function judgeCbc(
   wanted: { magic?: string | undefined; plain_sha256?: string | undefined },
 ): SampleVerdict {
   if (size === 0 || size % BLOCK !== 0)
-    return sampleRefused('the sample is cut off: it does not end with a whole block');
+    return sampleRefused('the sample is truncated: its last block is incomplete');
   const whole = tail.length === 0;
   const padded = decipherTail(block, whole ? text.subarray(-2 * BLOCK) : tail.subarray(-2 * BLOCK));
   if (padded === null)
-    return sampleRefused('the key does not open the sample: its padding is wrong (or the sample is cut off)');
+    return sampleRefused('the key does not decrypt the sample: invalid padding (or the sample is truncated)');
   const head = decipherHead(block, text.subarray(0, text.length - (text.length % BLOCK)));
   const plain = whole ? head.subarray(0, head.length - padded) : head;
   return judgePlaintext(plain, wanted, whole, PADDING_BITS);

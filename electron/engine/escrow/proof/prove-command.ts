@@ -31,13 +31,13 @@ export async function judgeCommand(
   run: (secret: Uint8Array) => Promise<SampleVerdict | null>,
 ): Promise<SampleVerdict> {
   if (answer.stdin !== 'secret' && !answer.run.some((argument) => argument.search(SECRET_FILE) >= 0))
-    return sampleUndecided('the command is not given the secret: add `stdin: secret` or {{secret_file:NAME}}');
+    return sampleUndecided('the secret is not passed to the command: add `stdin: secret` or {{secret_file:NAME}}');
   const refusal = await run(secret);
   if (refusal !== null) return refusal;
   const length = Math.max(16, secret.length);
   return (await run(Buffer.from(randomBytes(length).toString('hex').slice(0, length)))) === null
-    ? sampleUndecided('the command accepts any secret, so it proves nothing')
-    : sampleOpened('structural', 'the command accepts it, and refuses a random one');
+    ? sampleUndecided('the command accepts any secret, so it cannot verify the key')
+    : sampleOpened('structural', 'the command accepts the key and rejects a random one');
 }
 
 /** Python tools such as Ansible refuse to run without a UTF-8 locale. */
@@ -51,14 +51,14 @@ const SAYS_WRONG_KEY =
  * @param stderr the error output with the secret redacted
  */
 export function judgeFailedCommand(status: number | null, stderr: string): SampleVerdict {
-  if (status === null) return sampleUndecided('the command did not start, was stopped, or ran out of time');
+  if (status === null) return sampleUndecided('the command failed to start, was terminated or timed out');
   const lines = nonEmptyLines(stderr).map((line) => line.replace(/\.$/u, '').slice(0, 300));
   const refusal = lines.find((line) => SAYS_WRONG_KEY.test(line));
-  if (refusal !== undefined) return sampleRefused(`the command refused it: ${refusal}`);
+  if (refusal !== undefined) return sampleRefused(`the command rejected the key: ${refusal}`);
   const error = lines.find((line) => /error|fatal|fail|cannot|could not/iu.test(line)) ?? lines.at(-1);
   return error === undefined
-    ? sampleRefused(`the command refused it, with exit status ${status}`)
-    : sampleUndecided(`the command failed with exit status ${status}: ${error}`);
+    ? sampleRefused(`the command rejected the key with exit code ${status}`)
+    : sampleUndecided(`the command failed with exit code ${status}: ${error}`);
 }
 
 /** Also drops lines that are not plain text, because they may contain fragments of a binary key. */
@@ -74,7 +74,7 @@ function withoutSecret(text: string, secret: Uint8Array): string {
 export function proveCommand(answer: CommandAnswer, secret: Buffer, context: ProofContext): Promise<SampleVerdict> {
   const program = findProgramPath(answer.run[0] ?? '', { PATH: context.programs });
   return judgeCommand(answer, secret, async (tried) => {
-    if (program === null) return sampleUndecided(`the program ${answer.run[0] ?? ''} is not installed on this laptop`);
+    if (program === null) return sampleUndecided(`${answer.run[0] ?? ''} is not installed on this laptop`);
     return findRefusal(answer, program, tried, context);
   });
 }

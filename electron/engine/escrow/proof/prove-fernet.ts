@@ -18,9 +18,9 @@ const SKEW_S = 60; // The maximum clock skew that the specification allows.
 /** @param now Unix time in milliseconds; only used if the canary has a `ttl` */
 export function proveFernet(answer: Fernet, secret: Buffer, sample: EncryptedSample, now: number): SampleVerdict {
   const token = canonicalBase64url(sample.head.toString('latin1').trim());
-  if (token === null) return sampleRefused('the sample is not a Fernet token: it is not base64url');
+  if (token === null) return sampleRefused('the sample is not a Fernet token: invalid base64url');
   if (token.length < OVERHEAD + 16 || (token.length - OVERHEAD) % 16 !== 0)
-    return sampleRefused('the sample is not a complete Fernet token: it is too short or cut off');
+    return sampleRefused('the Fernet token is too short or truncated');
   if (token[0] !== VERSION) return sampleRefused('the sample is not a Fernet token: its first byte is not 0x80');
   const keys = secret
     .toString('latin1')
@@ -28,15 +28,15 @@ export function proveFernet(answer: Fernet, secret: Buffer, sample: EncryptedSam
     .filter((key) => key !== '')
     .map(canonicalBase64url);
   if (keys.length === 0 || keys.some((key) => key?.length !== 32))
-    return sampleRefused('the secret is not a Fernet key: 32 bytes in base64url, or several with commas between them');
+    return sampleRefused('the secret is not a Fernet key: expected 32 bytes in base64url, or a comma-separated list of such keys');
   const plain = keys.map((key) => (key === null ? null : open(token, key))).find((text) => text !== null);
   for (const key of keys) key?.fill(0);
   if (plain === undefined || plain === null)
-    return sampleRefused('the key does not open the sample: its authentication code does not match');
+    return sampleRefused('the key does not decrypt the sample: MAC mismatch');
   const late = answer.ttl === undefined ? null : lateness(token, answer.ttl, now);
   if (late !== null) return sampleRefused(late);
   if (answer.plain_sha256 !== undefined) return judgePlaintext(plain, { plain_sha256: answer.plain_sha256 }, true, 0);
-  return sampleOpened('authenticated', 'the key opens the token; its authentication code matches');
+  return sampleOpened('authenticated', 'the key decrypts the token and the MAC matches');
 }
 
 function open(token: Buffer, key: Buffer): Buffer | null {
@@ -50,7 +50,7 @@ function open(token: Buffer, key: Buffer): Buffer | null {
 
 function lateness(token: Buffer, ttl: string, now: number): string | null {
   const made = Number(token.readBigUInt64BE(1)) * 1000;
-  if (made > now + SKEW_S * 1000) return 'the time of the token is in the future';
+  if (made > now + SKEW_S * 1000) return 'the token timestamp is in the future';
   return addPeriod(new Date(made), ttl).getTime() < now ? 'the token has expired' : null;
 }
 

@@ -12,10 +12,10 @@ import type { ProofContext, EncryptedSample } from './sample.ts';
 
 /** @param secret a passphrase, or a secret key that `context.passphrase` unlocks */
 export function proveOpenpgp(secret: Buffer, sample: EncryptedSample, context: ProofContext): SampleVerdict {
-  if (sample.tail.length > 0) return sampleUndecided('the message is too large to be tested');
+  if (sample.tail.length > 0) return sampleUndecided('the message is too large to test');
   const gpg = openGpgHome(context.programs);
   if (gpg === null)
-    return sampleUndecided('gpg is not installed on this laptop, and it is needed to open OpenPGP messages');
+    return sampleUndecided('gpg is required to decrypt OpenPGP messages but is not installed on this laptop');
   try {
     const isKey = looksLikeSecretKey(secret);
     if (isKey && !gpg.call(['--import'], secret).ok)
@@ -26,7 +26,7 @@ export function proveOpenpgp(secret: Buffer, sample: EncryptedSample, context: P
     const { ok, lines } = gpg.call(['--passphrase-fd', '0', ...gpgDecryptArguments(message, gpg.folder)], unlock);
     const opening = judgeGpgStatus(ok, lines);
     return opening.opens !== true && isSealedByRfc9580(sample.head)
-      ? sampleUndecided('the message is encrypted by RFC 9580, which gpg cannot read: use another program, such as sq')
+      ? sampleUndecided('the message uses RFC 9580 encryption, which gpg does not support: use another tool such as sq')
       : opening;
   } finally {
     gpg.end();
@@ -43,15 +43,15 @@ export function gpgDecryptArguments(message: string, folder: string, to?: string
 export function judgeGpgStatus(ok: boolean, lines: string): SampleVerdict {
   const said = (word: string): boolean => new RegExp(`^\\[GNUPG:\\] ${word}\\b`, 'mu').test(lines);
   if (said('NODATA') || said('UNEXPECTED'))
-    return sampleRefused('the sample is not an OpenPGP message, or it is cut off');
+    return sampleRefused('the sample is not an OpenPGP message, or it is truncated');
   if (!ok || !said('DECRYPTION_OKAY'))
     return sampleRefused(
       said('NO_SECKEY') && !said('BAD_PASSPHRASE')
-        ? 'the message was made for another key, or the key is locked'
-        : 'the key does not open the message, or the message is damaged',
+        ? 'the message was encrypted for a different key, or the key is locked'
+        : 'the key does not decrypt the message, or the message is corrupt',
     );
   const whole = said('GOODMDC') || /^\[GNUPG:\] DECRYPTION_INFO \d+ \d+ [1-9]/mu.test(lines);
   return whole
-    ? sampleOpened('authenticated', 'gpg decrypts the whole message, and its integrity code is correct')
-    : sampleUndecided('the message has no integrity code, so nothing is proven');
+    ? sampleOpened('authenticated', 'gpg decrypts the entire message and the integrity check passes')
+    : sampleUndecided('the message has no integrity protection, so the key cannot be verified');
 }

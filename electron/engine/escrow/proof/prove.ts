@@ -20,7 +20,7 @@ function provePublicKey(secret: Buffer, sample: EncryptedSample): SampleVerdict 
   const openssh = isOpensshKey(secret.toString('latin1')) ? readOpensshKey(secret.toString('latin1')) : null;
   if (typeof openssh === 'string') return sampleUndecided(openssh);
   const ours = attempt(() => createPublicKey(openssh ?? createPrivateKey(jwkOrPem(secret))));
-  if (ours === null) return sampleRefused('the secret is not a private key in PEM, or it is locked with a passphrase');
+  if (ours === null) return sampleRefused('the secret is not a PEM private key, or it is passphrase-protected');
   const text = sample.head.toString('latin1');
   const isCertificate = text.includes('BEGIN CERTIFICATE') || sample.head[0] === 0x30; // DER
   const theirs =
@@ -28,10 +28,10 @@ function provePublicKey(secret: Buffer, sample: EncryptedSample): SampleVerdict 
     (isCertificate ? attempt(() => new X509Certificate(sample.head).publicKey) : null) ??
     attempt(() => createPublicKey(jwkOrPem(sample.head))) ??
     attempt(() => createPublicKey({ key: sample.head, format: 'der', type: 'spki' }));
-  if (theirs === null) return sampleRefused('the sample is not a certificate and not a public key');
+  if (theirs === null) return sampleRefused('the sample is not a certificate or public key');
   return spki(ours).equals(spki(theirs))
-    ? sampleOpened('authenticated', 'the private key belongs to the public key')
-    : sampleRefused('the private key does not belong to the public key');
+    ? sampleOpened('authenticated', 'the private key matches the public key')
+    : sampleRefused('the private key does not match the public key');
 }
 
 function jwkOrPem(bytes: Buffer): { key: JsonWebKey; format: 'jwk' } | Buffer {
@@ -43,7 +43,7 @@ function spki(key: KeyObject): Buffer {
   return key.export({ type: 'spki', format: 'der' });
 }
 
-const BY_PROGRAMS = 'this kind of known answer needs a program that cannot be used here';
+const BY_PROGRAMS = 'this canary type requires an external program that cannot be run here';
 
 export async function proveSamples(
   answer: KnownAnswer,

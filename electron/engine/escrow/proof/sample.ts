@@ -32,7 +32,7 @@ export function readSample(path: string, answer: KnownAnswer): EncryptedSample {
     const size = fstatSync(file).size;
     const byHead = judgedByEnds(answer, readAt(file, 0, ARMOR.length), size);
     if (!byHead && size > WHOLE_BYTES) {
-      throw new EngineError('refused', `${path} is too large for a sample (${size} bytes).`, {
+      throw new EngineError('refused', `${path} is too large to use as a sample (${size} bytes).`, {
         hint: 'Encrypt a small test file with the same key, and use that as the sample.',
       });
     }
@@ -62,9 +62,9 @@ function open(path: string): number {
   try {
     return openSync(path, 'r');
   } catch (cause) {
-    throw new EngineError('not-found', `The sample ${path} cannot be read.`, {
+    throw new EngineError('not-found', `Cannot read sample ${path}.`, {
       cause,
-      hint: 'Name the encrypted sample file.',
+      hint: 'Specify the path of the encrypted sample file.',
     });
   }
 }

@@ -44,8 +44,8 @@ export async function enrollShares(
   options: KeyChildOptions = {},
 ): Promise<EnrolledShares> {
   if (set.scheme === 'vault' && set.threshold === 1 && set.shares.length > 1)
-    throw new EngineError('usage', `With ${set.shares.length} shares, the threshold cannot be 1 in HashiCorp Vault.`, {
-      hint: 'Give the threshold from "vault operator init" (-key-threshold).',
+    throw new EngineError('usage', `HashiCorp Vault does not allow a threshold of 1 with ${set.shares.length} shares.`, {
+      hint: 'Use the threshold that was passed to "vault operator init" (-key-threshold).',
     });
   const reply = await ask({ do: 'enroll', source: sourceOf(set), method: set.method }, payloadsOf(set), options);
   if (reply.header.do === 'refused') throw refusal(set, reply.header);
@@ -130,15 +130,15 @@ export async function combineToFile(
 
 function writeRefusal(path: string, fault: string): EngineError {
   if (fault === 'EEXIST' || fault === 'ELOOP')
-    return new EngineError('refused', `${path} already exists, and Blackstart does not overwrite a file with a key.`, {
+    return new EngineError('refused', `${path} already exists and will not be overwritten with the key.`, {
       hint: 'Choose a new file name.',
     });
   if (fault === 'ENOSPC' || fault === 'EDQUOT' || fault === 'EIO')
-    return new EngineError('disk', `The key could not be written to ${path}: the disk is full or failing (${fault}).`, {
+    return new EngineError('disk', `Failed to write the key to ${path}: the disk is full or failing (${fault}).`, {
       hint: 'Choose a file on another disk.',
     });
-  return new EngineError('refused', `The key could not be written to ${path} (${fault}).`, {
-    hint: 'Choose an existing folder that you can write to.',
+  return new EngineError('refused', `Failed to write the key to ${path} (${fault}).`, {
+    hint: 'Choose an existing, writable folder.',
   });
 }
 
@@ -157,13 +157,13 @@ export function describeKmsKey(
     blob_bytes: blob.length,
     last_unwrapped_at: facts.lastUnwrappedAt,
     offline: 'not-verifiable',
-    detail: 'only the key service can decrypt it',
+    detail: 'only the KMS can decrypt this key',
   });
   if (!record.success)
     throw new EngineError(
       'refused',
-      `The wrapped key cannot be recorded: ${record.error.issues[0]?.message ?? 'a field is wrong'}.`,
-      { hint: 'Give the ARN and the version of the wrapping key.' },
+      `Cannot enroll the wrapped key: ${record.error.issues[0]?.message ?? 'invalid field'}.`,
+      { hint: 'Specify the ARN and version of the wrapping key.' },
     );
   return record.data;
 }
@@ -189,11 +189,11 @@ export function readShareFile(path: string, scheme: ShareScheme): Uint8Array {
     const state = fstatSync(file);
     const most = LARGEST_SHARE[scheme];
     if (!state.isFile())
-      throw new EngineError('refused', `${path} is not a file.`, { hint: 'Name a file that contains one share.' });
+      throw new EngineError('refused', `${path} is not a file.`, { hint: 'Specify a file that contains a single share.' });
     if (state.size > most)
       throw new EngineError(
         'refused',
-        `${path} is too large for a share: ${state.size} bytes, where ${scheme} has at most ${most}.`,
+        `${path} is too large for a share: ${state.size} bytes, but the ${scheme} limit is ${most}.`,
         { hint: hintForLargeShare(path, scheme, readAt(file, 0, LOCKED_FILE_HEAD)) },
       );
     const bytes = readAt(file, 0, state.size);
@@ -204,16 +204,16 @@ export function readShareFile(path: string, scheme: ShareScheme): Uint8Array {
 function hintForLargeShare(path: string, scheme: ShareScheme, head: Buffer): string {
   const other = describeLockedFile(head) ?? (scheme !== 'gfsplit' && isGfsplitShare(path, head) ? GFSPLIT_SHARE : null);
   head.fill(0);
-  return other === null ? 'Name a file that contains one share.' : `${capitalize(other)}.`;
+  return other === null ? 'Specify a file that contains a single share.' : `${capitalize(other)}.`;
 }
 
 function openShare(path: string): number {
   try {
     return openSync(path, 'r');
   } catch (cause) {
-    throw new EngineError('not-found', `The share ${path} cannot be read.`, {
+    throw new EngineError('not-found', `Cannot read share ${path}.`, {
       cause,
-      hint: 'Name a file that contains one share.',
+      hint: 'Specify a file that contains a single share.',
     });
   }
 }
@@ -276,7 +276,7 @@ function sharesSource(set: ShareSet): Extract<KeySource, { kind: 'shares' }> {
   const fewest = set.scheme === 'slip39' || set.scheme === 'vault' ? 1 : 2; // SLIP-39 allows groups of one, and Vault allows an unsplit key.
   if (threshold !== null && (!Number.isInteger(threshold) || threshold < fewest || threshold > 255))
     throw new EngineError('usage', `${set.scheme} does not allow a threshold of ${threshold}.`, {
-      hint: `Give a whole number from ${fewest} to 255.`,
+      hint: `Specify an integer from ${fewest} to 255.`,
     });
   return {
     kind: 'shares',
@@ -303,17 +303,17 @@ function refusal(
 ): EngineError {
   const label = index !== null && 'shares' in source ? source.shares[index]?.label : undefined;
   if (!('shares' in source))
-    return new EngineError('refused', `The key cannot be enrolled: ${detail}.`, {
-      hint: 'Nothing was enrolled. Keep the original as it is.',
+    return new EngineError('refused', `Cannot enroll the key: ${detail}.`, {
+      hint: 'Nothing was enrolled. Do not modify the original.',
     });
   if (label !== undefined)
-    return new EngineError('refused', `The share ${label} cannot be enrolled: ${detail}.`, {
-      hint: 'Nothing was enrolled. Keep the original as it is, and enrol all shares together.',
+    return new EngineError('refused', `Cannot enroll share ${label}: ${detail}.`, {
+      hint: 'Nothing was enrolled. Do not modify the original, and enroll all shares together.',
     });
-  return new EngineError('refused', `The shares cannot be enrolled: ${detail}.`, {
-    hint: 'Give each share by itself, exactly as it is written. All shares must be from the same split.',
+  return new EngineError('refused', `Cannot enroll the shares: ${detail}.`, {
+    hint: 'Provide each share separately, exactly as written. All shares must come from the same split.',
   });
 }
 
 const otherQuestion = (): EngineError =>
-  new EngineError('internal', 'The key check gave an answer to another question.');
+  new EngineError('internal', 'The key verification process returned an unexpected response.');

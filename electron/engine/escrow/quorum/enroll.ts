@@ -30,7 +30,7 @@ export function commitShares(source: ShareSource, asked: CommitmentMethod | null
     if (doubt !== null) return refuse(doubt);
     const method = asked ?? commitmentMethodFor(secret);
     if (method === 'sha256' && secret.length < MIN_GENERATED_KEY_BYTES)
-      return refuse('the key is too short for SHA-256 commitments, because its shares could be guessed: use scrypt');
+      return refuse('the key is too short for SHA-256 public hashes, which would allow its shares to be guessed: use scrypt');
     const shares = usable.map(({ share, index }) => ({
       index,
       x: share.x,
@@ -66,16 +66,16 @@ function problemOf<S extends Share>(
   if (faulty !== undefined) return refuse(faulty.verdict.fault?.detail ?? '', faulty.verdict.index);
   const shares = selected.usable.map(({ share }) => share);
   if (scheme.quorum(shares, selected.threshold) === null)
-    return refuse(`${shares.length} shares were given, and ${selected.threshold} are needed`);
+    return refuse(`${shares.length} shares were provided, but ${selected.threshold} are required`);
   const known = shares.length > 2 ? scheme.threshold(shares, null) : shares.length;
   if (known < shares.length && asked !== null && known !== selected.threshold)
-    return refuse(`the shares themselves show that ${known} of them make the key, not ${selected.threshold}`);
+    return refuse(`the shares have a threshold of ${known}, not ${selected.threshold}`);
   if (selected.fit.state !== 'disagree') return null;
   const [bad] = selected.fit.bad;
   return refuse(
     bad === undefined
       ? `${selected.fit.detail}, or the threshold is not ${selected.threshold}`
-      : 'it does not fit the other shares',
+      : 'it is inconsistent with the other shares',
     bad === undefined ? null : (selected.usable[bad]?.index ?? null),
   );
 }
@@ -90,7 +90,7 @@ export async function commitWholeKey(asked: KeyFormat, input: KeyInput): Promise
     format,
     key: commitKey(opened.material),
     facts: opened.facts,
-    note: locked === null ? opened.note : `Only the bytes of the file are enrolled. ${capitalize(locked)}.`,
+    note: locked === null ? opened.note : `Only the raw bytes of the file were enrolled. ${capitalize(locked)}.`,
     public_key: opened.publicKey?.toString('base64'),
   };
   opened.material.fill(0);

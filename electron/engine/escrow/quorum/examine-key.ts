@@ -58,14 +58,14 @@ function judge(opened: OpenedKey, commitment: KeyQuestionMessage['keyCommitment'
   const { facts } = opened;
   if (commitment !== null) {
     return keyMatches(opened.material, commitment)
-      ? { state: 'match', detail: 'it is the enrolled key', facts }
-      : { state: 'mismatch', detail: 'it is not the enrolled key', facts };
+      ? { state: 'match', detail: 'the key matches the enrolled key', facts }
+      : { state: 'mismatch', detail: 'the key does not match the enrolled key', facts };
   }
   if (opened.authentic)
     return {
       state: 'self-proven',
-      detail: 'the key can be used, but no commitment says whether it is the right one',
+      detail: 'the key is usable, but there is no public hash to verify it against',
       facts,
     };
-  return { state: 'unproven', detail: 'there is no commitment, so nobody can tell whether it is the right key', facts };
+  return { state: 'unproven', detail: 'there is no public hash to verify the key against', facts };
 }

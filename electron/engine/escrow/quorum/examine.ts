@@ -103,7 +103,7 @@ export function selectUsableShares<S extends Share>(
   const threshold = shares.length === 0 ? (source.threshold ?? 0) : scheme.threshold(shares, source.threshold);
   const fit: ShareComparison =
     shares.length === 0
-      ? { state: 'cannot-tell', bad: [], certain: true, detail: 'there is no share that can be used' }
+      ? { state: 'cannot-tell', bad: [], certain: true, detail: 'there are no usable shares' }
       : scheme.fit(shares, threshold);
   return { entries: judged, usable, threshold, fit };
 }
@@ -164,14 +164,14 @@ async function rebuild<S extends Share>(
   if (fit.state !== 'disagree') return nothing(tooFew(good.length, threshold));
   if (commitment === null)
     return nothing(
-      quorum === null ? tooFew(good.length, threshold) : 'the shares do not agree, so the key was not rebuilt',
+      quorum === null ? tooFew(good.length, threshold) : 'the shares are inconsistent, so the key was not reconstructed',
     );
   return (
     (await findQuorum(scheme, selected, passphrase, commitment)) ?? {
-      ...nothing('these shares do not rebuild the enrolled key, in any combination'),
+      ...nothing('no combination of these shares reconstructs the enrolled key'),
       key: {
         state: 'mismatch',
-        detail: 'these shares do not rebuild the enrolled key, in any combination',
+        detail: 'no combination of these shares reconstructs the enrolled key',
         facts: null,
       },
     }
@@ -181,8 +181,8 @@ async function rebuild<S extends Share>(
 export const sharesOf = <S>(usable: readonly { share: S }[]): S[] => usable.map(({ share }) => share);
 
 function tooFew(count: number, threshold: number): string {
-  if (count < threshold) return `${count} ${count === 1 ? 'share' : 'shares'} can be used, and ${threshold} are needed`;
-  return 'no group of shares is complete, so the key cannot be rebuilt';
+  if (count < threshold) return `found ${count} usable ${count === 1 ? 'share' : 'shares'}, but ${threshold} are required`;
+  return 'no share group is complete, so the key cannot be reconstructed';
 }
 
 async function combined<S extends Share>(
@@ -198,11 +198,11 @@ async function combined<S extends Share>(
   const used = picked.map(({ index }) => index).sort((a, b) => a - b);
   const matches = commitment !== null && keyMatches(secret, commitment);
   const doubt = matches ? null : (scheme.doubt?.(shares) ?? null);
-  const unproven = `a key was rebuilt, but no commitment says whether it is the right one${doubt === null ? '' : `; ${doubt}`}`;
+  const unproven = `a key was reconstructed, but there is no public hash to verify it against${doubt === null ? '' : `; ${doubt}`}`;
   if (commitment === null) return { secret, key: { state: 'unproven', detail: unproven, facts }, used, bad: [] };
   if (matches)
-    return { secret, key: { state: 'match', detail: 'the shares rebuild the enrolled key', facts }, used, bad: [] };
-  const wrong = `the shares do not rebuild the enrolled key${passphrase === null ? '' : ', or their passphrase is wrong'}${doubt === null ? '' : `; ${doubt}`}`;
+    return { secret, key: { state: 'match', detail: 'the shares reconstruct the enrolled key', facts }, used, bad: [] };
+  const wrong = `the shares do not reconstruct the enrolled key${passphrase === null ? '' : ', or their passphrase is incorrect'}${doubt === null ? '' : `; ${doubt}`}`;
   return { secret, key: { state: 'mismatch', detail: wrong, facts: null }, used, bad: [] };
 }
 
@@ -240,7 +240,7 @@ function agreementOf<S extends Share>(selected: UsableShares<S>, named: readonly
       state: 'disagree',
       bad: [...named],
       certain: true,
-      detail: `the enrolled key shows that ${named.length === 1 ? '1 share is' : `${named.length} shares are`} bad`,
+      detail: `comparison with the enrolled key shows that ${named.length === 1 ? '1 share is' : `${named.length} shares are`} invalid`,
     };
   return {
     state: fit.state,
@@ -257,7 +257,7 @@ export function acceptSampleProof(key: KeyVerdict, proofs: readonly NamedProof[]
     proofs.every(({ proof }) => proof.verdict === 'opens') &&
     proofs.some(({ proof }) => proof.strength === 'authenticated');
   return proven
-    ? { ...key, state: 'self-proven', detail: 'there is no commitment, but the key opens an authenticated sample' }
+    ? { ...key, state: 'self-proven', detail: 'there is no public hash, but the key decrypts an authenticated sample' }
     : key;
 }
 
@@ -289,7 +289,7 @@ function sentence(found: Omit<EscrowVerdict, 'ok' | 'level' | 'detail'>, opens: 
   const altered = found.shares.filter((share) => share.fault !== null || share.commitment === 'mismatch').length;
   const bad = found.agreement?.bad.length ?? 0;
   const parts = [
-    ...(altered > 0 ? [`${altered} of ${found.shares.length} shares cannot be used`] : []),
+    ...(altered > 0 ? [`${altered} of ${found.shares.length} shares are unusable`] : []),
     ...(found.agreement?.state === 'disagree' ? [found.agreement.detail] : []),
     ...(ok && bad === 0 ? [] : [found.key.detail]),
     ...(found.proofs.length > 0 && !opens
@@ -298,7 +298,7 @@ function sentence(found: Omit<EscrowVerdict, 'ok' | 'level' | 'detail'>, opens: 
   ];
   if (ok)
     return opens
-      ? `${found.key.state === 'match' ? 'it is the enrolled key, and it' : 'the key'} opens ${found.proofs.length === 1 ? 'the sample' : `all ${found.proofs.length} samples`}`
+      ? `${found.key.state === 'match' ? 'the key matches the enrolled key and' : 'the key'} decrypts ${found.proofs.length === 1 ? 'the sample' : `all ${found.proofs.length} samples`}`
       : found.key.detail;
   return [...new Set(parts)].join('; ');
 }
@@ -316,7 +316,7 @@ export async function tryKey(
     const asHex =
       asBytes.verdict === 'opens' || hex === null ? null : await proveSamples(answer, hex, samples, asked.now, context);
     const proof =
-      asHex?.verdict === 'opens' ? { ...asHex, detail: `${asHex.detail}, with the key written in hex` } : asBytes;
+      asHex?.verdict === 'opens' ? { ...asHex, detail: `${asHex.detail} (using the hex-encoded key)` } : asBytes;
     proofs.push({ id, proof: { ...proof, sample_sha256: samples[0] === undefined ? null : sampleDigest(samples[0]) } });
   }
   hex?.fill(0);

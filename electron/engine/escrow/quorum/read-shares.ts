@@ -68,7 +68,7 @@ export function parseShares<S extends Share>(
     const generation =
       entry.verdict.matched === null ? newest : (commitments[entry.verdict.matched]?.generation ?? newest);
     if (generation === newest) return entry;
-    const detail = `it belongs to generation ${generation}, which generation ${newest} replaced`;
+    const detail = `it belongs to generation ${generation}, which was superseded by generation ${newest}`;
     return { ...entry, verdict: { ...entry.verdict, fault: shareFault('mixed-set', detail) } };
   });
 }
@@ -90,7 +90,7 @@ function entryOf<S extends Share>(
 function unjudged<S extends Share>(index: number, readings: readonly S[], length: string | null): ParsedShare<S> {
   const share = readings.find((reading) => String(reading.canonical.length) === length) ?? readings[0];
   return share === undefined
-    ? withFault(index, shareFault('structure', 'it cannot be read'))
+    ? withFault(index, shareFault('structure', 'it is unreadable'))
     : entryOf(index, share, 'unchecked', null);
 }
 
@@ -108,6 +108,6 @@ function judged<S extends Share>(
     if (matched !== undefined) return entryOf(index, share, 'match', matched);
   }
   const share = readings.find((reading) => byNumber.has(reading.x)) ?? readings[0];
-  if (share === undefined) return withFault(index, shareFault('structure', 'it cannot be read'));
+  if (share === undefined) return withFault(index, shareFault('structure', 'it is unreadable'));
   return entryOf(index, share, byNumber.has(share.x) ? 'mismatch' : 'not-enrolled', null);
 }

@@ -12,8 +12,8 @@ export function loadTrial(id: string, answer: KnownAnswer, resolve: (path: strin
   if (answer.kind === 'command') return { id, answer, samples: [toSample(Buffer.from(JSON.stringify(answer.run)))] }; // There is no file, so the command itself serves as the sample.
   const sample = sampleOf(answer);
   if (sample === null)
-    throw new EngineError('refused', `The known answer ${id} has no sample.`, {
-      hint: 'Give `file` in its `answer`.',
+    throw new EngineError('refused', `Canary ${id} has no sample.`, {
+      hint: 'Set the `file` field in its `answer`.',
     });
   return {
     id,

@@ -37,17 +37,17 @@ export function checkBackupSet(set: NewBackupSet, sets: RegisteredKey['sets'] = 
   if (!read.success)
     throw new EngineError(
       'usage',
-      `The backup set is invalid: ${read.error.issues[0]?.path.join('.') ?? ''} ${read.error.issues[0]?.message ?? ''}.`,
+      `Invalid backup set: ${read.error.issues[0]?.path.join('.') ?? ''} ${read.error.issues[0]?.message ?? ''}.`,
       { hint: 'Correct this value.' },
     );
   const { samples, oldest, newest } = read.data;
   if (samples === null && (oldest === null || newest === null))
-    throw new EngineError('usage', 'The place of the backups is missing.', {
-      hint: 'Name a file, a pattern, a folder, a repository or an address. On the command line, use --backups PLACE.',
+    throw new EngineError('usage', 'A backup location is required.', {
+      hint: 'Specify a file, pattern, folder, repository or URL. On the command line, use --backups PLACE.',
     });
   const relative = [samples, oldest, newest].find((at) => at !== null && !isAbsolute(at) && !at.includes('://'));
   if (relative !== undefined)
-    throw new EngineError('usage', `"${relative ?? ''}" is not a full path.`, { hint: 'Write the full path.' });
+    throw new EngineError('usage', `"${relative ?? ''}" is not an absolute path.`, { hint: 'Specify an absolute path.' });
   return read.data;
 }
 
@@ -70,11 +70,11 @@ function idForPlace({ samples, newest, stanza }: NewBackupSet, sets: RegisteredK
 export function removeBackupSet(host: EscrowRegisterHost, key: string, set: string, reason: string, by: string): void {
   const { sets, versions } = requireKey(host.registerState(), key);
   if (!sets.has(set) && !versions.some(({ tried }) => tried.has(set)))
-    throw new EngineError('not-found', `The key ${key} has no backup set "${set}".`, {
+    throw new EngineError('not-found', `Key ${key} has no backup set "${set}".`, {
       hint:
         sets.size === 0
-          ? 'No backup set is registered.'
-          : `Use one of its backup sets: ${[...sets.keys()].sort().join(', ')}.`,
+          ? 'No backup sets are registered.'
+          : `Available backup sets: ${[...sets.keys()].sort().join(', ')}.`,
     });
   host.journal.append(toEscrowEvent('escrow.set-removed', { key, set, reason, by }));
 }

@@ -51,28 +51,28 @@ function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxe
       ['Custodian', custody?.custodian ?? ''],
       ['Role', custody?.role ?? ''],
       ['Deputy', custody?.deputy ?? ''],
-      ['Place', custody?.place ?? ''],
+      ['Location', custody?.place ?? ''],
       ['Bag number', custody?.bag ?? ''],
       ['Seal number', custody?.seal ?? ''],
-      ['Duty accepted on', custody?.acknowledged_on ?? ''],
-      ['Key was re-split', share.generation === 1 ? 'never' : pluralize(share.generation - 1, 'time', 'times')],
+      ['Role accepted', custody?.acknowledged_on ?? ''],
+      ['Key re-split', share.generation === 1 ? 'never' : pluralize(share.generation - 1, 'time', 'times')],
       ['Format', ESCROW_FORMAT_LABELS[version.scheme]],
-      ['Next check by', share.next_due?.slice(0, 10) ?? 'not set'],
+      ['Next check due', share.next_due?.slice(0, 10) ?? 'not set'],
     ]),
-    h('h2', 'What you hold'),
+    h('h2', 'Your key material'),
     h(
       'p',
       { style: 'margin:0' },
       version.threshold === 1
-        ? 'The whole key. Anybody who reads it can open everything.'
-        : `One of ${version.total} shares of a key${share.x > version.total ? ` (${share.x} is a random number that names it)` : ''}. It is useless alone; any ${version.threshold} together rebuild the key. Keep it in a sealed bag, and open that only with a witness.`,
+        ? 'The full key. Anyone who reads it can decrypt everything it protects.'
+        : `One of ${version.total} key shares${share.x > version.total ? ` (${share.x} is its randomly assigned number)` : ''}. It is useless alone; any ${version.threshold} shares reconstruct the key. Keep it in a sealed bag, and open the bag only with a witness present.`,
     ),
     ...(boxes === null
       ? []
       : [
           h(
             'h2',
-            'Write the share here, four characters in each box. Then seal this card in the bag, and keep no other copy',
+            'Write the share here, four characters per box. Seal this card in the bag and keep no other copy',
           ),
           h(
             'div',
@@ -81,16 +81,16 @@ function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxe
           ),
         ]),
     ...check(key, version, share),
-    h('h2', 'If somebody calls you'),
+    h('h2', 'If someone requests your share'),
     h(
       'p',
       { style: 'margin:0' },
-      'Call back on a number that you already know, never on the one that the caller gives you. Bring the bag sealed. Open it only with a witness, who writes down the bag, the seal and the time.',
+      'Call back on a number you already know, never one the caller gives you. Bring the bag sealed. Open it only with a witness, who records the bag number, seal and time.',
     ),
     h(
       'div',
       { class: 'sign' },
-      ['Custodian, date', 'Witness, date', 'Next check done, date'].map((label) => h('div', label)),
+      ['Custodian, date', 'Witness, date', 'Next check completed, date'].map((label) => h('div', label)),
     ),
   ]);
 }
@@ -98,28 +98,28 @@ function card(key: EscrowKeyView, version: KeyVersionView, share: ShareRow, boxe
 function check(key: EscrowKeyView, version: KeyVersionView, share: ShareRow): Element[] {
   if (isWholeKeyFormat(version.scheme)) {
     return [
-      h('h2', 'How to check the key'),
+      h('h2', 'Verify the key'),
       h('ol', [
         h('li', [
-          'In a ceremony on the laptop where the key is enrolled, or there on the command line: ',
+          'On the laptop where the key is enrolled, hold a key ceremony or run: ',
           h('code', `blackstart escrow verify --key ${key.key} --secret-file FILE`),
         ]),
         h('li', [
-          'Blackstart then says whether it is the right key. The hash of this key, spelled as words: ',
+          'Blackstart reports whether the key matches. Public hash of this key, as words: ',
           h('span', { class: 'words' }, version.words ?? 'not enrolled'),
         ]),
       ]),
     ];
   }
   return [
-    h('h2', 'How to check this share, without the other shares'),
+    h('h2', 'Verify this share (no other shares required)'),
     h('ol', [
       h('li', [
-        'Ask the person who gave you this card for the FILE with the public hashes of the shares. On any laptop with Blackstart, run this and type the share: ',
+        'Ask the issuer of this card for the FILE with the public hashes of the shares. On any laptop with Blackstart, run this command and type the share: ',
         h('code', 'blackstart escrow verify-share --commitments FILE --share -'),
       ]),
       h('li', [
-        'Blackstart then says whether it is the right share. The hash of this share, spelled as words: ',
+        'Blackstart reports whether the share matches. Public hash of this share, as words: ',
         h('span', { class: 'words' }, share.words ?? 'not enrolled'),
       ]),
     ]),

@@ -61,7 +61,7 @@ export function toVerifiedShare(version: KeyVersion, isWhole: boolean, x: number
  */
 export function describeShareResults(name: string, given: readonly Pick<VerifiedShare, 'result' | 'slot'>[]): string {
   const bad = given.filter(({ result }) => result !== 'match');
-  if (given.length === 0) return `${name}: only bags and seals were checked. No share was entered.`;
+  if (given.length === 0) return `${name}: only bags and seals were checked. No shares were entered.`;
   return bad.length === 0
     ? `${pluralize(given.length, 'share', 'shares')} of ${name} ${given.length === 1 ? 'is' : 'are'} unchanged.`
     : `${name}: ${bad.map(({ slot }) => slot ?? 'a share').join(', ')} did not match.`;

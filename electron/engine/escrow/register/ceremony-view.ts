@@ -74,18 +74,18 @@ function nextStep({ state, request, isWhole, version, entered, steps, findings }
   const needed = currentGeneration(version).enrolled.threshold - entered;
   switch (state) {
     case 'open':
-      if (isWhole) return 'Enter the key. Blackstart then checks that it is the enrolled key.';
+      if (isWhole) return 'Enter the key to verify it against the enrolled key.';
       if (request.goal === 'L1')
         return untouched === undefined ? 'Finish and sign.' : `Check ${slotOf(version, untouched)}, or finish.`;
       return needed > 0
-        ? `${pluralize(needed, 'more share is', 'more shares are')} needed to rebuild the key.`
-        : 'Rebuild the key and check that it is the enrolled key.';
+        ? `${pluralize(needed, 'more share is', 'more shares are')} required to reconstruct the key.`
+        : 'Reconstruct the key and verify it against the enrolled key.';
     case 'proven':
       return findings?.ok === true
-        ? `Put ${isWhole ? 'the key into a new bag' : 'the shares into new bags'}, then finish and sign.`
-        : 'Not every check has passed: write down what you did about it, then finish and sign.';
+        ? `Seal ${isWhole ? 'the key in a new bag' : 'the shares in new bags'}, then finish and sign.`
+        : 'Not all checks passed. Record the action you took, then finish and sign.';
     case 'signing':
-      return 'Now the operator and the witnesses have to sign.';
+      return 'The operator and witnesses must now sign.';
     case 'finished':
     case 'aborted':
       return null;

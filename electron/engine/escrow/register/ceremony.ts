@@ -54,7 +54,7 @@ export function recordCeremonyStart(
     purpose,
     goal,
     witnesses: [...witnesses],
-    by: operator ?? 'nobody named',
+    by: operator ?? 'not specified',
     network: { off: network.off, words: network.words.slice(0, 2000) },
   });
   journal.appendAll([...before, started]);
@@ -102,8 +102,8 @@ export class Ceremony {
     if (this.#whole && request.goal === 'L1')
       throw new EngineError(
         'refused',
-        `The key ${request.key} was not split into shares (${generation.enrolled.scheme}), so shares cannot be checked one by one.`,
-        { hint: 'Verify the key itself, or also open backups with it.' },
+        `Key ${request.key} was not split (${generation.enrolled.scheme}), so it has no shares to verify individually.`,
+        { hint: 'Verify the key itself, or also test it against backups.' },
       );
     this.id = newEscrowRecordId(host.clock.now());
     this.#network = look();
@@ -112,7 +112,7 @@ export class Ceremony {
       toEscrowEvent('escrow.ceremony-ended', {
         id,
         how: 'interrupted',
-        reason: 'Blackstart ended before the ceremony did',
+        reason: 'Blackstart exited before the ceremony finished',
       }),
     );
     recordCeremonyStart(host, this.#version, { ...request, id: this.id, network: this.#network }, interrupted);
@@ -128,11 +128,11 @@ export class Ceremony {
     const step = this.#open(x);
     if (found.photo !== null && found.photo.length > PHOTO_BYTES)
       throw new EngineError('refused', 'The photo is larger than 20 MiB.', {
-        hint: 'Take a smaller photo. The number of the seal must be readable.',
+        hint: 'Use a smaller photo in which the seal number is readable.',
       });
     const stored = found.photo === null ? null : this.#host.journal.blobs.put(found.photo);
     const photo = stored === null ? step.photo : { sha256: stored.sha256, size: stored.size };
-    this.#journal(x, 'bag', `bag ${found.bag ?? 'not named'}, seal ${found.seal}`, {
+    this.#journal(x, 'bag', `bag ${found.bag ?? 'not specified'}, seal ${found.seal}`, {
       seal: found.seal,
       bag: found.bag,
       photo,
@@ -148,7 +148,7 @@ export class Ceremony {
     if (found.seal === 'broken' || found.seal === 'missing')
       this.#deviate(`The seal of ${this.#slot(x)} was ${found.seal}`);
     if (expected !== null && found.bag !== null && expected !== found.bag)
-      this.#deviate(`${this.#slot(x)} was in bag ${found.bag}, and the register says ${expected}`);
+      this.#deviate(`${this.#slot(x)} was in bag ${found.bag}, but the register lists bag ${expected}`);
   }
 
   /** Verifies a share (L1) or an unsplit key (L3, and L4 if that is the goal). Always zeroes `bytes`. */
@@ -174,7 +174,7 @@ export class Ceremony {
     const [found] = findings.shares;
     const isOther = found?.result === 'match' && found.x !== x;
     const result = found === undefined ? 'unreadable' : isOther ? 'no-match' : found.result;
-    const detail = isOther ? `This is ${found.slot ?? 'another share'}, not ${this.#slot(x)}.` : (found?.detail ?? '');
+    const detail = isOther ? `Expected ${this.#slot(x)} but found ${found.slot ?? 'another share'}.` : (found?.detail ?? '');
     this.#journal(x, 'share', detail, { result });
     this.#showVerdict(x, step, result, detail);
     if (result === 'match' && this.#request.goal !== 'L1') this.#keep(x, bytes, passphrase);
@@ -201,7 +201,7 @@ export class Ceremony {
 
   #showVerdict(x: number, step: ShareStep, result: ShareResult, found: string): void {
     const isLate = result === 'match' && step.tries > 0 && step.result !== 'match';
-    const late = `matched at ${nameAttempt(step.tries + 1)}`;
+    const late = `matched on ${nameAttempt(step.tries + 1)}`;
     const detail = isLate ? `${found} It ${late}.` : found;
     if (isLate) this.#deviate(`${capitalize(this.#slot(x))} ${late}`);
     Object.assign(step, { state: 'verdict', result, detail, tries: step.tries + 1 });
@@ -241,17 +241,17 @@ export class Ceremony {
     await this.#exclusively(async () => {
       this.#requireOpen();
       if (this.#whole)
-        throw new EngineError('refused', 'This key was not split. It is checked as soon as you enter it.', {
+        throw new EngineError('refused', 'This key was not split. It is verified as soon as you enter it.', {
           hint: 'Enter the key.',
         });
       const { threshold } = currentGeneration(this.#version).enrolled;
       const inputs = this.#inputs();
       if (this.#request.goal === 'L1')
-        throw new EngineError('refused', 'This ceremony checks each share separately. The key is not rebuilt.', {
-          hint: 'Finish this ceremony. To rebuild the key, start a new one.',
+        throw new EngineError('refused', 'This ceremony verifies each share separately and does not reconstruct the key.', {
+          hint: 'Finish this ceremony, then start a new one to reconstruct the key.',
         });
       if (inputs.length < threshold)
-        throw new EngineError('refused', `More shares are needed: ${inputs.length} of ${threshold} were entered.`, {
+        throw new EngineError('refused', `Not enough shares: ${inputs.length} entered, ${threshold} required.`, {
           hint: 'Continue with the next custodian.',
         });
       const { findings } = await examineEnrolledKey(this.#host, {
@@ -276,23 +276,23 @@ export class Ceremony {
     if (this.#request.goal !== 'L1' && this.#state !== 'proven')
       throw new EngineError(
         'refused',
-        this.#whole ? 'The key has not been entered yet.' : 'The key has not been rebuilt yet.',
+        this.#whole ? 'The key has not been entered yet.' : 'The key has not been reconstructed yet.',
         {
-          hint: `${this.#whole ? 'Enter the key' : 'Rebuild the key'} first, or end the ceremony with a reason.`,
+          hint: `${this.#whole ? 'Enter the key' : 'Reconstruct the key'} first, or cancel the ceremony and give a reason.`,
         },
       );
     const touched = [...this.#steps.values()].filter(({ state }) => state !== 'waiting');
     if (touched.length === 0)
-      throw new EngineError('refused', 'No share has been checked yet, so there is nothing to record.', {
+      throw new EngineError('refused', 'No shares have been checked yet, so there is nothing to record.', {
         hint: 'Check a share first, or cancel the ceremony.',
       });
     const after = this.#inspectNetwork();
     if (this.#network.off !== after.off)
       this.#deviate(
-        `The network was ${this.#network.off ? 'off' : 'on'} at the beginning and ${after.off ? 'off' : 'on'} at the end`,
+        `The laptop was ${this.#network.off ? 'offline' : 'online'} at the start and ${after.off ? 'offline' : 'online'} at the end`,
       );
     const isExplained = this.#deviations.some((text) => text.startsWith(ONLINE_BECAUSE));
-    if (!this.#network.off && !isExplained) this.#deviate('The network was not off');
+    if (!this.#network.off && !isExplained) this.#deviate('The laptop was not offline');
     recordVerification(this.#host, this.#allFindings(), [
       toEscrowEvent('escrow.ceremony-ended', { id: this.id, how: 'finished', reason: 'recorded' }),
     ]);
@@ -333,7 +333,7 @@ export class Ceremony {
     if (this.#state !== 'signing')
       throw new EngineError(
         'refused',
-        this.#state === 'finished' ? 'Everybody has already signed.' : 'There is no record to sign yet.',
+        this.#state === 'finished' ? 'All participants have already signed.' : 'There is no verification record to sign yet.',
         { hint: 'Finish the ceremony first.' },
       );
     const may = role === 'operator' ? this.#request.operator === person : this.#request.witnesses.includes(person);
@@ -341,7 +341,7 @@ export class Ceremony {
       throw new EngineError(
         'refused',
         `${person} is not ${role === 'operator' ? 'the operator' : 'a witness'} of this ceremony.`,
-        { hint: 'Name a person of this ceremony.' },
+        { hint: 'Select a participant of this ceremony.' },
       );
     await signVerification(this.#host, this.id, { person, passphrase, role });
     this.#finishWhenSigned();
@@ -374,17 +374,17 @@ export class Ceremony {
   async releaseKey(secret: string, to: string, run: string | null): Promise<{ key: Uint8Array; source: string }> {
     return this.#exclusively(async () => {
       if (this.#whole)
-        throw new EngineError('refused', 'This key was not split, so the ceremony cannot give it to the run.', {
-          hint: 'Give the key as a file, or type it.',
+        throw new EngineError('refused', 'This key was not split, so the ceremony cannot release it to the run.', {
+          hint: 'Provide the key as a file, or type it.',
         });
       const proven = this.#findings?.quorum?.state;
       if (this.#state !== 'finished' || (proven !== 'match' && proven !== 'self-proven')) {
         throw new EngineError(
           'refused',
           this.#state === 'finished'
-            ? 'The key was not rebuilt in this ceremony.'
-            : 'The key is available when everybody has signed the ceremony.',
-          { hint: 'Rebuild the key, finish the ceremony, and let everybody sign.' },
+            ? 'The key was not reconstructed in this ceremony.'
+            : 'The key is not available until all participants have signed.',
+          { hint: 'Reconstruct the key, finish the ceremony and collect all signatures.' },
         );
       }
       const { enrolled, generation } = currentGeneration(this.#version);
@@ -490,7 +490,7 @@ export class Ceremony {
     const step = this.#steps.get(x);
     if (step === undefined)
       throw new EngineError('not-found', `This ceremony has no share ${x}.`, {
-        hint: `Use one of its shares: ${[...this.#steps.keys()].join(', ')}.`,
+        hint: `Available shares: ${[...this.#steps.keys()].join(', ')}.`,
       });
     this.#watchIdle();
     return step;
@@ -531,7 +531,7 @@ export class Ceremony {
 
   /** Rejects concurrent calls, which could operate on different sets of shares. */
   async #exclusively<T>(work: () => Promise<T>): Promise<T> {
-    if (this.#busy) throw new EngineError('refused', 'Another check is running.', { hint: 'Wait for its result.' });
+    if (this.#busy) throw new EngineError('refused', 'Another check is running.', { hint: 'Wait for it to finish.' });
     this.#busy = true;
     try {
       return await work();
@@ -546,7 +546,7 @@ export class Ceremony {
     const idle = new AbortController();
     this.#idle = idle;
     void this.#host.clock.sleep(IDLE_MS, idle.signal).then(() => {
-      if (!idle.signal.aborted) this.abort('Nobody touched it for an hour; what was entered was overwritten');
+      if (!idle.signal.aborted) this.abort('Timed out after 1 hour of inactivity; all input was wiped from memory');
     });
   }
 }

@@ -48,9 +48,9 @@ export async function combineKeyToFile(host: EscrowRegisterHost, request: Combin
   if (existsSync(request.out))
     throw new EngineError(
       'refused',
-      `${request.out} already exists, and Blackstart does not overwrite a file with a key.`,
+      `${request.out} already exists and will not be overwritten with the key.`,
       {
-        hint: 'Choose another file with --out.',
+        hint: 'Specify a different file with --out.',
       },
     );
   const found = await ownerOf(host, request);
@@ -105,13 +105,13 @@ function notWritten(
 ): EngineError {
   if (scheme === 'vault' && shares.length === 1 && threshold === null)
     return new EngineError('bad', `${capitalize(verdict.detail)}.`, {
-      hint: 'Nothing was written. If HashiCorp Vault was set up with a single share (-key-shares=1), add --threshold 1.',
+      hint: 'Nothing was written. If HashiCorp Vault was initialised with a single share (-key-shares=1), add --threshold 1.',
     });
   const faulty = verdict.shares.find(({ fault }) => fault !== null);
   const hint =
     key === null
-      ? 'Nothing was written. Check the shares one by one with "blackstart escrow verify-share".'
-      : `Nothing was written. To see which share is wrong, run: blackstart escrow verify --key ${key.key}`;
+      ? 'Nothing was written. Verify each share with "blackstart escrow verify-share".'
+      : `Nothing was written. To find the bad share, run: blackstart escrow verify --key ${key.key}`;
   return new EngineError(faulty === undefined ? 'bad' : 'refused', `${capitalize(verdict.detail)}.`, { hint });
 }
 
@@ -144,7 +144,7 @@ async function matching(host: EscrowRegisterHost, request: CombineRequest, key: 
   const named = request.key !== undefined;
   if (known.length === 0) {
     if (named)
-      throw new EngineError('refused', `The key ${key.key} has no shares of the scheme ${request.scheme}.`, {
+      throw new EngineError('refused', `Key ${key.key} has no ${request.scheme} shares.`, {
         hint: 'Use the scheme that the key was enrolled with.',
       });
     return { key, version: null, shares: [], leftOut: [] };
@@ -162,8 +162,8 @@ async function matching(host: EscrowRegisterHost, request: CombineRequest, key: 
   if (faulty?.fault != null)
     throw new EngineError(
       'refused',
-      `The share “${request.shares[faulty.index]?.label ?? ''}” cannot be used: ${faulty.fault.detail}.`,
-      { hint: 'Nothing was written. Correct this share, or leave it out.' },
+      `Cannot use share “${request.shares[faulty.index]?.label ?? ''}”: ${faulty.fault.detail}.`,
+      { hint: 'Nothing was written. Correct or omit this share.' },
     );
   const hits = verdicts.map(({ matched }) => (matched === null ? undefined : known[matched]));
   const versionNumber =
@@ -192,8 +192,8 @@ function pick(
   if (shares.length < threshold) {
     throw new EngineError(
       'bad',
-      `Too few shares: ${threshold} are needed, and only ${shares.length} of these ${request.shares.length} belong to ${key.key} version ${version.version}.`,
-      { hint: `Not the enrolled ones: ${leftOut.join(', ') || 'none'}. Nothing was written.` },
+      `Not enough shares: ${threshold} are required, but only ${shares.length} of the ${request.shares.length} provided belong to ${key.key} version ${version.version}.`,
+      { hint: `Shares that do not match: ${leftOut.join(', ') || 'none'}. Nothing was written.` },
     );
   }
   return { key, version, shares, leftOut };

@@ -40,8 +40,8 @@ export function formatCommitmentsFile(key: RegisteredKey, version: KeyVersion, n
   if (!scheme.success)
     throw new EngineError(
       'refused',
-      `The key ${key.key} was not split into shares (${enrolled.scheme}), so there are no commitments for custodians.`,
-      { hint: 'Check the key itself with: blackstart escrow verify' },
+      `Key ${key.key} was not split into shares (${enrolled.scheme}), so there are no public hashes to export for custodians.`,
+      { hint: 'To verify the key itself, run: blackstart escrow verify' },
     );
   const shares = version.generations
     .toReversed()
@@ -83,7 +83,7 @@ export function readCommitments(bytes: Uint8Array, trusted: readonly Verifier[] 
   const isNote = text.startsWith(`${HEADER}\n`);
   if (trusted.length > 0 && !isNote) throw refused('it is not signed');
   const opened = trusted.length > 0 ? openNote(text, [...trusted]) : null;
-  if (opened !== null && opened.signedBy.length === 0) throw refused('it is not signed with a trusted key');
+  if (opened !== null && opened.signedBy.length === 0) throw refused('it is not signed by a trusted key');
   const body = opened?.text ?? text;
   return {
     file: parseBody(isNote ? (body.split('\n')[1] ?? '') : body),
@@ -100,7 +100,7 @@ function parseBody(json: string): CommitmentsFile {
 }
 
 function refused(why: string): EngineError {
-  return new EngineError('refused', `This is not a valid file of public commitments: ${why}.`, {
-    hint: 'To write such a file, run: blackstart escrow export --key ID -o FILE',
+  return new EngineError('refused', `Invalid public hash file: ${why}.`, {
+    hint: 'To export a new file, run: blackstart escrow export --key ID -o FILE',
   });
 }

@@ -52,7 +52,7 @@ export function backupSetsOf(key: RegisteredKey): BackupSetView[] {
     ...defined,
     ...named.map((id) => ({ id, title: id, oldest: null, newest: null, definition: null })),
     ...(loose
-      ? [{ id: SAMPLES_WITHOUT_SET, title: 'A single sample', oldest: null, newest: null, definition: null }]
+      ? [{ id: SAMPLES_WITHOUT_SET, title: 'Single sample', oldest: null, newest: null, definition: null }]
       : []),
     ...[...new Set(onlyUsed)].map((id) => ({ id, title: basename(id), oldest: id, newest: id, definition: null })),
   ];
@@ -79,13 +79,13 @@ function withUses(cell: CoverageCell, uses: readonly KeyUse[], now: number): Cov
   const later = uses.filter(({ usedAt }) => usedAt > (cell.at ?? ''));
   const use = later.find(({ opens }) => !opens) ?? later[0];
   if (use === undefined) return cell;
-  const seen = `this laptop's copy of the key ${use.opens ? 'opens' : 'does not open'} ${describeCopy(use, now)}`;
+  const seen = `this laptop's copy of the key ${use.opens ? 'decrypts' : 'does not decrypt'} ${describeCopy(use, now)}`;
   const state = use.opens ? (cell.state === 'none' ? 'warning' : cell.state) : 'bad';
   const samples = use.opens
     ? cell.samples
     : [...cell.samples, { which: 'given' as const, opens: false, at: use.usedAt, strength: 'none' as const }];
   return cell.state === 'none'
-    ? { ...cell, state, samples, at: use.usedAt, words: `${seen}; the escrowed copy was not tried on it` }
+    ? { ...cell, state, samples, at: use.usedAt, words: `${seen}; the escrowed copy was not tested against it` }
     : { ...cell, state, samples, words: `${cell.words}; ${seen}` };
 }
 
@@ -114,7 +114,7 @@ function underlying(version: KeyVersion): CoverageCell['level'] {
 
 function untried(key: RegisteredKey, version: KeyVersion): string {
   if (version.retired !== null) return 'retired';
-  return currentVersion(key).version === version.version ? 'not tried yet' : 'not tried: an older version';
+  return currentVersion(key).version === version.version ? 'not tested yet' : 'not tested (older version)';
 }
 
 function judge(
@@ -130,15 +130,15 @@ function judge(
       .map(({ which }) => (which === 'given' ? 'one sample' : which))
       .join(' and ');
   const stale = tried.some(({ at }) => !isFresh(at, version, now));
-  if (tried.every(({ opens }) => opens === null)) return { state: 'warning', words: 'could not be tried' };
+  if (tried.every(({ opens }) => opens === null)) return { state: 'warning', words: 'could not be tested' };
   if (tried.some(({ opens }) => opens === false))
     return {
       state: version.retired === null && newest?.opens !== true ? 'bad' : 'warning',
-      words: `${names(true) === '' ? '' : `opens ${names(true)}, `}does not open ${names(false)}`,
+      words: `${names(true) === '' ? '' : `decrypts ${names(true)}, `}does not decrypt ${names(false)}`,
     };
-  if (stale) return { state: 'bad', words: `overdue: opened ${names(true)}, too long ago` };
-  if (oldest?.opens === true && newest?.opens === true) return { state: 'good', words: 'opens oldest and newest' };
-  return { state: 'warning', words: `opens ${names(true)} only` };
+  if (stale) return { state: 'bad', words: `overdue: decrypted ${names(true)}, but the result has expired` };
+  if (oldest?.opens === true && newest?.opens === true) return { state: 'good', words: 'decrypts oldest and latest' };
+  return { state: 'warning', words: `decrypts ${names(true)} only` };
 }
 
 function isFresh(at: string, version: KeyVersion, now: number): boolean {
@@ -184,7 +184,7 @@ function rotationOf(key: RegisteredKey, set: string, title: string): EscrowAlarm
       rotationAlarm(
         set,
         'bad',
-        `No enrolled key opens the newest backup of “${title}”, ${unopened}.${opensOldest.length > 0 ? ` Version ${opensOldest.join(' and ')} opens the oldest, so the key may have been replaced.` : ''} Find out which key it was encrypted with, and enrol that key.`,
+        `No enrolled key decrypts the latest backup of “${title}” (${unopened}).${opensOldest.length > 0 ? ` Version ${opensOldest.join(' and ')} decrypts the oldest, so the key may have been rotated.` : ''} Identify the key it was encrypted with and enroll that key.`,
       ),
     ];
   }
@@ -198,7 +198,7 @@ function rotationOf(key: RegisteredKey, set: string, title: string): EscrowAlarm
     rotationAlarm(
       set,
       'warning',
-      `The newest backup of ${title} opens with version ${opensNewest.join(', ')}, the oldest only with version ${opensOldest.join(', ')}: the key was rotated in between. Keep both as long as backups of both are kept.`,
+      `The key for ${title} was rotated: the latest backup decrypts with version ${opensNewest.join(', ')}, but the oldest only with version ${opensOldest.join(', ')}. Keep both versions for as long as their backups are retained.`,
     ),
   ];
 }
@@ -247,11 +247,11 @@ export function unprovenSetAlarms(key: RegisteredKey): EscrowAlarm[] {
     });
     if (isUsed || version.rehearsed.has(id)) return [];
     if (newest === undefined)
-      return isProvenElsewhere ? [warn(`The key was not tried on the newest backup of “${title}” yet`)] : [];
+      return isProvenElsewhere ? [warn(`The key has not been tested against the latest backup of “${title}”`)] : [];
     if (newest.opens === null)
-      return [warn(`The key could not be tried on the newest backup of “${title}”. The last record says why`)];
+      return [warn(`The key could not be tested against the latest backup of “${title}”. See the last verification record for details`)];
     return warnOfOldCopies([newest], Date.parse(newest.at)).map((text) =>
-      warn(`Found on ${newest.at.slice(0, 10)}: ${text}`),
+      warn(`As of ${newest.at.slice(0, 10)}: ${text}`),
     );
   });
 }
@@ -266,7 +266,7 @@ function fingerprintAlarms(key: RegisteredKey): EscrowAlarm[] {
       rotationAlarm(
         set,
         'bad',
-        `The newest backup of “${key.sets.get(set)?.title ?? set}” was encrypted with the key ${fingerprint}, which is not enrolled. Enrol that key.`,
+        `The latest backup of “${key.sets.get(set)?.title ?? set}” was encrypted with key ${fingerprint}, which is not enrolled. Enroll that key.`,
       ),
     ];
   });

@@ -55,9 +55,9 @@ export function setCustody(
     throw new EngineError(
       'usage',
       change.custodian === undefined && before === null
-        ? `Share ${x} has no custodian yet, so a name is needed.`
-        : `This cannot be recorded: ${read.error.issues[0]?.path.join('.') ?? ''} ${read.error.issues[0]?.message ?? ''}.`,
-      { hint: 'Name the custodian with --name.' },
+        ? `Share ${x} has no custodian yet, so a name is required.`
+        : `Invalid custody details: ${read.error.issues[0]?.path.join('.') ?? ''} ${read.error.issues[0]?.message ?? ''}.`,
+      { hint: 'Specify the custodian with --name.' },
     );
   host.journal.append(
     toEscrowEvent('escrow.custody', {
@@ -76,7 +76,7 @@ function shareOf(generation: ShareGeneration, x: number): RegisteredShare {
   const found = generation.shares.get(x);
   if (found !== undefined) return found;
   throw new EngineError('not-found', `Generation ${generation.generation} has no share ${x}.`, {
-    hint: `Use one of its shares: ${[...generation.shares.keys()].sort((a, b) => a - b).join(', ')}.`,
+    hint: `Available shares: ${[...generation.shares.keys()].sort((a, b) => a - b).join(', ')}.`,
   });
 }
 
@@ -88,7 +88,7 @@ export function setCustodianAway(
 ): void {
   requireCustodian(host.registerState(), custodian);
   if (until !== null && !Day.safeParse(until).success)
-    throw new EngineError('usage', `"${until}" is not a date.`, { hint: 'Write a date as 2026-04-25.' });
+    throw new EngineError('usage', `Invalid date "${until}".`, { hint: 'Use the format YYYY-MM-DD, for example 2026-04-25.' });
   host.journal.append(toEscrowEvent('escrow.away', { custodian, away, until, by }));
 }
 
@@ -132,10 +132,10 @@ function requireCustodian(register: EscrowRegisterState, custodian: string): voi
     ),
   ];
   if (!known.includes(custodian))
-    throw new EngineError('not-found', `Nobody named "${custodian}" holds a share.`, {
+    throw new EngineError('not-found', `Custodian "${custodian}" not found.`, {
       hint:
         known.length === 0
-          ? 'To record who holds which share, run: blackstart escrow custodian set'
+          ? 'To assign a custodian, run: blackstart escrow custodian set'
           : `Custodians: ${known.sort().join(', ')}.`,
     });
 }
@@ -158,12 +158,12 @@ export function recordSharesDestroyed(
   const old = findGeneration(host.registerState(), key, found.version, generation);
   if (old === null)
     throw new EngineError('not-found', `Version ${found.version} of ${key} has no generation ${generation}.`, {
-      hint: `Use one of its generations: ${found.generations.map((one) => one.generation).join(', ')}.`,
+      hint: `Available generations: ${found.generations.map((one) => one.generation).join(', ')}.`,
     });
   if (old.supersededAt === null && found.retired === null)
     throw new EngineError(
       'refused',
-      `Generation ${generation} of ${key} is in use. Without its shares, the key would be lost.`,
+      `Generation ${generation} of ${key} is still in use. Destroying its shares would make the key unrecoverable.`,
       { hint: 'Re-split the key first (escrow enroll --reshare), or retire the version.' },
     );
   for (const x of shares) shareOf(old, x);
@@ -182,7 +182,7 @@ export function retireKeyVersion(
 ): void {
   const found = requireKeyVersion(requireKey(host.registerState(), key), version);
   if (found.retired !== null)
-    throw new EngineError('refused', `Version ${version} of ${key} was retired at ${found.retired.at}.`, {
+    throw new EngineError('refused', `Version ${version} of ${key} was already retired at ${found.retired.at}.`, {
       hint: 'Choose a version that is still in use.',
     });
   host.journal.append(toEscrowEvent('escrow.retired', { key, version, reason, by }));

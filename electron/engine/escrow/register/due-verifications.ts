@@ -68,7 +68,7 @@ function firstCheckDue(version: KeyVersion): Item {
     version: version.version,
     x: null,
     level: 'L4',
-    what: `Version ${version.version}: open a backup with its shares, which nothing has checked yet`,
+    what: `Version ${version.version}: decrypt a backup to verify the enrolled shares for the first time`,
     at: addDays(currentGeneration(version).enrolledAt, GRACE_DAYS),
   };
 }
@@ -84,7 +84,7 @@ function sharesDue(register: EscrowRegisterState, version: KeyVersion): Item[] {
             version: version.version,
             x: share.x,
             level: isWholeKeyFormat(currentGeneration(version).enrolled.scheme) ? 'L3' : 'L1',
-            what: `${capitalize(share.slot)}${who}: check that it is unchanged`,
+            what: `${capitalize(share.slot)}${who}: verify that it is unchanged`,
             at,
           },
         ];
@@ -105,7 +105,7 @@ function quorumDue(version: KeyVersion): Item[] {
       version: version.version,
       x: null,
       level: 'L3',
-      what: `Version ${version.version}: rebuild the key from its shares${reasonOf(version, version.quorumAt)}`,
+      what: `Version ${version.version}: reconstruct the key from its shares${reasonOf(version, version.quorumAt)}`,
       at,
     },
   ];
@@ -124,15 +124,15 @@ function backupsDue(key: RegisteredKey, version: KeyVersion): Item[] {
     at,
   });
   if (version.openedAt === null)
-    return [item('open a backup with it, for the first time', addDays(version.since, GRACE_DAYS))];
+    return [item('decrypt a backup for the first time', addDays(version.since, GRACE_DAYS))];
   const why = reasonOf(version, version.openedAt);
   const due = item(
-    `open the oldest and the newest backup with it${why}`,
+    `decrypt the oldest and latest backups${why}`,
     afterProof(version.openedAt, version, enrolled.periods.quorum),
   );
   const owed =
     version.drilledAt !== null && version.drilledAt > version.openedAt
-      ? [item('open a backup with it: a drill used the key', addDays(version.drilledAt, DRILL_DAYS))]
+      ? [item('decrypt a backup, because the key was used in an exercise', addDays(version.drilledAt, DRILL_DAYS))]
       : [];
   return [due, ...owed];
 }
@@ -149,7 +149,7 @@ function afterProof(provenAt: string, { changed }: KeyVersion, period: string): 
 }
 
 function reasonOf({ changed }: KeyVersion, provenAt: string | null): string {
-  return changed === null || changed.at <= (provenAt ?? '') ? '' : `, since ${changed.why}`;
+  return changed === null || changed.at <= (provenAt ?? '') ? '' : `, because ${changed.why}`;
 }
 
 function addDays(at: string, days: number): Date {

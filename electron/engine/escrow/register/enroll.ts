@@ -93,7 +93,7 @@ export async function enrollFromShares(
   )
     throw new EngineError(
       'refused',
-      `The threshold is wrong: ${enrolled.threshold} shares make this key, not ${set.threshold}.`,
+      `Incorrect threshold: this key requires ${enrolled.threshold} shares, not ${set.threshold}.`,
       {
         hint: `Use --threshold ${enrolled.threshold}.`,
       },
@@ -160,19 +160,19 @@ export function enrollKmsKey(
 /** @param threshold null if the shares encode their own threshold */
 function requireNumbers(threshold: number | null, total: number, given: number): void {
   if (given > total)
-    throw new EngineError('refused', `There are ${given} share files, but the total was given as ${total}.`, {
-      hint: 'Remove other files from the folder, or correct --shares.',
+    throw new EngineError('refused', `Found ${given} share files, but the specified total is ${total}.`, {
+      hint: 'Remove unrelated files from the folder, or correct --shares.',
     });
   if (threshold === null) return;
   if (threshold < 1 || threshold > total)
-    throw new EngineError('usage', `A threshold of ${threshold} is not possible with ${total} shares.`, {
-      hint: `Give a number from 1 to ${total}.`,
+    throw new EngineError('usage', `A threshold of ${threshold} is invalid for ${total} shares.`, {
+      hint: `Specify a number from 1 to ${total}.`,
     });
   if (given < threshold)
     throw new EngineError(
       'refused',
-      `Too few shares: ${threshold} are needed to register the key, and ${given} were given.`,
-      { hint: 'Get more shares, or enrol the whole key.' },
+      `Not enough shares to enroll the key: ${threshold} required, ${given} provided.`,
+      { hint: 'Provide more shares, or enroll the full key.' },
     );
 }
 
@@ -191,7 +191,7 @@ export function requireEnrolable(host: EscrowRegisterHost, details: EnrolmentDet
 function placeOf({ registerState }: EscrowRegisterHost, { key, as }: EnrolmentDetails): Place {
   const named = EscrowKeyId.safeParse(key);
   if (!named.success)
-    throw new EngineError('usage', `"${key}" is not a valid key id: ${named.error.issues[0]?.message ?? ''}.`, {
+    throw new EngineError('usage', `Invalid key ID "${key}": ${named.error.issues[0]?.message ?? ''}.`, {
       hint: 'Use only a-z, 0-9 and "-", for example ampora-master.',
     });
   const before = registerState().keys.get(key) ?? null;
@@ -199,17 +199,17 @@ function placeOf({ registerState }: EscrowRegisterHost, { key, as }: EnrolmentDe
     if (as !== 'new')
       throw new EngineError(
         'not-found',
-        `There is no escrowed key "${key}" on this laptop, so it cannot be ${{ rotate: 'rotated', reshare: 're-split', correct: 'corrected' }[as]}.`,
-        { hint: 'To enrol a new key, remove --rotate, --reshare and --correct.' },
+        `Escrowed key "${key}" was not found on this laptop, so it cannot be ${{ rotate: 'rotated', reshare: 're-split', correct: 'corrected' }[as]}.`,
+        { hint: 'To enroll a new key, omit --rotate, --reshare and --correct.' },
       );
     return { version: 1, generation: 1, why: 'first', before };
   }
   if (as === 'new')
     throw new EngineError(
       'refused',
-      `The key "${key}" is already escrowed, as version ${currentVersion(before).version}.`,
+      `Key "${key}" is already enrolled (version ${currentVersion(before).version}).`,
       {
-        hint: 'If you made new shares of the same key, add --reshare. If this is a new key, add --rotate. If the enrolment had a typo, add --correct.',
+        hint: 'Add --reshare for new shares of the same key, --rotate for a new key, or --correct to fix a typo in the enrollment.',
       },
     );
   const newest = before.versions.at(-1)?.version ?? 0;
@@ -243,18 +243,18 @@ async function requireRightKey(
   if (as === 'correct' && (total > 1 || 'shares' in given || !same))
     throw new EngineError(
       'refused',
-      `The enrolment of ${key} was confirmed by its shares or by a backup, so it has no typo.`,
+      `The enrollment of ${key} was already confirmed by its shares or a backup, so there is no typo to correct.`,
       {
-        hint: 'Use --rotate for a new key, and --reshare for new shares of the same key.',
+        hint: 'Use --rotate for a new key, or --reshare for new shares of the same key.',
       },
     );
   if (as === 'reshare' && !same)
-    throw new EngineError('refused', `These shares do not make version ${current.version} of ${key}.`, {
-      hint: 'If the key itself is new, use --rotate.',
+    throw new EngineError('refused', `These shares do not reconstruct ${key} version ${current.version}.`, {
+      hint: 'If this is a new key, use --rotate.',
     });
   if (as === 'rotate' && same)
-    throw new EngineError('refused', `This is version ${current.version} of ${key}, so it was not rotated.`, {
-      hint: 'If you made new shares of the same key, use --reshare.',
+    throw new EngineError('refused', `This key is identical to ${key} version ${current.version}, so it was not rotated.`, {
+      hint: 'For new shares of the same key, use --reshare.',
     });
 }
 

@@ -38,11 +38,11 @@ async function orReason(key: string, asked: Promise<SecretSourceResult>): Promis
 async function obtain(host: EscrowRegisterHost, key: string, wish: EscrowKeyRequest): Promise<SecretSourceResult> {
   const absent = (why: string): SecretSourceResult => ({ kind: 'absent', source: `escrow ${key}`, why });
   const found = host.registerState().keys.get(key);
-  if (found === undefined) return absent('this key is not escrowed on this laptop');
+  if (found === undefined) return absent('the key is not enrolled on this laptop');
   const scheme = ShareScheme.safeParse(currentGeneration(currentVersion(found)).enrolled.scheme);
-  if (!scheme.success) return absent('the key was not split into shares; give it as a file, or type it');
+  if (!scheme.success) return absent('the key was not split into shares; provide it as a file or type it');
   const files = wish.files ?? filesAt(found);
-  if (files.length === 0) return absent('its custodians must bring their shares');
+  if (files.length === 0) return absent('the custodians must provide their shares');
   const shares = readShareFiles(files, scheme.data);
   try {
     const done = await obtainVerifiedKey(
@@ -75,10 +75,10 @@ function answerOf(name: string, { key, record }: VerificationOutcome & { key: Ui
     );
   if (key !== null)
     return { kind: 'found', source: `escrow ${name}, shares ${(record.quorum?.used ?? []).join(', ')}`, bytes: key };
-  const hint = { hint: 'Ask for another custodian’s share, and find out what happened to this one.' };
+  const hint = { hint: 'Use another custodian’s share, and investigate what happened to this one.' };
   throw new EngineError(
     'bad',
-    bad.length > 0 ? `A share of the escrowed key ${name} is wrong. ${bad.join(' ')}` : capitalize(record.result),
+    bad.length > 0 ? `A share of escrowed key ${name} failed verification. ${bad.join(' ')}` : capitalize(record.result),
     hint,
   );
 }
@@ -99,8 +99,8 @@ export function shareFilesIn(folder: string): string[] {
       .map(({ name }) => join(folder, name))
       .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
   } catch (cause) {
-    throw new EngineError('not-found', `The folder ${folder} cannot be read.`, {
-      hint: 'Connect the stick with the shares, or name another folder.',
+    throw new EngineError('not-found', `Cannot read folder ${folder}.`, {
+      hint: 'Connect the USB drive with the shares, or specify another folder.',
       cause,
     });
   }

@@ -42,7 +42,7 @@ export function escrowCalendar(due: readonly DueVerification[], now: number): st
       allDay: true,
       stamp: new Date(now),
       summary: `${key}: ${what}`,
-      description: `Level ${level}. Blackstart proves it offline; no key is shown.`,
+      description: `Level ${level} verification. Blackstart runs it offline and never displays the key.`,
     });
     event.createAlarm({ type: ICalAlarmType.display, trigger: NOTICE_S });
   }
@@ -84,7 +84,7 @@ export function renderEscrowDocument(
 }
 
 function needed(value: string | undefined, what: string): string {
-  if (value === undefined) throw new EngineError('usage', `The id of ${what} is missing.`, { hint: 'Give its id.' });
+  if (value === undefined) throw new EngineError('usage', `The ID of ${what} is required.`, { hint: 'Specify the ID.' });
   return value;
 }
 
@@ -120,8 +120,8 @@ export function renderCustodianCards(
   if (shown === undefined || shares.length === 0)
     throw new EngineError(
       'not-found',
-      x === undefined ? `The key ${id} has no shares to make cards for.` : `The key ${id} has no share ${x}.`,
-      { hint: 'To see the keys and their shares, run: blackstart escrow status' },
+      x === undefined ? `Key ${id} has no shares to create cards for.` : `Key ${id} has no share ${x}.`,
+      { hint: 'To list keys and their shares, run: blackstart escrow status' },
     );
   const { enrolled } = currentGeneration(version);
   const characters = expectedShareLength(enrolled);

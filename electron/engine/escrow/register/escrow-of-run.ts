@@ -32,13 +32,13 @@ function escrowedKey(record: VerificationRecord, sha256: string): EscrowedKey {
             verified: entered.filter(({ result }) => result === 'match').length,
           },
     shares: shares.map(shareRow),
-    destruction: 'This check held key and shares only in memory, in a process that has ended',
+    destruction: 'The key and shares were held only in memory during this check, by a process that has exited',
     witnesses: record.witnesses.map(({ name }) => name),
     result: [
       record.result,
       ...(network === null ? [] : [network.words]),
       ...record.deviations,
-      `Record ${record.id}, SHA-256 ${sha256}.`,
+      `Verification record ${record.id}, SHA-256 ${sha256}.`,
     ].join(' '),
   };
 }

@@ -15,7 +15,7 @@ type Signatures = VerificationRow['signatures'];
 
 const PURPOSE: Readonly<Record<VerificationRecord['purpose'], string>> = {
   routine: 'Routine verification',
-  drill: 'Drill',
+  drill: 'Exercise',
   incident: 'Incident',
   transfer: 'Transfer of custody',
 };
@@ -37,7 +37,7 @@ export function renderVerificationReport(
 }
 
 function sheetOf(record: VerificationRecord, signatures: Signatures): ReportSheet {
-  const title = `Escrow verification, ${record.key} version ${record.version}`;
+  const title = `Escrow verification: ${record.key} version ${record.version}`;
   return {
     title,
     banner: null,
@@ -64,24 +64,24 @@ const WRONG: ReadonlySet<VerifiedShare['result']> = new Set(['no-match', 'supers
 function verdictOf({ ok, result, shares, quorum, proofs, ended_at }: VerificationRecord): ReportSheet['verdict'] {
   const old = warnOfOldCopies(proofs, Date.parse(ended_at));
   if (ok && old.length > 0)
-    return { met: null, answer: 'Verified on an old backup', sentence: `${result} ${old.join('. ')}.` };
+    return { met: null, answer: 'Verified against a stale backup', sentence: `${result} ${old.join('. ')}.` };
   if (ok) return { met: true, answer: 'Verified', sentence: result };
   const bad = shares.filter((share) => WRONG.has(share.result)).map(({ slot, label }) => slot ?? label);
   const sentence =
     bad.length === 0
       ? result
-      : `${result.replace(/\.$/u, '')}. But this failed the check, and must be verified again: ${bad.join(', ')}.`;
+      : `${result.replace(/\.$/u, '')}. The following failed and must be verified again: ${bad.join(', ')}.`;
   const works =
     shares.some((share) => share.result !== 'match' && share.result !== 'not-entered') &&
     (quorum?.state === 'match' || quorum?.state === 'self-proven') &&
     proofs.every(({ verdict }) => verdict === 'opens');
-  return works ? { met: null, answer: 'Partly verified', sentence } : { met: false, answer: 'Not verified', sentence };
+  return works ? { met: null, answer: 'Partially verified', sentence } : { met: false, answer: 'Not verified', sentence };
 }
 
 function keyPart(record: VerificationRecord): ReportPart {
   return {
     id: 'the-key',
-    title: 'The key',
+    title: 'Key',
     blocks: [
       {
         kind: 'pairs',
@@ -93,17 +93,17 @@ function keyPart(record: VerificationRecord): ReportPart {
           ['Purpose', record.key_purpose],
           ['Algorithm', record.algorithm],
           [
-            'Hash of the key (public)',
-            record.commitment === null ? 'none: it cannot be verified offline' : record.commitment,
+            'Public hash',
+            record.commitment === null ? 'none (cannot be verified offline)' : record.commitment,
           ],
-          ['The same hash in words', record.words ?? '–'],
+          ['Public hash as words', record.words ?? '–'],
           [
-            'Kept as',
-            `${ESCROW_FORMAT_LABELS[record.scheme]}${record.total === 1 ? '' : `; any ${record.threshold} of ${record.total} rebuild the key`}`,
+            'Format',
+            `${ESCROW_FORMAT_LABELS[record.scheme]}${record.total === 1 ? '' : `; any ${record.threshold} of ${record.total} shares reconstruct the key`}`,
           ],
-          ['Backup sets', record.sets.length === 0 ? 'none named' : record.sets.join(', ')],
+          ['Backup sets', record.sets.length === 0 ? 'none' : record.sets.join(', ')],
           [
-            'Proof level (L0 to L5)',
+            'Verification level (L0 to L5)',
             record.level === null ? 'nothing' : `${record.level}: ${ESCROW_LEVEL_MEANINGS[record.level]}`,
           ],
         ],
@@ -119,9 +119,9 @@ function sharesPart({ shares, generation }: VerificationRecord): ReportPart {
     blocks: [
       {
         kind: 'table',
-        head: ['Share', 'Result', 'Detail', 'Custodian', 'Bag, seal', 'New bag', 'Opened, closed', 'Hash'],
+        head: ['Share', 'Result', 'Detail', 'Custodian', 'Bag, seal', 'New bag', 'Opened, resealed', 'Public hash'],
         rows: shares.map((share) => shareCells(share, generation)),
-        none: 'None: the key was not split.',
+        none: 'None. The key was not split.',
       },
     ],
   };
@@ -133,19 +133,19 @@ function proofsPart({ agreement, quorum, proofs, ended_at }: VerificationRecord)
   const used = quorum === null || quorum.used.length === 0 ? '' : `, from shares ${quorum.used.join(', ')}`;
   return {
     id: 'quorum-and-backups',
-    title: 'Rebuilt key and backups',
+    title: 'Key reconstruction and backups',
     blocks: [
       {
         kind: 'pairs',
         rows: [
           ['Shares', agreement === null ? 'not compared' : agreement.detail],
-          ['Rebuilt key', quorum === null ? 'the key was not rebuilt' : `${quorum.detail}${used}`],
+          ['Reconstructed key', quorum === null ? 'not reconstructed' : `${quorum.detail}${used}`],
         ],
       },
       {
         kind: 'table',
-        head: ['Backups', 'Copy', 'Made, size', 'Result', 'Strength', 'Detail', 'SHA-256 of the sample'],
-        none: 'No backup was opened with the key.',
+        head: ['Backup set', 'Backup', 'Created, size', 'Result', 'Strength', 'Detail', 'Sample SHA-256'],
+        none: 'No backups were decrypted with the key.',
         rows: proofs.map((proof): ReportCell[] => [
           proof.set ?? '–',
           `${proof.which}: ${proof.name}`,
@@ -165,7 +165,7 @@ function proofsPart({ agreement, quorum, proofs, ended_at }: VerificationRecord)
 function circumstancesPart(record: VerificationRecord): ReportPart {
   return {
     id: 'circumstances',
-    title: 'Circumstances',
+    title: 'Conditions',
     blocks: [
       {
         kind: 'pairs',
@@ -176,13 +176,13 @@ function circumstancesPart(record: VerificationRecord): ReportPart {
           ],
           ['Deviations', record.deviations.length === 0 ? 'none' : record.deviations.join('; ')],
           ['Temporary material', describeTemporaryMaterial(record)],
-          ['Earlier record', record.supersedes ?? 'none: this is the first record of this key'],
+          ['Previous verification', record.supersedes ?? 'none (first verification of this key)'],
         ],
       },
-      { kind: 'title', text: 'Next verifications' },
+      { kind: 'title', text: 'Upcoming verifications' },
       {
         kind: 'table',
-        head: ['Due', 'What'],
+        head: ['Due', 'Task'],
         rows: record.next_due.map(({ what, at }) => [at.slice(0, 10), what]),
         none: 'None.',
       },
@@ -193,26 +193,26 @@ function circumstancesPart(record: VerificationRecord): ReportPart {
 /** The digest is missing only for backups that were decrypted by format detection instead of a canary. */
 function describeTemporaryMaterial({ proofs }: VerificationRecord): string {
   const held = proofs.some(({ sample_sha256 }) => sample_sha256 === null)
-    ? 'This check held the shares only in memory. Blackstart gave the key to the programs that open the backups. Their temporary files were private, in memory where the system allows it, and were removed.'
-    : 'This check held the key and the shares only in memory, in a process without core dumps that has ended. It wrote them to no disk.';
-  return `${held} It does not show that saved sheets, share files or photos were deleted.`;
+    ? 'The shares were held only in memory during this check. Blackstart passed the key to the programs that decrypt the backups. Their temporary files were private, kept in memory where the system allows it, and deleted afterwards.'
+    : 'The key and shares were held only in memory during this check, by a process that had core dumps disabled and has exited. They were not written to disk.';
+  return `${held} This check does not confirm that saved share sheets, share files or photos were deleted.`;
 }
 
 function peoplePart(record: VerificationRecord, signatures: Signatures): ReportPart {
   return {
     id: 'people-and-signatures',
-    title: 'People and signatures',
+    title: 'Participants and signatures',
     blocks: [
       {
         kind: 'pairs',
         rows: [
-          ['Operator', record.operator ?? 'nobody was named at the start'],
+          ['Operator', record.operator ?? 'not specified at the start'],
           ['Witnesses', record.witnesses.map(({ name }) => name).join(', ') || 'none'],
           [
-            'Record before it',
+            'Preceding audit log',
             `${record.journal.size} entries, ${record.journal.hash}${record.journal.words === null ? '' : ` (${record.journal.words})`}`,
           ],
-          ['Verification', record.id],
+          ['Verification ID', record.id],
         ],
       },
       {
@@ -222,9 +222,9 @@ function peoplePart(record: VerificationRecord, signatures: Signatures): ReportP
           name,
           role,
           formatUtcDateTime(at),
-          holds ? statusMark('good', 'valid') : statusMark('bad', 'not valid'),
+          holds ? statusMark('good', 'valid') : statusMark('bad', 'invalid'),
         ]),
-        none: 'Nobody has signed.',
+        none: 'No signatures.',
       },
     ],
   };
@@ -234,7 +234,7 @@ function shareCells(share: VerifiedShare, current: number): ReportCell[] {
   const { slot, result, detail, bag_found, seal, photo, new_bag, new_seal, out_at, in_at, commitment, generation } =
     share;
   return [
-    `${slot ?? 'not known'}${generation === null || generation === current ? '' : `, from split ${generation}`}`,
+    `${slot ?? 'unknown'}${generation === null || generation === current ? '' : `, generation ${generation}`}`,
     result === 'match'
       ? statusMark('good', 'match')
       : WRONG.has(result)

@@ -23,11 +23,11 @@ export function parseKnownAnswer(text: string, path: string | null): KnownAnswer
     : checkYaml(KnownAnswer, text, SIZE_LIMITS.short);
   if (read.ok) return read.value;
   const [fault] = read.faults;
-  if (fault === undefined) throw new EngineError('internal', 'The known answer was refused without a reason.');
+  if (fault === undefined) throw new EngineError('internal', 'The canary definition was rejected without an error message.');
   const { line, column, message, fix } = fault;
   throw new EngineError(
     'refused',
-    `The description of how the backups are encrypted is invalid. Line ${line}: ${message}`,
+    `The backup encryption definition is invalid. Line ${line}: ${message}`,
     {
       hint: fix,
       at: { ...(path === null ? {} : { file: path }), line, column },

@@ -42,11 +42,11 @@ export function inspectNetwork(now: number, { interfaces, root }: NetworkSources
     routes,
     how:
       root === null
-        ? 'the addresses of all network interfaces, but not the routes, which this system does not show'
-        : 'the addresses of all network interfaces, and the routes in /proc/net/route and /proc/net/ipv6_route',
+        ? 'addresses of all network interfaces (routes are not available on this system)'
+        : 'addresses of all network interfaces, and routes in /proc/net/route and /proc/net/ipv6_route',
     words: off
-      ? 'The network is off: only the loopback interface has an address, and there is no route to other machines.'
-      : `The network is ON: ${[...up.map(({ name, addresses }) => `${name} has ${addresses.join(', ')}`), ...routes.slice(0, 4)].join('; ')}.`,
+      ? 'The laptop is offline: only the loopback interface has an address, and there are no routes to other hosts.'
+      : `The laptop is ONLINE: ${[...up.map(({ name, addresses }) => `${name} has ${addresses.join(', ')}`), ...routes.slice(0, 4)].join('; ')}.`,
   };
 }
 

@@ -75,7 +75,7 @@ export function quorumView(version: KeyVersion, rows: readonly ShareRow[]): Quor
   if (isUnchecked(version)) {
     const unchecked = rows.filter(({ state, away }) => state === 'never' && !away).map(({ x }) => x);
     const state = unchecked.length < threshold ? 'bad' : 'warning';
-    const words = `0 of ${total} shares verified, ${threshold} make the key: the enrolled shares are not checked yet`;
+    const words = `0 of ${total} shares verified, ${threshold} required: the enrolled shares have not been checked yet`;
     return { threshold, total, verified, reachable, unchecked, quorums: 0, state, words };
   }
   const state =
@@ -117,16 +117,16 @@ export function quorumSentences({ threshold, total, ...shares }: QuorumView): st
   if (shares.unchecked !== undefined) return describeUnchecked(threshold, total, shares.unchecked.length);
   if (total === 1)
     return verified === 1
-      ? 'The key is verified, but it is not split into shares. If it is lost, you cannot recover. Keep a second sealed copy elsewhere, or split the key'
-      : 'The key is not split, and it is not verified';
-  const counts = `${verified} of ${total} shares ${verified === 1 ? 'is' : 'are'} verified, and the key needs ${threshold}.`;
+      ? 'The key is verified but not split into shares. If it is lost, recovery is impossible. Store a second sealed copy elsewhere, or split the key'
+      : 'The key is not split and not verified';
+  const counts = `${verified} of ${total} shares ${verified === 1 ? 'is' : 'are'} verified (${threshold} required).`;
   if (verified < threshold) return `${counts} Verify ${threshold - verified} more`;
   if (reachable < threshold)
-    return `${counts} Too many custodians are away: ${pluralize(reachable, 'share is', 'shares are')} available now`;
-  if (verified === threshold) return `${counts} If one is lost, you cannot recover`;
+    return `${counts} Too many custodians are away: ${pluralize(reachable, 'share is', 'shares are')} currently available`;
+  if (verified === threshold) return `${counts} If one is lost, recovery is impossible`;
   if (reachable === threshold)
-    return `${counts} Only ${reachable} are available now, because a custodian is marked as away. No share is in reserve until they are back`;
-  return `${counts} You can still recover if ${pluralize(verified - threshold, 'share is', 'shares are')} lost`;
+    return `${counts} Only ${reachable} are currently available because a custodian is away. There are no spare shares until they return`;
+  return `${counts} Recovery is still possible if ${pluralize(verified - threshold, 'share is', 'shares are')} lost`;
 }
 
 /**
@@ -134,9 +134,9 @@ export function quorumSentences({ threshold, total, ...shares }: QuorumView): st
  * @param available number of enrolled shares that are currently usable
  */
 export function describeUnchecked(threshold: number, total: number, available = threshold): string {
-  const missing = available < threshold ? ` Only ${available} of them can be used now.` : '';
-  const more = total > threshold ? ', or check them together with one more share' : '';
-  return `The shares are not verified: exactly ${threshold} were enrolled, too few to check them against each other, so one may have a typo.${missing} Open a backup with them${more}`;
+  const missing = available < threshold ? ` Only ${available} of them can currently be used.` : '';
+  const more = total > threshold ? ', or verify them together with one more share' : '';
+  return `The shares are not verified: exactly ${threshold} were enrolled, which is too few for a cross-check, so one may have a typo.${missing} Decrypt a backup with them${more}`;
 }
 
 /** Returns the alarm text for display. Quorum alarms use full sentences instead of the terse JSON `words`. */

@@ -57,7 +57,7 @@ export class SheetReadBack {
       'refused',
       `Blackstart did not print the shares of ${this.key}, so there are no sheets to read back.`,
       {
-        hint: `To check them, run: blackstart escrow verify --key ${this.key}`,
+        hint: `To verify the shares, run: blackstart escrow verify --key ${this.key}`,
       },
     );
   }
@@ -71,7 +71,7 @@ export class SheetReadBack {
       const { layout } = this.progress();
       const wrapped = requireWholeSheet({ label, bytes }, layout);
       if (wrapped !== null && createHash('sha256').update(wrapped).digest('hex') !== layout.wrapped_sha256)
-        return { x: null, result: 'no-match', detail: 'Its wrapped key is not that of this escrow.' };
+        return { x: null, result: 'no-match', detail: 'The wrapped key on this sheet does not match the enrolled one.' };
       const isSealed = layout.share_lines === 0;
       const brought = isSealed ? { whole: bytes } : { shares: [{ label, bytes }] };
       const { record } = await verifyKey(this.#host, { ...this.#request(), brought, sharesOnly: !isSealed });
@@ -91,8 +91,8 @@ export class SheetReadBack {
     const shares = [...this.#held.values()];
     const [first] = shares;
     if (first === undefined || this.needed > 0)
-      throw new EngineError('refused', 'Too few sheets were read to make the key.', {
-        hint: `Read ${this.needed} more.`,
+      throw new EngineError('refused', 'Not enough share sheets were read to reconstruct the key.', {
+        hint: `Read back ${this.needed} more.`,
       });
     const brought = this.progress().layout.share_lines === 0 ? { whole: first.bytes } : { shares };
     const network = inspectNetwork(this.#host.clock.now());
@@ -113,7 +113,7 @@ export class SheetReadBack {
 /** Requires every line, so that any misprint is caught now. Returns the wrapped key. */
 function requireWholeSheet({ label, bytes }: ShareInput, layout: SheetLayout): Buffer | null {
   const refuse = (detail: string): never => {
-    throw new EngineError('refused', `"${label}" cannot be read back: ${detail}.`, {
+    throw new EngineError('refused', `Cannot read back "${label}": ${detail}.`, {
       hint: 'Type the sheet again, or take a new photo that shows all its QR codes.',
     });
   };

@@ -101,7 +101,7 @@ function buildRecord(
   const version = findVersion(registerState, findings.key, findings.version);
   const generation = findGeneration(registerState, findings.key, findings.version, findings.generation);
   if (version === null || generation === null)
-    throw new EngineError('internal', `The key ${findings.key} has no version ${findings.version}.`);
+    throw new EngineError('internal', `Key ${findings.key} has no version ${findings.version}.`);
   const { enrolled } = generation;
   const { size, hash } = host.journal.head;
   return VerificationRecord.parse({
@@ -138,7 +138,7 @@ export async function signVerification(
   const found = requireVerification(host.registerState(), verification);
   if (found.signatures.some(({ person }) => person === who.person))
     throw new EngineError('refused', `${who.person} has already signed this verification.`, {
-      hint: 'Let the others sign.',
+      hint: 'Ask the remaining participants to sign.',
     });
   const signer = await host.people.unlock(who.person, who.passphrase);
   const note = signRecord({ id: found.id, person: who.person, role: who.role, record: found.record.sha256 }, signer);

@@ -337,7 +337,7 @@ function takeCustody(
   const share = found.shares.get(x) ?? unseenShare(x);
   const owner = findVersion(register, key, version);
   if (share.custody !== null && share.custody.custodian !== custody.custodian && owner !== null)
-    owner.changed = { at: wall, why: `share ${x} went from ${share.custody.custodian} to ${custody.custodian}` };
+    owner.changed = { at: wall, why: `share ${x} was transferred from ${share.custody.custodian} to ${custody.custodian}` };
   found.shares.set(x, { ...share, custody });
 }
 
@@ -473,7 +473,7 @@ export function currentGeneration(version: KeyVersion): ShareGeneration {
 /** Returns the latest version that is not retired, or the latest version if all are retired. */
 export function currentVersion(key: RegisteredKey): KeyVersion {
   const current = key.versions.findLast(({ retired }) => retired === null) ?? key.versions.at(-1);
-  if (current === undefined) throw new Error(`the key ${key.key} has no version`);
+  if (current === undefined) throw new Error(`key ${key.key} has no versions`);
   return current;
 }
 

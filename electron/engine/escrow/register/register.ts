@@ -107,8 +107,8 @@ export function requireVerification(
   if (found === undefined)
     throw new EngineError(
       'not-found',
-      wanted === 'last' ? 'There are no verifications yet.' : `There is no verification ${wanted}.`,
-      { hint: 'To see the verifications, run: blackstart escrow status' },
+      wanted === 'last' ? 'No verifications have been recorded yet.' : `Verification ${wanted} not found.`,
+      { hint: 'To list verifications, run: blackstart escrow status' },
     );
   return found;
 }
@@ -135,8 +135,8 @@ export function requireKey(register: EscrowRegisterState, key: string): Register
   const found = register.keys.get(key);
   if (found !== undefined) return found;
   const known = [...register.keys.keys()].sort().join(', ');
-  throw new EngineError('not-found', `There is no escrowed key "${key}" on this laptop.`, {
-    hint: known === '' ? 'To enrol a key, run: blackstart escrow enroll' : `Escrowed keys: ${known}.`,
+  throw new EngineError('not-found', `Escrowed key "${key}" was not found on this laptop.`, {
+    hint: known === '' ? 'To enroll a key, run: blackstart escrow enroll' : `Escrowed keys: ${known}.`,
   });
 }
 
@@ -148,8 +148,8 @@ export function requireKeyVersion(key: RegisteredKey, version: number | undefine
   if (version === undefined) return currentVersion(key);
   const found = key.versions.find((one) => one.version === version);
   if (found !== undefined) return found;
-  throw new EngineError('not-found', `The key ${key.key} has no version ${version}.`, {
-    hint: `Use one of its versions: ${key.versions.map((one) => one.version).join(', ')}.`,
+  throw new EngineError('not-found', `Key ${key.key} has no version ${version}.`, {
+    hint: `Available versions: ${key.versions.map((one) => one.version).join(', ')}.`,
   });
 }
 

@@ -16,10 +16,10 @@ export function requireDualControl(
 ): void {
   for (const id of [...(operator === null ? [] : [operator]), ...witnesses]) people.require(id);
   if (new Set(witnesses).size !== witnesses.length)
-    throw new EngineError('refused', 'The same witness was named twice.', { hint: 'Name two different people.' });
+    throw new EngineError('refused', 'The same witness was specified twice.', { hint: 'Specify each witness only once.' });
   if (operator !== null && witnesses.includes(operator))
-    throw new EngineError('refused', `${operator} runs the ceremony and cannot also be a witness.`, {
-      hint: 'Name another witness.',
+    throw new EngineError('refused', `${operator} is the ceremony operator and cannot also be a witness.`, {
+      hint: 'Choose another witness.',
     });
   const custodians = [...currentGeneration(version).shares.values()].flatMap(({ custody }) => custody?.custodian ?? []);
   const both = witnesses.find((id) => custodians.includes(people.find(id)?.name ?? id));
@@ -27,12 +27,12 @@ export function requireDualControl(
     throw new EngineError(
       'refused',
       `${people.find(both)?.name ?? both} holds a share of this key and cannot be a witness.`,
-      { hint: 'Name another witness.' },
+      { hint: 'Choose another witness.' },
     );
   if (witnesses.length < key.witnesses)
     throw new EngineError(
       'refused',
-      `The key ${key.key} needs ${pluralize(key.witnesses, 'witness', 'witnesses')}, and ${witnesses.length} ${witnesses.length === 1 ? 'was' : 'were'} named.`,
-      { hint: 'Name somebody who does not run the ceremony and holds no share.' },
+      `Key ${key.key} requires ${pluralize(key.witnesses, 'witness', 'witnesses')}, but ${witnesses.length} ${witnesses.length === 1 ? 'was' : 'were'} specified.`,
+      { hint: 'Add a witness who is not the operator and holds no share.' },
     );
 }

@@ -28,14 +28,14 @@ function unfinishedAlarm({ sheets, shares, version, quorum, total }: KeyVersionV
     .map(({ x, custody }) => `${x}${custody === null ? '' : ` (${custody.custodian})`}`);
   const which = total === 1 ? 'the sheet' : `${unread.length === 1 ? 'sheet' : 'sheets'} ${unread.join(', ')}`;
   const next = [
-    ...(unread.length === 0 ? [] : [`read ${which} back from paper`]),
-    ...(sheets.is_proven ? [] : [`open a backup with the key from the ${total === 1 ? 'sheet' : 'sheets'}`]),
+    ...(unread.length === 0 ? [] : [`read back ${which}`]),
+    ...(sheets.is_proven ? [] : [`decrypt a backup using the ${total === 1 ? 'sheet' : 'sheets'}`]),
   ];
   return {
     kind: 'unfinished',
     severity: quorum.state === 'bad' ? 'bad' : 'warning',
     version,
     set: null,
-    words: `The escrow is not finished${sheets.is_proven ? '' : ', and the key is unproven'}. Next, ${next.join(', then ')}`,
+    words: `Escrow setup is incomplete${sheets.is_proven ? '' : ', and the key is not verified'}. Next, ${next.join(', then ')}`,
   };
 }

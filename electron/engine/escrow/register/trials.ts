@@ -31,8 +31,8 @@ export function toSampleTrial(
   if (answer.kind === 'command') return { ...of, answer, name: basename(answer.run[0] ?? 'command'), path: null };
   const sample = sampleOf(answer);
   if (sample === null)
-    throw new EngineError('refused', 'The known answer has no sample.', {
-      hint: 'Add `file:` with the path of a file that the key must open.',
+    throw new EngineError('refused', 'The canary has no sample.', {
+      hint: 'Add `file:` with the path of a file that the key must decrypt.',
     });
   if ('inline' in sample) return { ...of, answer, name: 'the public key', path: null };
   return { ...of, answer, name: basename(sample.file), path: resolve(sample.file) };

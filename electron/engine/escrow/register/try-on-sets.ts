@@ -84,7 +84,7 @@ export async function tryByContent(
     warnings.push(...tried.warnings);
     if (set.answer?.kind === 'command' && tried.copies.some(({ verdict }) => verdict === 'cannot-tell'))
       warnings.push(
-        `The command of the set ${set.id} was not run. It needs a copy, and {{sample}} among its arguments`,
+        `The command for backup set ${set.id} was not run. It requires a backup and a {{sample}} argument`,
       );
   }
   return { proofs, warnings };

@@ -97,9 +97,9 @@ export function verifiedShare(
   const isVouchedFor = commitment === 'not-enrolled' && fault === null && fitsEnrolledKey(verdict, position);
   const result = isVouchedFor ? 'match' : resultOf(fault, commitment, hit, current.generation, inThisVersion);
   const detail = isVouchedFor
-    ? 'It was not enrolled, but it fits the enrolled key.'
+    ? 'The share was not enrolled, but it is consistent with the enrolled key.'
     : result === 'no-match' && isUnchecked(version)
-      ? `It is not what was enrolled, but nothing has checked the enrolment, so the typo may be there. ${IF_SHARE_IS_RIGHT}.`
+      ? `The share does not match, but the enrollment was never verified and may contain the typo. ${IF_SHARE_IS_RIGHT}.`
       : detailOf(result, { fault, x }, hit, version.version);
   return {
     x: inThisVersion ? x : null,
@@ -142,21 +142,21 @@ function detailOf(
 ): string {
   switch (result) {
     case 'match':
-      return 'It is the enrolled share, unchanged.';
+      return 'The share matches the enrolled share.';
     case 'no-match':
-      return 'It is not the share that was enrolled. It was entered wrongly, was changed, or belongs to another key.';
+      return 'The share does not match the enrolled share. It was mistyped, was altered, or belongs to another key.';
     case 'no-commitment':
-      return `Share ${x ?? '?'} was not enrolled for version ${version}, so nobody can tell whether it is right.`;
+      return `Share ${x ?? '?'} was not enrolled for version ${version}, so it cannot be verified.`;
     case 'unreadable':
-      return fault?.detail ?? 'It cannot be read.';
+      return fault?.detail ?? 'The share is unreadable.';
     case 'superseded':
       return hit?.version === version
-        ? 'It is from before the key was re-split: destroy it.'
-        : `It belongs to version ${hit?.version ?? '?'} of the key, not to version ${version}.`;
+        ? 'The share was superseded when the key was re-split. Destroy it.'
+        : `The share belongs to key version ${hit?.version ?? '?'}, not version ${version}.`;
     case 'destroyed':
-      return 'The record says that this share was destroyed, but it still exists: find out why.';
+      return 'The share is recorded as destroyed but still exists. Investigate why.';
     case 'not-entered':
-      return 'It was not entered.';
+      return 'The share was not entered.';
   }
 }
 
@@ -167,7 +167,7 @@ export function mixedWords(shares: readonly VerifiedShare[]): string[] {
   return [
     `Mixed generations: ${shares
       .filter(({ generation }) => generation !== null)
-      .map(({ label, slot, generation }) => `${label} (${slot ?? 'a share'}) is of generation ${generation ?? '?'}`)
+      .map(({ label, slot, generation }) => `${label} (${slot ?? 'a share'}) is from generation ${generation ?? '?'}`)
       .join('; ')}`,
   ];
 }
@@ -217,22 +217,22 @@ export function resultWords(
     .filter(({ result }) => result !== 'match')
     .map(({ label, slot }) => `${label}${slot === null ? '' : ` (${slot})`}`);
   const named =
-    bad.length === 0 ? '' : ` ${pluralize(bad.length, 'share', 'shares')} failed the check: ${bad.join(', ')}.`;
+    bad.length === 0 ? '' : ` ${pluralize(bad.length, 'share', 'shares')} failed verification: ${bad.join(', ')}.`;
   if (sharesOnly === true)
     return holds
       ? `${shares.length === 1 ? `${capitalize(shares[0]?.slot ?? 'The share')} of ${name} is` : `All ${shares.length} shares of ${name} are`} unchanged.`
       : `${name}:${named}`;
   if (holds && level === 'L4')
-    return `The key ${name} opens ${describeOpened(found.proofs, now)}. Nothing was restored, so this proves the key and not the data.`;
+    return `Key ${name} decrypts ${describeOpened(found.proofs, now)}. Nothing was restored, so this verifies the key but not the data.`;
   const whole = found.verdict?.threshold === null;
-  if (holds) return whole ? `It is the key ${name} as it was enrolled.` : `The shares rebuild the key ${name}.`;
+  if (holds) return whole ? `The key matches ${name} as enrolled.` : `The shares reconstruct key ${name}.`;
   const about =
     found.verdict?.key.state === 'match'
       ? whole
-        ? `It is the key ${name}.`
-        : `The key ${name} was rebuilt.`
-      : `${found.verdict?.key.detail ?? 'Nothing was rebuilt'}${/[.!?]$/u.test(found.verdict?.key.detail ?? '') ? '' : '.'}`;
-  const untried = backups === true && found.proofs.length === 0 ? ' No backup was opened.' : '';
+        ? `The key matches ${name}.`
+        : `Key ${name} was reconstructed.`
+      : `${found.verdict?.key.detail ?? 'No key was reconstructed'}${/[.!?]$/u.test(found.verdict?.key.detail ?? '') ? '' : '.'}`;
+  const untried = backups === true && found.proofs.length === 0 ? ' No backup was decrypted.' : '';
   return `${about}${named}${untried}${describeUnopened(found.proofs, now)}`;
 }
 
@@ -240,7 +240,7 @@ export function resultWords(
 function describeOpened(proofs: readonly SampleProof[], now: number): string {
   const names = proofs.map((proof) =>
     proof.kind === 'command' && proof.made_at === undefined
-      ? `what the command ${proof.name} tests`
+      ? `the data tested by command ${proof.name}`
       : describeCopy(proof, now),
   );
   return [...new Set(names)].join(', ');
@@ -253,5 +253,5 @@ function describeUnopened(proofs: readonly SampleProof[], now: number): string {
       .map((proof) => `${describeCopy(proof, now)}: ${proof.detail}`);
     return parts.length === 0 ? '' : ` ${begin} ${parts.join('; ')}.`;
   };
-  return `${sentence('It does not open', 'refused')}${sentence('It could not be tried on', 'cannot-tell')}`;
+  return `${sentence('The key does not decrypt', 'refused')}${sentence('The key could not be tested against', 'cannot-tell')}`;
 }

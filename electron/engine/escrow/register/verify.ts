@@ -152,8 +152,8 @@ async function proveOnBackups(
 export function requireVerifiableOffline(key: string, version: KeyVersion): void {
   const { enrolled } = currentGeneration(version);
   if (enrolled.scheme === 'kms-wrapped')
-    throw new EngineError('refused', `${key} cannot be verified offline, because a key service holds it.`, {
-      hint: 'Test it online with its key service, and note the date.',
+    throw new EngineError('refused', `${key} cannot be verified offline because it is held by a KMS.`, {
+      hint: 'Test it online with the KMS and record the date.',
     });
 }
 
@@ -162,11 +162,11 @@ export function wholeKeyResult(quorum: QuorumResult | null): { result: ShareResu
   switch (quorum?.state) {
     case 'match':
     case 'self-proven':
-      return { result: 'match', detail: 'It is the enrolled key.' };
+      return { result: 'match', detail: 'The key matches the enrolled key.' };
     case 'mismatch':
       return {
         result: 'no-match',
-        detail: 'It is not the key that was enrolled, or it was not entered exactly as written.',
+        detail: 'The key does not match the enrolled key, or it was mistyped.',
       };
     case 'unproven':
       return { result: 'no-commitment', detail: `${capitalize(quorum.detail)}.` };
@@ -262,7 +262,7 @@ function withDoubt(findings: VerificationFindings, version: KeyVersion): Verific
       findings.shares.some(({ x, result }) => result === 'match' && (shares.get(x ?? 0)?.commitment ?? null) === null));
   if (isConfirmed) return findings;
   const doubt = describeUnchecked(enrolled.threshold, enrolled.total);
-  const result = findings.ok ? `${findings.result} The enrolment itself is still unchecked.` : findings.result;
+  const result = findings.ok ? `${findings.result} The enrollment itself is still not verified.` : findings.result;
   return { ...findings, result, deviations: [...findings.deviations, doubt] };
 }
 
@@ -285,8 +285,8 @@ async function examineWholeKey(
 ): Promise<Examination> {
   const { enrolled } = currentGeneration(version);
   if (enrolled.sheets?.share_lines === 0 && readSheet(bytes) === null)
-    throw new EngineError('refused', 'This is not the sheet of the sealed copy, so it says nothing about the paper.', {
-      hint: 'Give a photo of the sheet, or type its lines that begin with K, each with its check group.',
+    throw new EngineError('refused', 'The input is not the printed sheet of the sealed copy, so it cannot verify that sheet.', {
+      hint: 'Provide a photo of the sheet, or type the lines that start with K, including their checksums.',
     });
   const key: WholeKey = {
     format: wholeFormat(enrolled.scheme),
@@ -327,7 +327,7 @@ function proofsOf(trials: readonly SampleTrial[], { proofs }: EscrowVerdict): Sa
 }
 
 const NO_SET =
-  'No backup set was opened, because none is registered for this key. Add one: blackstart escrow set --key KEY --backups PLACE';
+  'No backups were tested because this key has no backup set. To add one, run: blackstart escrow set --key KEY --backups PLACE';
 
 function findingsOf(
   host: EscrowRegisterHost,

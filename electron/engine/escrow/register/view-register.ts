@@ -49,8 +49,8 @@ export function escrowView(
 /** Next steps appended to alarms whose JSON text does not include one. */
 const NEXT_STEPS: Readonly<Partial<Record<EscrowAlarm['kind'], string>>> = {
   'share-wrong': '. Verify it again. If it still fails, re-split or replace the key',
-  'never-proven': '. Add a backup set if there is none, then verify the key on it',
-  'not-destroyed': '. Destroy the old shares, then record their destruction',
+  'never-proven': '. Add a backup set if there is none, then test the key against it',
+  'not-destroyed': '. Destroy the old shares, then record them as destroyed',
 };
 
 function nextStepOf({ kind, version }: EscrowAlarm, { versions }: EscrowKeyView): string {
@@ -83,7 +83,7 @@ function combinesOf({ combines }: EscrowRegisterState): EscrowView['combines'] {
     by,
     outcome: ended === null ? 'unknown' : ended.ok ? 'written' : 'refused',
     detail:
-      ended?.detail ?? 'It was interrupted. Check whether the file exists; if it does, somebody may have read the key',
+      ended?.detail ?? 'The reconstruction was interrupted. If the output file exists, the key may have been exposed',
   }));
 }
 
@@ -93,8 +93,8 @@ function headline(keys: readonly EscrowKeyView[]): Pick<EscrowView, 'headline' |
   const [worst] = keys;
   if (worst === undefined)
     return {
-      headline: 'There are no escrowed keys yet',
-      detail: 'To enrol a key, see: blackstart escrow enroll --help',
+      headline: 'No escrowed keys yet',
+      detail: 'To enroll a key, see: blackstart escrow enroll --help',
       state: 'none',
     };
   const others = keys.filter(({ state }) => state !== 'good').length;
@@ -145,7 +145,7 @@ export function keyView(register: EscrowRegisterState, key: RegisteredKey, now: 
     due,
     why:
       alarms[0]?.words ??
-      (current === undefined ? 'Every version is retired, so nothing is checked.' : `${current.quorum.words}.`),
+      (current === undefined ? 'All versions are retired, so no checks are scheduled.' : `${current.quorum.words}.`),
   };
 }
 
@@ -207,12 +207,12 @@ function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<Escr
     yield alarm(
       'unverifiable',
       'warning',
-      `Version ${view.version} is kept by a key service, so it cannot be tested offline`,
+      `Version ${view.version} is held by a KMS and cannot be tested offline`,
     );
     return;
   }
   if (currentGeneration(version).shownToBe === 'wrong') {
-    const wrong = `The register is wrong about version ${view.version}, not the shares: one of them was enrolled with a typo`;
+    const wrong = `The shares of version ${view.version} are valid, but the register is incorrect: one share was enrolled with a typo`;
     yield alarm('key-wrong', 'bad', `${wrong}. ${ENROL_AGAIN}`);
     return;
   }
@@ -221,15 +221,15 @@ function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<Escr
     yield alarm(state === 'bad' ? 'too-few' : 'exactly-enough', state, `Version ${view.version}: ${words}`);
   for (const { slot, custody } of view.shares.filter(({ last }) => last !== null && !last.ok)) {
     const whose = custody === null ? '' : `, ${custody.custodian},`;
-    const doubt = unchecked === undefined ? '' : ', but the typo may be in the enrolment';
-    yield alarm('share-wrong', 'bad', `${capitalize(slot)}${whose} is not the one that was enrolled${doubt}`);
+    const doubt = unchecked === undefined ? '' : ', but the typo may be in the enrollment';
+    yield alarm('share-wrong', 'bad', `${capitalize(slot)}${whose} does not match its enrolled public hash${doubt}`);
   }
   const failedAt = version.quorumFailedAt ?? '';
   if (!isWholeKeyFormat(view.scheme) && failedAt > (version.quorumAt ?? ''))
     yield alarm(
       'key-wrong',
       'bad',
-      `The shares did not rebuild the enrolled key of version ${view.version} on ${failedAt.slice(0, 10)}`,
+      `The shares failed to reconstruct key version ${view.version} on ${failedAt.slice(0, 10)}`,
     );
   yield* custodianAlarms(view, alarm);
   yield* generationAlarms(version, alarm);
@@ -237,7 +237,7 @@ function* versionAlarms(key: RegisteredKey, view: KeyVersionView): Iterable<Escr
     yield alarm(
       'never-proven',
       'warning',
-      `No backup was opened with version ${view.version} yet, so nothing says that it is the right key`,
+      `Version ${view.version} has not decrypted a backup yet, so it may not be the correct key`,
     );
 }
 
@@ -248,9 +248,9 @@ function* custodianAlarms(view: KeyVersionView, alarm: MakeAlarm): Iterable<Escr
   const left = view.shares.filter(({ revoked }) => revoked);
   if (left.length === 0) return;
   const names = [...new Set(left.flatMap(({ custody }) => custody?.custodian ?? []))].join(', ');
-  const held = `${names} left and held ${pluralize(left.length, 'share', 'shares')} of version ${view.version}`;
+  const held = `${names} left while holding ${pluralize(left.length, 'share', 'shares')} of version ${view.version}`;
   yield left.length >= view.threshold
-    ? alarm('custodian-left', 'bad', `${held}: rotate the key, because these shares are enough to rebuild it`)
+    ? alarm('custodian-left', 'bad', `${held}: rotate the key, because these shares are enough to reconstruct it`)
     : alarm('custodian-left', 'warning', `${held}: re-split the key`);
 }
 
@@ -263,13 +263,13 @@ function* generationAlarms(version: KeyVersion, alarm: MakeAlarm): Iterable<Escr
       yield alarm(
         'mixed-generations',
         'warning',
-        `${seen.map(({ slot, custody }) => `${slot}${custody === null ? '' : ` (${custody.custodian})`}`).join(', ')} is from before a re-split and still exists: destroy it`,
+        `${seen.map(({ slot, custody }) => `${slot}${custody === null ? '' : ` (${custody.custodian})`}`).join(', ')} was superseded by a re-split but still exists: destroy it`,
       );
     if (left.length > 0)
       yield alarm(
         'not-destroyed',
         'warning',
-        `${pluralize(left.length, 'share', 'shares')} from before a re-split of version ${version.version} ${left.length === 1 ? 'is' : 'are'} not recorded as destroyed: ${left.map(({ slot }) => slot).join(', ')}`,
+        `${pluralize(left.length, 'superseded share', 'superseded shares')} of version ${version.version} ${left.length === 1 ? 'is' : 'are'} not recorded as destroyed: ${left.map(({ slot }) => slot).join(', ')}`,
       );
   }
 }

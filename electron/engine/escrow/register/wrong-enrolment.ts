@@ -38,8 +38,8 @@ export function blameEnrolment(
   const isSound = verdict.key.state !== 'none' && verdict.shares.every(({ fault }) => fault === null);
   if (!isSound || agreement === null || agreement.state === 'disagree') return null;
   const reasons = [
-    ...(agreement.state === 'agree' ? ['agree with each other'] : []),
-    ...(opened.length > 0 ? [`open ${[...new Set(opened.map(({ name }) => name))].join(', ')}`] : []),
+    ...(agreement.state === 'agree' ? ['are consistent with each other'] : []),
+    ...(opened.length > 0 ? [`decrypt ${[...new Set(opened.map(({ name }) => name))].join(', ')}`] : []),
   ];
   if (reasons.length === 0) return null;
   const shares = findings.shares.map((share) =>
@@ -48,7 +48,7 @@ export function blameEnrolment(
       : {
           ...share,
           result: 'no-commitment' as const,
-          detail: `It fits the other shares. ${share.result === 'no-match' ? 'The register has it with a typo.' : 'It was not enrolled.'}`,
+          detail: `The share is consistent with the others. ${share.result === 'no-match' ? 'It was enrolled with a typo.' : 'It was not enrolled.'}`,
         },
   );
   const used = verdict.used.flatMap((index) => verdict.shares[index]?.x ?? []);
@@ -56,11 +56,11 @@ export function blameEnrolment(
     ...findings,
     shares,
     agreement: { ...agreement, bad: [] },
-    quorum: { state: 'mismatch', detail: 'the shares make a key, and the register has a wrong one', used },
+    quorum: { state: 'mismatch', detail: 'the shares reconstruct a key, but the enrolled key is incorrect', used },
     proofs: [...proofs],
     level: null,
     ok: false,
     register_wrong: true,
-    result: `The register is wrong, not the shares: they ${reasons.join(' and ')}, so a share was enrolled with a typo. ${ENROL_AGAIN}.`,
+    result: `The register is incorrect. The shares ${reasons.join(' and ')}, so one of them was enrolled with a typo. ${ENROL_AGAIN}.`,
   };
 }

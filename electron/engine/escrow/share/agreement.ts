@@ -26,7 +26,7 @@ export function compareShares<T>(
   const spare = points.length - threshold;
   if (spare <= 0)
     return inconclusiveComparison(
-      `${pluralize(points.length, 'share is', 'shares are')} too few to check them against each other`,
+      `${pluralize(points.length, 'share is', 'shares are')} not enough for a cross-check`,
     );
   const broken = syndromesOf(field, points, columns, spare).filter(
     (syndromes) => !syndromes.every((one) => field.isZero(one)),
@@ -36,18 +36,18 @@ export function compareShares<T>(
       state: 'agree',
       bad: [],
       certain: true,
-      detail: `all ${points.length} shares fit together: any ${threshold} of them make the same key`,
+      detail: `all ${points.length} shares are consistent: any ${threshold} of them reconstruct the same key`,
     };
   if (spare === 1)
-    return disagree([], true, 'the shares do not fit together; another share is needed to find the wrong one');
+    return disagree([], true, 'the shares are inconsistent; one more share is required to identify the bad one');
   const found = locateAll(field, points, broken) ?? leaveOut(field, points, broken);
   if (found === null || found.length > spare)
-    return disagree([], true, 'the shares do not fit together, and too many are wrong to tell which');
+    return disagree([], true, 'the shares are inconsistent, and too many are bad to identify which ones');
   const certain = found.length <= Math.floor(spare / 2);
   return disagree(
     found,
     certain,
-    `${found.length === 1 ? '1 share does' : `${found.length} shares do`} not fit the others${certain ? '' : ' (likely, but not certain, because many are wrong)'}`,
+    `${found.length === 1 ? '1 share is' : `${found.length} shares are`} inconsistent with the others${certain ? '' : ' (likely but not certain, because many shares are bad)'}`,
   );
 }
 

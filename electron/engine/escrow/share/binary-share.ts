@@ -4,9 +4,9 @@ import { decodeText } from '../../base/files/decode-text.ts';
 import { encryptedFileFault } from './sealed-share.ts';
 
 export const GFSPLIT_SHARE =
-  'it looks like a share of gfsplit, by its name and its random bytes: give the files unchanged, with the scheme gfsplit';
+  'the name and binary content suggest a gfsplit share: use the unmodified files with the gfsplit scheme';
 export const BINARY_DATA =
-  'it is binary data, not text, so do not save it with an editor. Shares of gfsplit have the scheme gfsplit, and a key of bare bytes has the format raw';
+  'the input is binary data, so do not save it with a text editor. Use the gfsplit scheme for gfsplit shares, or the raw format for a binary key';
 
 /**
  * In random data, half of the bytes are above 127 and a tenth are control characters. Text in a legacy encoding has few

@@ -34,21 +34,21 @@ function parse(bytes: Buffer): readonly Share[] | ShareFault {
     return encryptedFileFault(file) ?? shareOf(bytes.toString('latin1', GFSPLIT_MARK.length, start), file);
   }
   if (encryptedFileFault(bytes) === null && isBinary(bytes))
-    return shareFault('index', 'its number is not known: give the file the name that gfsplit gave it, such as key.032');
+    return shareFault('index', 'the share number is unknown: restore the original gfsplit file name, such as key.032');
   const text = readTypedText(bytes, MAX_BYTES);
   if (typeof text !== 'string') return text;
   const [, number, digits = ''] = /^(\d{1,3})\s*[-:]([^]+)$/u.exec(text) ?? [];
   const value = fromHex(Buffer.from(correctHexDigits(removeGrouping(digits))));
   return number === undefined || value === null
-    ? shareFault('structure', 'it is not a file of gfsplit, and not its number, a hyphen and its bytes in hex')
+    ? shareFault('structure', 'expected a gfsplit file, or a share number followed by a hyphen and hex digits')
     : shareOf(number, value);
 }
 
 /** The canonical form uses Vault's layout: the data followed by the share number. */
 function shareOf(number: string, value: Buffer): readonly Share[] | ShareFault {
   const x = Number(number);
-  if (!(x >= 1 && x <= 255)) return shareFault('index', 'its number is not one of 001 to 255');
-  if (value.length === 0) return shareFault('empty', 'it is empty');
+  if (!(x >= 1 && x <= 255)) return shareFault('index', 'the share number must be between 001 and 255');
+  if (value.length === 0) return shareFault('empty', 'the share is empty');
   return [{ x, slot: `share ${x}`, canonical: Buffer.concat([value, Buffer.from([x])]) }];
 }
 
@@ -59,9 +59,9 @@ function shareOf(number: string, value: Buffer): readonly Share[] | ShareFault {
  */
 function combine(shares: readonly Share[], programs: string): Buffer | string {
   if (process.platform !== 'linux' || !isFolder(MEMORY))
-    return 'gfcombine reads shares only from files, and only Linux can keep those off the disk: use a laptop with Linux';
+    return 'gfcombine only reads shares from files, which can only be kept off the disk on Linux: use a Linux laptop';
   const program = findProgramPath('gfcombine', { PATH: programs });
-  if (program === null) return 'the program gfcombine is not on this laptop: install the package libgfshare-bin';
+  if (program === null) return 'gfcombine is not installed on this laptop: install the libgfshare-bin package';
   const folder = createTemporaryFolder(MEMORY);
   const files: number[] = [];
   try {
@@ -83,7 +83,7 @@ function combine(shares: readonly Share[], programs: string): Buffer | string {
     });
     return status === 0 && stdout !== ''
       ? Buffer.from(stdout, 'latin1')
-      : 'the program gfcombine failed on this laptop';
+      : 'gfcombine failed on this laptop';
   } finally {
     for (const file of files) closeSync(file);
     rmSync(folder, { recursive: true, force: true });

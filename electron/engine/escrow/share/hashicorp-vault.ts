@@ -31,17 +31,17 @@ const WHOLE_BYTES = 17;
 function parseWith(shareOf: (bytes: Buffer) => Share | ShareFault, bytes: Buffer): readonly Share[] | ShareFault {
   const text = readTypedText(bytes, MAX_BYTES);
   if (typeof text !== 'string') return text;
-  if (shareCandidates(text).length === 0) return shareFault('empty', 'there is a title, but no share under it');
+  if (shareCandidates(text).length === 0) return shareFault('empty', 'found a title but no share');
   const readings = shareCandidates(text).flatMap(decoded);
   const sealed = readings.map(encryptedShareFault).find((one) => one !== null);
   if (sealed !== undefined) return sealed;
-  if (countWhole(text) > 1) return shareFault('encoding', 'it contains several shares: put each into its own file');
+  if (countWhole(text) > 1) return shareFault('encoding', 'the input contains multiple shares: save each in a separate file');
   if (readings.length === 0 && isProse(text))
-    return shareFault('alphabet', 'it contains words, and a share of this kind has none');
+    return shareFault('alphabet', 'expected base64 or hex but found words');
   if (readings.length === 0)
     return isBase64Text(Buffer.from(removeGrouping(shareCandidates(text)[0] ?? text)))
-      ? shareFault('structure', 'it is not valid base64 or hex: characters are missing, or there are too many')
-      : shareFault('alphabet', 'it contains characters that do not belong into base64 or hex');
+      ? shareFault('structure', 'invalid base64 or hex: characters are missing or extra')
+      : shareFault('alphabet', 'the input contains characters that are not valid in base64 or hex');
   const shares = readings.map(shareOf);
   const good = shares.flatMap((share) => (isShareFault(share) ? [] : [share]));
   return good.length > 0 ? good : (shares.find(isShareFault) ?? []);
@@ -74,9 +74,9 @@ function countWhole(text: string): number {
 
 function pointOf(bytes: Buffer): Share | ShareFault {
   const x = bytes.at(-1) ?? 0;
-  if (bytes.length < 2) return shareFault('too-short', 'it is too short: a share has at least two bytes');
+  if (bytes.length < 2) return shareFault('too-short', 'the share is too short: expected at least two bytes');
   return x === 0
-    ? shareFault('index', 'its number is 0, which no share has')
+    ? shareFault('index', 'share number 0 is invalid')
     : { x, slot: `share ${x}`, canonical: bytes };
 }
 
@@ -104,7 +104,7 @@ export const hashicorpVault: ShareSchemeReader<Share> = {
     const lengths = findOutliers(
       shares.map((share) => (share === null ? null : String(share.canonical.length))),
       (known) =>
-        shareFault('length', known ? 'its length differs from the others' : 'the shares have different lengths'),
+        shareFault('length', known ? 'its length differs from that of the other shares' : 'the shares have different lengths'),
     );
     return faultsWithDuplicates(shares, lengths);
   },
@@ -120,7 +120,7 @@ export const hashicorpVault: ShareSchemeReader<Share> = {
   quorum: (shares, threshold) => (shares.length < threshold ? null : shares.slice(0, threshold).map((_, at) => at)),
   combine: (shares) =>
     shares.length < 2
-      ? Promise.resolve('one share does not make a key, unless the threshold is 1')
+      ? Promise.resolve('a single share cannot reconstruct a key unless the threshold is 1')
       : combineVaultShares(shares.map((share) => share.canonical)),
 };
 
@@ -131,8 +131,8 @@ export const undividedHashicorpVault: ShareSchemeReader<Share> = {
   ...hashicorpVault,
   parse: (bytes) => parseWith((canonical) => ({ x: 1, slot: 'share 1', canonical }), bytes),
   threshold: () => 1,
-  fit: () => inconclusiveComparison('there is one share, and it is the whole key'),
+  fit: () => inconclusiveComparison('the only share is the key itself'),
   async combine([share]) {
-    return share === undefined ? 'there is no share' : Buffer.from(share.canonical);
+    return share === undefined ? 'no share was provided' : Buffer.from(share.canonical);
   },
 };

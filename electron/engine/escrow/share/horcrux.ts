@@ -48,21 +48,21 @@ export interface HorcruxShare extends Share {
 
 function parse(bytes: Buffer): readonly HorcruxShare[] | ShareFault {
   if (bytes.length > MAX_BYTES)
-    return shareFault('too-large', `it has ${bytes.length} bytes; parts of more than ${MAX_BYTES} are not supported`);
-  if (bytes.length === 0) return shareFault('empty', 'it is empty');
+    return shareFault('too-large', `the part is ${bytes.length} bytes long, but the limit is ${MAX_BYTES}`);
+  if (bytes.length === 0) return shareFault('empty', 'the file is empty');
   const start = bytes.subarray(0, HEADER_BYTES);
   if (start.includes('-- HEADER --\r'))
     return shareFault(
       'encoding',
-      'its line ends were changed to those of Windows, which damaged it: copy the original file again',
+      'the file was corrupted by conversion to Windows line endings: copy the original file again',
     );
   const [opening, middle] = ['\n-- HEADER --\n', '\n-- BODY --\n'];
   const from = start.indexOf(opening);
   const to = start.indexOf(middle, from + opening.length);
-  if (from < 0 || to < 0) return shareFault('structure', 'it is not a horcrux file, or its header is damaged');
+  if (from < 0 || to < 0) return shareFault('structure', 'not a horcrux file, or its header is corrupt');
   const header = headerOf(bytes.subarray(from + opening.length, to));
   const fragment = header === null ? null : fromBase64(Buffer.from(header.keyFragment, 'latin1'));
-  if (header === null || fragment?.length !== KEY_BYTES + 1) return shareFault('structure', 'its header is damaged');
+  if (header === null || fragment?.length !== KEY_BYTES + 1) return shareFault('structure', 'the header is corrupt');
   return shareOf(header, fragment, bytes.subarray(to + middle.length));
 }
 
@@ -78,8 +78,8 @@ function shareOf(
   const { index, total, threshold: needed } = header;
   const x = fragment.at(-1) ?? 0;
   if (index > total || needed > total)
-    return shareFault('structure', 'the numbers in its header contradict each other');
-  if (x === 0) return shareFault('index', 'its fragment has the number 0, which no fragment has');
+    return shareFault('structure', 'the part numbers in the header are inconsistent');
+  if (x === 0) return shareFault('index', 'fragment number 0 is invalid');
   const canonical = Buffer.concat([Buffer.from([index, total, needed]), fragment, body]);
   return [
     {
@@ -113,7 +113,7 @@ function fit(shares: readonly HorcruxShare[]): ShareComparison {
     certain: keys.certain,
     detail: named
       ? 'the parts contain different encrypted files'
-      : 'the parts contain different encrypted files, and nobody can tell which one is right',
+      : 'the parts contain different encrypted files, and the correct one cannot be determined',
   };
 }
 
@@ -137,8 +137,8 @@ export const horcrux: ShareSchemeReader<HorcruxShare> = {
         shareFault(
           'mixed-set',
           known
-            ? 'it was split from another file, or at another time, than the others'
-            : 'the parts were not split together',
+            ? 'it was split from a different file, or at a different time, than the other parts'
+            : 'the parts come from different splits',
         ),
     );
     return faultsWithDuplicates(shares, sets);
@@ -148,9 +148,9 @@ export const horcrux: ShareSchemeReader<HorcruxShare> = {
   quorum: (shares, threshold) => (shares.length < threshold ? null : shares.slice(0, threshold).map((_, at) => at)),
   async combine(shares) {
     const [first] = shares;
-    if (first === undefined || shares.length < 2) return 'more than one part is needed';
+    if (first === undefined || shares.length < 2) return 'at least two parts are required';
     const sealed = first.needed === first.total ? unstripe(shares) : first.body;
-    if (sealed === null) return 'the parts have different lengths: one is cut off';
+    if (sealed === null) return 'the parts have different lengths: one is truncated';
     const key = await combineVaultShares(shares.map((share) => share.fragment));
     const decipher = createDecipheriv('aes-256-ofb', key, Buffer.alloc(16));
     key.fill(0);

@@ -27,6 +27,6 @@ const TABLE: readonly bigint[] = EXPONENTS.split(',').map((cell) =>
  */
 export function pentanomial(degree: number): bigint {
   const low = TABLE[degree / 8 - 1];
-  if (low === undefined) throw new RangeError(`no field of ${degree} bits`);
+  if (low === undefined) throw new RangeError(`unsupported field size: ${degree} bits`);
   return low;
 }

@@ -47,14 +47,14 @@ export function encryptedFileFault(file: Buffer): ShareFault | null {
 /** @param decoded the decoded share text, because Vault prints the message in base64 */
 export function encryptedShareFault(decoded: Buffer): ShareFault | null {
   return isOpenpgpMessage(decoded)
-    ? sealed('OpenPGP', 'with "base64 --decode FILE | gpg --decrypt", without the words before the share')
+    ? sealed('OpenPGP', 'with "base64 --decode FILE | gpg --decrypt", after removing the label before the share')
     : null;
 }
 
 function sealed(by: string, how: string): ShareFault {
   return shareFault(
     'sealed',
-    `it is still encrypted for its custodian (${by}): its custodian must decrypt it first, ${how}`,
+    `the share is still encrypted (${by}): its custodian must first decrypt it ${how}`,
   );
 }
 

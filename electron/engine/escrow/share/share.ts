@@ -97,7 +97,7 @@ function duplicates(shares: readonly (Share | null)[]): (ShareFault | null)[] {
     );
     if (twins.some(({ same }) => !same))
       return shareFault('duplicate', `another share has the same number (${share.slot}) but different content`);
-    return twins.some(({ place }) => place < at) ? shareFault('duplicate', `${share.slot} was given twice`) : null;
+    return twins.some(({ place }) => place < at) ? shareFault('duplicate', `${share.slot} was provided twice`) : null;
   });
 }
 

@@ -59,7 +59,7 @@ function parse(bytes: Buffer): readonly Slip39Share[] | ShareFault {
     found.find((one) => !isShareFault(one)) ??
     found.filter(isShareFault).find(({ code }) => code === 'checksum') ??
     found[0] ??
-    shareFault('empty', 'it is empty')
+    shareFault('empty', 'the share is empty')
   );
 }
 
@@ -109,17 +109,17 @@ function valueOf(typed: string): number {
 function readWords(words: readonly string[]): readonly Slip39Share[] | ShareFault {
   const values = words.map(valueOf);
   const unknown = values.indexOf(-1);
-  if (unknown >= 0) return shareFault('alphabet', `word ${unknown + 1} is not a SLIP-39 word`);
+  if (unknown >= 0) return shareFault('alphabet', `word ${unknown + 1} is not in the SLIP-39 word list`);
   if (words.length < FEWEST_WORDS)
-    return shareFault('too-short', `it has ${words.length} words; a share has at least ${FEWEST_WORDS}`);
+    return shareFault('too-short', `expected at least ${FEWEST_WORDS} words but found ${words.length}`);
   const padding = (WORD_BITS * (words.length - HEAD_WORDS - CHECKSUM_WORDS)) % 16;
-  if (padding > 8) return shareFault('length', `it has ${words.length} words, and no share has that number`);
+  if (padding > 8) return shareFault('length', `${words.length} words is not a valid share length`);
   const extendable = ((values[1] ?? 0) >> 4) & 1;
   if (polymod([...Buffer.from(extendable === 1 ? 'shamir_extendable' : 'shamir'), ...values]) !== 1)
-    return shareFault('checksum', 'its checksum is wrong: a word is wrong, missing or in the wrong place');
+    return shareFault('checksum', 'invalid checksum: a word is incorrect, missing or out of order');
   const value = bytesOf(values.slice(HEAD_WORDS, -CHECKSUM_WORDS), padding);
   return value === null
-    ? shareFault('structure', 'its padding is wrong')
+    ? shareFault('structure', 'invalid padding')
     : shareOf(values, extendable, value, Buffer.from(values.map((at) => SLIP39_WORDS[at]).join(' ')));
 }
 
@@ -132,7 +132,7 @@ function shareOf(
   const [first = 0, second = 0, third = 0, fourth = 0] = values;
   const [group, member] = [third >> 6, (fourth >> 4) & 15];
   const [groupThreshold, groups] = [((third >> 2) & 15) + 1, (((third & 3) << 2) | (fourth >> 8)) + 1];
-  if (groupThreshold > groups) return shareFault('structure', 'it needs more groups than there are');
+  if (groupThreshold > groups) return shareFault('structure', 'the group threshold exceeds the number of groups');
   const slot = groups === 1 ? `share ${member + 1}` : `group ${group + 1}, share ${member + 1}`;
   return [
     {
@@ -223,12 +223,12 @@ interface Layer {
 /** Cross-checks the points if there are more than the threshold, and checks the digest if there are exactly enough. */
 function fitOfLayer(layer: Layer): ShareComparison {
   const { points, threshold } = layer;
-  if (points.length < threshold) return inconclusiveComparison('there are fewer than needed');
+  if (points.length < threshold) return inconclusiveComparison('there are not enough shares');
   if (points.length === threshold) {
-    if (threshold === 1) return inconclusiveComparison('a single share cannot be compared with others');
+    if (threshold === 1) return inconclusiveComparison('a single share cannot be cross-checked');
     return recover(points) === null
-      ? { state: 'disagree', bad: [], certain: true, detail: 'their digest is wrong' }
-      : { state: 'agree', bad: [], certain: true, detail: 'their digest is correct' };
+      ? { state: 'disagree', bad: [], certain: true, detail: 'their digest is invalid' }
+      : { state: 'agree', bad: [], certain: true, detail: 'their digest is valid' };
   }
   return compareShares(
     BYTE_FIELD,
@@ -280,17 +280,17 @@ function together(fits: readonly ShareComparison[]): ShareComparison {
       certain: wrong.every((one) => one.certain),
       detail:
         bad.length > 0
-          ? `${bad.length === 1 ? '1 share does' : `${bad.length} shares do`} not fit the others`
-          : 'the shares do not belong together: their digest is wrong',
+          ? `${bad.length === 1 ? '1 share is' : `${bad.length} shares are`} inconsistent with the others`
+          : 'the shares are inconsistent: digest mismatch',
     };
   return fits.some((one) => one.state === 'agree')
     ? {
         state: 'agree',
         bad: [],
         certain: true,
-        detail: 'the shares belong together: their digest is correct',
+        detail: 'the shares are consistent: the digest matches',
       }
-    : inconclusiveComparison('there are too few shares to check them against each other');
+    : inconclusiveComparison('there are not enough shares for a cross-check');
 }
 
 /** Returns the members of the first complete groups, or null if too few groups are complete. */
@@ -329,7 +329,7 @@ export const slip39: ShareSchemeReader<Slip39Share> = {
   parse,
   faultsOfSet(shares) {
     const mixed = (known: boolean): ShareFault =>
-      shareFault('mixed-set', known ? 'it belongs to another set of shares' : 'the shares belong to different sets');
+      shareFault('mixed-set', known ? 'it belongs to a different set of shares' : 'the shares belong to different sets');
     const sets = findOutliers(
       shares.map((share) =>
         share === null
@@ -359,12 +359,12 @@ export const slip39: ShareSchemeReader<Slip39Share> = {
   quorum,
   async combine(shares, { passphrase }) {
     const [first] = shares;
-    if (first === undefined) return 'there are no shares';
+    if (first === undefined) return 'no shares were provided';
     const groups = [...layersOf(shares)].map(([x, layer]) => ({ x, value: recover(layer.points) }));
     const points = groups.flatMap(({ x, value }) => (value === null ? [] : [{ x, value }]));
     const sealed = points.length < groups.length ? null : recover(points);
     return sealed === null
-      ? 'the shares do not belong together: their digest is wrong'
+      ? 'the shares are inconsistent: digest mismatch'
       : decrypt(sealed, passphrase ?? Buffer.alloc(0), first);
   },
 };

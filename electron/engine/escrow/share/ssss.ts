@@ -38,12 +38,12 @@ function parse(bytes: Buffer): readonly SsssShare[] | ShareFault {
   if (typeof text !== 'string') return text;
   const texts = shareCandidates(text).map(removeNumbering);
   if (new Set(texts.flatMap((one) => one.split('\n')).flatMap((line) => WHOLE_LINE.exec(line)?.[1] ?? [])).size > 1)
-    return shareFault('encoding', 'it contains several shares: put each into its own file');
+    return shareFault('encoding', 'the input contains multiple shares: save each in a separate file');
   const found = texts.flatMap((one) => [readShare(one), readGroups(one)]).filter((one) => one !== null);
   const readings = found.flatMap((one) => (isShareFault(one) ? [] : [one]));
   return readings.length > 0
     ? readings
-    : (found.find(isShareFault) ?? shareFault('empty', 'there is a title, but no share under it'));
+    : (found.find(isShareFault) ?? shareFault('empty', 'found a title but no share'));
 }
 
 /** The hex digits follow the last hyphen. */
@@ -52,7 +52,7 @@ function readShare(text: string): SsssShare | ShareFault {
   const [, token, index = ''] = /^(?:([^]*)-)?([^-]*)$/u.exec(before) ?? [];
   const number = correctHexDigits(index.split('\n').at(-1)?.trim() ?? ''); // Use only the last line, because a title may precede the index.
   if (!/^\d{1,5}$/u.test(number))
-    return shareFault('structure', 'it does not have the form INDEX-HEX or TOKEN-INDEX-HEX');
+    return shareFault('structure', 'expected the format INDEX-HEX or TOKEN-INDEX-HEX');
   return readDigits(token, number, digits);
 }
 
@@ -69,17 +69,17 @@ function readDigits(token: string | undefined, number: string, text: string): Ss
   const canonical = fromHex(Buffer.from(digits));
   if (canonical === null)
     return /[^0-9a-f]/iu.test(digits)
-      ? shareFault('alphabet', 'after its number, it contains characters that are not hex digits')
-      : shareFault('length', 'it has an odd number of hex digits');
+      ? shareFault('alphabet', 'the share contains non-hex characters after its number')
+      : shareFault('length', 'the share has an odd number of hex digits');
   return shareOf(Number(number), canonical, token?.split('\n').at(-1)?.trim() ?? null);
 }
 
 function shareOf(x: number, canonical: Buffer, token: string | null): SsssShare | ShareFault {
   const degree = 8 * canonical.length;
   if (degree > LARGEST_DEGREE)
-    return shareFault('length', `it has ${degree} bits; the scheme allows at most ${LARGEST_DEGREE}`);
-  if (x === 0) return shareFault('index', 'its number is 0, which no share has');
-  if (x >= 2 ** Math.min(degree, 16)) return shareFault('index', 'its number is larger than the scheme allows');
+    return shareFault('length', `the share has ${degree} bits, but the scheme allows at most ${LARGEST_DEGREE}`);
+  if (x === 0) return shareFault('index', 'share number 0 is invalid');
+  if (x >= 2 ** Math.min(degree, 16)) return shareFault('index', 'the share number is too large for this scheme');
   return { x, slot: `share ${x}`, canonical, token };
 }
 
@@ -154,8 +154,8 @@ function doubtOf(shares: readonly Share[], diffusion: boolean): string | null {
   other.fill(0);
   if (!doubtful) return null;
   return diffusion
-    ? 'they make a readable text without the diffusion layer: they were split with -D'
-    : 'they make a readable text with the diffusion layer: they were split without -D';
+    ? 'the shares yield readable text only without the diffusion layer: they were split with -D'
+    : 'the shares yield readable text only with the diffusion layer: they were split without -D';
 }
 
 /** @param diffusion false for shares created with -D */
@@ -167,12 +167,12 @@ export function ssss(diffusion: boolean): ShareSchemeReader<SsssShare> {
       const lengths = findOutliers(
         shares.map((share) => (share === null ? null : String(share.canonical.length))),
         (known) =>
-          shareFault('length', known ? 'its length differs from the others' : 'the shares have different lengths'),
+          shareFault('length', known ? 'its length differs from that of the other shares' : 'the shares have different lengths'),
       );
       const tokens = findOutliers(
         shares.map((share) => share?.token ?? null),
         (known) =>
-          shareFault('mixed-set', known ? 'its token differs from the others' : 'the shares have different tokens'),
+          shareFault('mixed-set', known ? 'its token differs from that of the other shares' : 'the shares have different tokens'),
       );
       return faultsWithDuplicates(shares, lengths, tokens);
     },

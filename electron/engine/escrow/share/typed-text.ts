@@ -44,7 +44,7 @@ export function readTypedText(bytes: Buffer, maxBytes: number): string | ShareFa
   if (bytes.length > maxBytes)
     return shareFault(
       'too-large',
-      `it has ${bytes.length} bytes, and a share or key of this kind has at most ${maxBytes}`,
+      `the input is ${bytes.length} bytes long, but the limit for this type of share or key is ${maxBytes}`,
     );
   if (sealed !== null) return sealed;
   if (isBinary(bytes)) return shareFault('encoding', BINARY_DATA);
@@ -52,15 +52,15 @@ export function readTypedText(bytes: Buffer, maxBytes: number): string | ShareFa
   if (!decoded.ok)
     return shareFault(
       'encoding',
-      `it cannot be read as text. ${decoded.fault.message} ${decoded.fault.fix}`.replace(/\.$/u, ''),
+      `the input is not valid text. ${decoded.fault.message} ${decoded.fault.fix}`.replace(/\.$/u, ''),
     );
   const text = normalizeCharacters(decoded.text)
     .replace(DASHES, '-')
     .replace(SHAPED, (letter) => letter.normalize('NFKC'))
     .replace(MARKS, ' ')
     .trim();
-  if (text === '') return shareFault('empty', 'it is empty');
-  return /[^\P{Cc}\t\n]/u.test(text) ? shareFault('encoding', 'it contains control characters') : text;
+  if (text === '') return shareFault('empty', 'the input is empty');
+  return /[^\P{Cc}\t\n]/u.test(text) ? shareFault('encoding', 'the input contains control characters') : text;
 }
 
 /**

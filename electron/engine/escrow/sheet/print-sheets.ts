@@ -30,14 +30,14 @@ export function listPrinters(env: Environment): string[] {
 export function sendToPrinter(sheets: readonly SheetContent[], printer: string | null, env: Environment): void {
   const program = findProgramPath('lp', env);
   if (program === null)
-    throw new EngineError('not-found', 'This laptop does not have the program lp, which prints the sheets.', {
-      hint: 'Install the package cups-client, or save the sheets and print them with another program.',
+    throw new EngineError('not-found', 'lp is required to print share sheets but is not installed on this laptop.', {
+      hint: 'Install the cups-client package, or save the sheets and print them with another program.',
     });
   const pdfs = sheets.map(sheetAsPdf);
   const missing = [...new Set(pdfs.flatMap((pdf) => [...pdf.missing]))];
   if (missing.length > 0)
-    throw new EngineError('refused', `The fonts of a printer do not have these characters: "${missing.join(' ')}".`, {
-      hint: 'Save the sheets and print them with another program, or write the names in Western European letters.',
+    throw new EngineError('refused', `The standard printer fonts do not support these characters: "${missing.join(' ')}".`, {
+      hint: 'Save the sheets and print them with another program, or use only Western European characters in the names.',
     });
   for (const [at, pdf] of pdfs.entries()) {
     const input = pdf.bytes();
@@ -50,14 +50,14 @@ export function sendToPrinter(sheets: readonly SheetContent[], printer: string |
 
 function notPrinted(printed: number, printer: string | null, env: Environment): EngineError {
   const known = listPrinters(env);
-  const before = printed === 0 ? 'Nothing was printed.' : 'Destroy the sheets that were printed.';
+  const before = printed === 0 ? 'Nothing was printed.' : 'Destroy the sheets that were already printed.';
   const next =
     known.length === 0
-      ? 'This laptop knows no printer: set one up, or save the sheets.'
-      : `Choose one of its printers: ${known.join(', ')}.`;
+      ? 'No printers are configured on this laptop. Add one, or save the sheets instead.'
+      : `Available printers: ${known.join(', ')}.`;
   return new EngineError(
     'refused',
-    `${printer === null ? 'The default printer' : `The printer "${printer}"`} did not take the sheets.`,
+    `${printer === null ? 'The default printer' : `Printer "${printer}"`} did not accept the print job.`,
     {
       hint: `${before} ${next}`,
     },
@@ -70,14 +70,14 @@ function notPrinted(printed: number, printer: string | null, env: Environment): 
  */
 export function requireFolderForSheets(folder: string): void {
   if (isFile(folder) || namesInFolder(folder).some((name) => /^sheet-\d+\.html$/u.test(name)))
-    throw new EngineError('refused', `${folder} ${isFile(folder) ? 'is a file' : 'holds sheets already'}.`, {
-      hint: 'Name a new folder.',
+    throw new EngineError('refused', `${folder} ${isFile(folder) ? 'is a file' : 'already contains share sheets'}.`, {
+      hint: 'Specify a new folder.',
     });
 }
 
 /** Writes one file per custodian and returns the paths. */
 export function writeToFolder(sheets: readonly SheetContent[], folder: string): string[] {
-  return withDiskErrors(`writing the sheets into ${folder}`, () => {
+  return withDiskErrors(`writing the share sheets to ${folder}`, () => {
     createPrivateFolder(folder);
     return sheets.map((sheet, at) => {
       const path = join(folder, `sheet-${at + 1}.html`);

@@ -15,8 +15,8 @@ const NO_CODE_FOUND = 4;
 const PICTURE =
   /^(?:\x89PNG\r\n|\xff\xd8\xff[\xdb\xe0-\xef\xfe]|II\*\0|MM\0\*|RIFF.{4}WEBP|.{4}ftyp(?:hei[cx]|mif1))/su;
 const NOT_READ: readonly (readonly [start: RegExp, what: string, hint: string])[] = [
-  [/^%PDF-/u, 'a PDF', 'Scan the sheet as JPEG or PNG, or turn the scan into a picture with "pdftoppm -png".'],
-  [/^<!doctype html>/iu, 'a page to print', 'Print it. Then give a photo or a scan of the paper, or type its lines.'],
+  [/^%PDF-/u, 'a PDF', 'Scan the sheet as JPEG or PNG, or convert the PDF with "pdftoppm -png".'],
+  [/^<!doctype html>/iu, 'an HTML file', 'Print it, then provide a photo or scan of the printout, or type its lines.'],
 ];
 
 function startOf(path: string): string {
@@ -37,7 +37,7 @@ export function readPicture(path: string): Buffer | null {
   const [start, name] = [startOf(path), basename(path)];
   const [, what, hint] = NOT_READ.find(([pattern]) => pattern.test(start)) ?? [];
   if (hint !== undefined)
-    throw new EngineError('refused', `${name} is ${what ?? ''}, not a picture of a sheet.`, { hint });
+    throw new EngineError('refused', `${name} is ${what ?? ''}, not an image of a share sheet.`, { hint });
   if (!PICTURE.test(start)) return null;
   // zbarimg loads the image with ImageMagick, which must not cache the pixels in a temporary file.
   const env = { PATH: withHomebrew(process.env['PATH'] ?? ''), MAGICK_DISK_LIMIT: '0' };
@@ -45,9 +45,9 @@ export function readPicture(path: string): Buffer | null {
   if (program === null)
     throw new EngineError(
       'not-found',
-      `${name} is a picture, and this laptop does not have the program zbarimg to read it.`,
+      `zbarimg is required to read the image ${name} but is not installed on this laptop.`,
       {
-        hint: 'Install the package zbar-tools (with Homebrew: zbar), or type the lines of the sheet.',
+        hint: 'Install the zbar-tools package (Homebrew: zbar), or type the lines from the sheet.',
       },
     );
   // If zbarimg was built with D-Bus, it broadcasts decoded data on the system bus by default.
@@ -60,10 +60,10 @@ export function readPicture(path: string): Buffer | null {
   );
   if (stdout.trim() !== '') return Buffer.from(stdout);
   if (status === NO_CODE_FOUND)
-    throw new EngineError('refused', `No QR code could be read in ${name}.`, {
-      hint: 'Take a new photo from straight above, closer and in even light. Or type the lines of the sheet.',
+    throw new EngineError('refused', `No readable QR code found in ${name}.`, {
+      hint: 'Retake the photo from directly above, closer and in even light, or type the lines from the sheet.',
     });
-  throw new EngineError('refused', `The picture ${name} cannot be opened: it is damaged or too large.`, {
-    hint: 'Save it as JPEG or PNG with at most 16 megapixels, or type the lines of the sheet.',
+  throw new EngineError('refused', `Cannot open image ${name}: it is corrupt or too large.`, {
+    hint: 'Save it as a JPEG or PNG of at most 16 megapixels, or type the lines from the sheet.',
   });
 }

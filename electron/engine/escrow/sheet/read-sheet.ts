@@ -56,7 +56,7 @@ export function readSheet(bytes: Uint8Array): ReadSheet | ShareFault | null {
   if (digits !== '' && number === undefined)
     return shareFault(
       'structure',
-      'the number of the sheet is missing: write it above the lines, as in "Share number 4"',
+      'the sheet number is missing: add it above the lines, for example "Share number 4"',
     );
   return { share: digits === '' ? code : `${number ?? 0}-${digits}`, wrapped: toBytes(wrapped), key: toBytes(key) };
 }
@@ -122,7 +122,7 @@ function joinRows(all: readonly Row[], prefix: LinePrefix): string | ShareFault 
   const byNumber = new Map<number, string>();
   for (const { number, digits } of all.filter((row) => row.prefix === prefix)) {
     if ((byNumber.get(number) ?? digits) !== digits)
-      return shareFault('structure', `two different lines have the number ${prefix}${number}`);
+      return shareFault('structure', `two different lines are numbered ${prefix}${number}`);
     byNumber.set(number, digits);
   }
   const lines = Array.from({ length: byNumber.size }, (_, at) => byNumber.get(at + 1));
@@ -134,13 +134,13 @@ function typoFault(labels: readonly string[]): ShareFault {
   return shareFault(
     'checksum',
     labels.length === 1
-      ? `line ${labels.join('')} has a typo: it does not fit its check group`
-      : `lines ${labels.join(', ')} have typos: they do not fit their check groups`,
+      ? `line ${labels.join('')} has a typo: it does not match its checksum`
+      : `lines ${labels.join(', ')} have typos: they do not match their checksums`,
   );
 }
 
 const severalSheets = (): ShareFault =>
-  shareFault('encoding', 'it contains several sheets: put each into its own file or picture');
+  shareFault('encoding', 'the input contains multiple share sheets: use a separate file or image for each');
 
 const toBytes = (digits: string): Buffer | null => (digits === '' ? null : Buffer.from(digits, 'hex'));
 

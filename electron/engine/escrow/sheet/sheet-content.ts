@@ -61,7 +61,7 @@ export interface SheetContent {
   sections: { heading: string; paragraphs: Paragraph[] }[];
 }
 
-export const CODE_CAPTION = 'The same, to scan';
+export const CODE_CAPTION = 'Same data as QR code';
 export const TO_SIGN = ['Read back on (date)', 'Received by (signature)'] as const;
 
 export function sheetContent(facts: SheetFacts, number: number, secret: SheetSecret): SheetContent {
@@ -74,36 +74,36 @@ export function sheetContent(facts: SheetFacts, number: number, secret: SheetSec
   return {
     top: organisation === null ? `Printed on ${day}` : `${organisation} · printed on ${day}`,
     number: isShare ? `Sheet ${number} of ${people.length}` : 'Sealed copy',
-    title: `This sheet belongs to ${people[number - 1] ?? ''}`,
+    title: `Recovery key sheet for ${people[number - 1] ?? ''}`,
     lead: leadOf(facts, secret),
     tables,
     sections: [
       {
-        heading: 'With Blackstart, the program that printed this',
+        heading: 'With Blackstart, which printed this sheet',
         paragraphs: [
-          { runs: ['Open Keys, choose ', { strong: facts.title }, ` (${facts.id}), and type or scan ${which}.`] },
+          { runs: ['Open Keys, select ', { strong: facts.title }, ` (${facts.id}), and type or scan ${which}.`] },
         ],
       },
       {
         heading: 'Without Blackstart',
         paragraphs: [...steps.map((step, at) => ({ ...step, step: at + 1 })), typoAdvice(tables)],
       },
-      ...(isShare ? [{ heading: 'Who has the other sheets', paragraphs: othersOf(people, number) }] : []),
+      ...(isShare ? [{ heading: 'Other custodians', paragraphs: othersOf(people, number) }] : []),
     ],
   };
 }
 
 function leadOf({ title, threshold, people, isReplacement }: SheetFacts, secret: SheetSecret): Paragraph[] {
-  const replaces = isReplacement ? ' It does not fit sheets that were printed earlier.' : '';
+  const replaces = isReplacement ? ' It cannot be combined with earlier sheets.' : '';
   if ('share' in secret) {
-    const rule = `. Any ${threshold} of the ${people.length} sheets rebuild the key. Keep it locked away, apart from the others. Make no copies.`;
-    return [{ runs: ['It is one share of the key to ', { strong: title }, rule + replaces] }];
+    const rule = `. Any ${threshold} of the ${people.length} sheets reconstruct the key. Lock it away, separately from the others. Do not copy it.`;
+    return [{ runs: ['This is one share of the key for ', { strong: title }, rule + replaces] }];
   }
   const rule =
-    '. Anybody who reads it has the key. Keep it in a sealed envelope, locked away. If someone has seen it, change the key.';
+    '. Anyone who reads it has the key. Lock it away in a sealed envelope. If it is exposed, rotate the key.';
   return [
-    { runs: ['It holds the whole key to ', { strong: title }, rule] },
-    ...(secret.text === null ? [] : [{ runs: ['The key, on one line:'], commands: [secret.text] }]),
+    { runs: ['This sheet contains the full key for ', { strong: title }, rule] },
+    ...(secret.text === null ? [] : [{ runs: ['Key (single line):'], commands: [secret.text] }]),
   ];
 }
 
@@ -128,7 +128,7 @@ function keyTables(prefix: 'W' | 'K', bytes: Buffer): LineTable[] {
   return inPieces(bytes.toString('hex'), LINES_A_CODE * KEY_LINE_DIGITS).map((digits, at) => {
     const first = at * LINES_A_CODE + 1;
     return {
-      heading: prefix === 'W' ? 'The wrapped key, the same on every sheet' : 'The key in hex digits',
+      heading: prefix === 'W' ? 'Wrapped key (identical on every sheet)' : 'Key (hexadecimal)',
       rows: rowsOf(prefix, inPieces(digits, KEY_LINE_DIGITS), first),
       code: `${CODE_LABELS[prefix]}${first}:${digits.toUpperCase()}`,
       isWide: true,
@@ -153,22 +153,22 @@ function shareSteps(
   { share, wrapped }: { share: string; wrapped: Buffer | null },
 ): Paragraph[] {
   const lines = Math.ceil(share.length / SHARE_LINE_DIGITS);
-  const shows = 'It shows the key after “Resulting secret:”. ';
+  const shows = 'The key appears after “Resulting secret:”. ';
   return [
     {
       runs: [
-        `Bring ${threshold} sheets to a computer with the free program `,
+        `Bring ${threshold} sheets to a computer with the open-source tool `,
         { strong: 'ssss' },
-        '. On Debian or Ubuntu (as root, leave out sudo):',
+        '. On Debian or Ubuntu (omit sudo as root):',
       ],
       commands: install(['ssss', ...(wrapped === null ? [] : ['age', 'xxd']), ...restore.packages]),
     },
     {
       runs: [
         ...['Run ', { code: `ssss-combine -t ${threshold}` }],
-        ` and type each share as one line: its number, a hyphen, then lines 1 to ${lines}. Leave out the spaces and the check groups. This one is `,
+        ` and type each share on one line: its number, a hyphen, then lines 1 to ${lines}. Omit the spaces and the Check column. This share is `,
         { code: `${number}-${share.slice(0, 8)}…${share.slice(-4)}` },
-        ...['. Or read that line from a photo of the sheet: ', SCAN],
+        ...['. To read it from a photo of the sheet instead: ', SCAN],
       ],
     },
     ...(wrapped === null
@@ -176,8 +176,8 @@ function shareSteps(
       : [
           {
             runs: [
-              'It shows a text that begins with AGE-SECRET-KEY. ',
-              ...saveAs('unwrap.txt', 'paste or type that text'),
+              'The output includes an identity that starts with AGE-SECRET-KEY. ',
+              ...saveAs('unwrap.txt', 'paste or type it'),
             ],
           },
           {
@@ -190,8 +190,8 @@ function shareSteps(
 
 function hexLines(file: string, prefix: 'W' | 'K'): Run[] {
   return [
-    ...saveAs(file, `type the lines that begin with ${prefix}, without their numbers and check groups`),
-    ' Their QR codes hold the same digits after the colon.',
+    ...saveAs(file, `type the lines that start with ${prefix}, omitting the Line and Check columns`),
+    ' The QR codes contain the same digits after the colon.',
   ];
 }
 
@@ -202,12 +202,12 @@ function sealedSteps({ restore }: SheetFacts, { text }: { text: string | null })
   };
   return [
     {
-      runs: ['On Debian or Ubuntu, install these free programs (as root, leave out sudo):'],
+      runs: ['On Debian or Ubuntu, install these open-source tools (omit sudo as root):'],
       commands: install(['xxd', ...restore.packages]),
     },
     text === null
       ? fromDigits
-      : { ...fromDigits, runs: [...saveAs(KEY_FILE, 'type the key'), ' If it is hard to read: ', ...fromDigits.runs] },
+      : { ...fromDigits, runs: [...saveAs(KEY_FILE, 'type the key'), ' If it is illegible: ', ...fromDigits.runs] },
   ];
 }
 
@@ -215,10 +215,10 @@ function restoreSteps({ restore: { place, advice, commands } }: SheetFacts): Par
   const where: Run[] =
     place === null
       ? []
-      : ['The backups are at ', { code: place }, '. If you have them somewhere else, write that place. '];
+      : ['The backups are at ', { code: place }, '. If they have moved, adjust the location. '];
   return [
     { runs: [...where, advice], commands: commands.flatMap(continueLines) },
-    { runs: ['When you are done, delete all photos of sheets, and the key: ', { code: `shred -u ${KEY_FILE}` }] },
+    { runs: ['When you are done, delete all photos of the sheets and the key file: ', { code: `shred -u ${KEY_FILE}` }] },
   ];
 }
 
@@ -241,7 +241,7 @@ function typoAdvice([first]: readonly LineTable[]): Paragraph {
   const [row] = first?.rows ?? [];
   return {
     runs: [
-      `If the key is refused, look for a typo. A line is right if its checksum begins with its check group. Line ${row?.label ?? ''}: `,
+      `If the key is rejected, check for typos. The SHA-256 of each line must start with its Check value. Line ${row?.label ?? ''}: `,
       { code: `printf ${row?.groups.replaceAll(' ', '') ?? ''} | sha256sum` },
     ],
   };
@@ -250,5 +250,5 @@ function typoAdvice([first]: readonly LineTable[]): Paragraph {
 function othersOf(people: readonly string[], number: number): Paragraph[] {
   const others = people.flatMap((name, at) => (at + 1 === number ? [] : [`${name} (${at + 1})`]));
   const contact = people[number === 1 ? 1 : 0] ?? '';
-  return [{ runs: [`${others.join(', ')}. If this sheet is lost or someone has seen it, tell ${contact} at once.`] }];
+  return [{ runs: [`${others.join(', ')}. If this sheet is lost or exposed, notify ${contact} immediately.`] }];
 }

@@ -61,11 +61,11 @@ export async function generateKey(kind: NewKeyKind): Promise<{ key: string; reci
 export function requirePrintableSize(key: Buffer): void {
   if (key.length === 0)
     throw new EngineError('refused', 'The key is empty.', {
-      hint: 'Give the passphrase, or the file that holds the key.',
+      hint: 'Provide the passphrase or the key file.',
     });
   if (key.length > MOST_KEY_BYTES)
-    throw new EngineError('refused', `The key has ${key.length} bytes, and a sheet holds at most ${MOST_KEY_BYTES}.`, {
-      hint: 'Encrypt the file with a passphrase, keep it beside the backups, and share that passphrase.',
+    throw new EngineError('refused', `The key is ${key.length} bytes long, but a sheet holds at most ${MOST_KEY_BYTES} bytes.`, {
+      hint: 'Encrypt the key file with a passphrase, store it with the backups, and escrow that passphrase instead.',
     });
 }
 
@@ -73,8 +73,8 @@ export function requirePrintableSize(key: Buffer): void {
 export function requireSplitProgram(env: Environment): string {
   const program = findProgramPath('ssss-split', env);
   if (program !== null) return program;
-  throw new EngineError('not-found', 'This laptop does not have the program ssss-split, which splits the key.', {
-    hint: 'Install the package ssss: "sudo apt install ssss", or "brew install ssss". One sealed copy needs no program.',
+  throw new EngineError('not-found', 'ssss-split is required to split the key but is not installed on this laptop.', {
+    hint: 'Install it with "sudo apt install ssss" or "brew install ssss". A sealed copy does not require ssss.',
   });
 }
 
@@ -101,7 +101,7 @@ function runSplit(secret: Buffer, threshold: number, total: number, env: Environ
   input.fill(0);
   const shares = stdout.split('\n').flatMap((line) => /^\d+-([0-9a-f]+)$/u.exec(line.trim())?.[1] ?? []);
   if (status === 0 && shares.length === total) return shares;
-  throw new EngineError('refused', `The program ssss-split did not split the key (exit status ${status ?? 'none'}).`, {
+  throw new EngineError('refused', `ssss-split failed to split the key (exit code ${status ?? 'none'}).`, {
     hint: 'Nothing was printed. Check that "ssss-split -t 2 -n 3" works on this laptop.',
   });
 }

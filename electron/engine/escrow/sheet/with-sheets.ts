@@ -23,8 +23,8 @@ export function withSheets(plain: ShareSchemeReader<SsssShare>, given: GivenShee
       return shareFault(
         'structure',
         sheet.key === null
-          ? 'it has the wrapped key of a sheet, but not its share'
-          : 'it is a sealed copy of a whole key',
+          ? 'the input contains a sheet\'s wrapped key but not its share'
+          : 'the input is a sealed copy of the full key, not a share',
       );
     },
     async combine(shares, options) {
@@ -48,6 +48,6 @@ async function unwrap(secret: Buffer, { shares = [], isWrapped = false }: GivenS
     if (key !== null) return Buffer.from(key.buffer, key.byteOffset, key.length);
   }
   return files.length === 0
-    ? 'the wrapped key is missing: give the lines that begin with W, or their QR codes, with one of the sheets'
-    : 'the wrapped key is not complete: give all lines that begin with W, or all their QR codes, with one of the sheets';
+    ? 'the wrapped key is missing: for one of the sheets, include the lines that start with W or their QR codes'
+    : 'the wrapped key is incomplete: for one of the sheets, include all lines that start with W or all their QR codes';
 }

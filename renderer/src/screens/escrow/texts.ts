@@ -16,28 +16,28 @@ import { formatShortDay } from '../../wording.ts';
 
 /** Strings for the screen header and its menus. */
 export const ESCROW_HEAD = {
-  noKey: 'Share a key among people on printed sheets, or enrol what your custodians hold already.',
-  status: (key: string, why: string) => `About the selected key, ${key}: ${toSentence(why)}`,
+  noKey: 'Split a key into printed shares, or enroll shares that your custodians already hold.',
+  status: (key: string, why: string) => `${key} (selected): ${toSentence(why)}`,
   export: 'Export',
-  publicCommitments: 'Public hashes, to check shares elsewhere…',
+  publicCommitments: 'Public hashes for verifying shares…',
   custodianCards: 'Custodian cards…',
-  calendar: 'Due dates for a calendar (.ics)…',
+  calendar: 'Due dates as calendar (.ics)…',
   change: 'Change',
-  continueCeremony: 'Continue the ceremony',
-  verifyOverdue: 'Verify what is due',
-  verify: (isWholeKey: boolean) => (isWholeKey ? 'Verify the key' : 'Verify shares'),
-  enrolKey: 'Enrol a key…',
-  enrolAnotherKey: 'Enrol another key…',
-  makeEscrow: 'Share a key among people',
-  finishEscrow: 'Finish the escrow',
-  splitAgain: 'Split the key again, with new sheets',
-  replaceKey: 'Replace the key, with new sheets',
-  rotateKey: 'Enrol a rotated key…',
-  resplitKey: 'Enrol shares that were split elsewhere…',
-  correctEnrolment: 'Correct the enrolment…',
+  continueCeremony: 'Resume ceremony',
+  verifyOverdue: 'Run due verification',
+  verify: (isWholeKey: boolean) => (isWholeKey ? 'Verify key' : 'Verify shares'),
+  enrolKey: 'Enroll a key…',
+  enrolAnotherKey: 'Enroll another key…',
+  makeEscrow: 'Set up key escrow',
+  finishEscrow: 'Finish escrow setup',
+  splitAgain: 'Re-split key and print new sheets',
+  replaceKey: 'Rotate key and print new sheets',
+  rotateKey: 'Enroll a rotated key…',
+  resplitKey: 'Enroll externally re-split shares…',
+  correctEnrolment: 'Correct enrollment…',
   recordDestroyedShares: 'Record destroyed shares…',
   retire: (version: number) => `Retire v${version}…`,
-  saveTitle: (isCalendar: boolean) => (isCalendar ? 'Save the due dates as a calendar' : 'Save the public hashes'),
+  saveTitle: (isCalendar: boolean) => (isCalendar ? 'Save due dates as a calendar' : 'Save public hashes'),
 };
 
 /** Appends the names of the affected keys, because the line below the headline may refer to a different key. */
@@ -49,40 +49,40 @@ export function escrowHeadline({ headline, state, keys }: EscrowView): string {
 
 export const ESCROW = {
   title: 'Keys',
-  loading: 'Loading the escrow register.',
+  loading: 'Loading the escrow register…',
   introduction:
-    'Blackstart never stores your keys. It stores only public hashes that recognise a share or a key. A share is one part of a key, and a custodian is the person who keeps it. Enrol what your custodians hold once. Then you can verify it at any time, offline.',
-  enrolKey: 'Enrol a key',
+    'Blackstart never stores your keys, only public hashes for verifying a key and its shares. A share is one part of a split key, held by a custodian. Enroll the shares once, and you can verify them offline at any time.',
+  enrolKey: 'Enroll a key',
   addBackupSet: 'Add a backup set',
-  ceremonyOpen: 'A ceremony is in progress.',
-  ceremonyKey: (key: string, version: number, next: string) => `It verifies ${key}, v${version}. ${next}`,
+  ceremonyOpen: 'A key ceremony is in progress.',
+  ceremonyKey: (key: string, version: number, next: string) => `Verifying ${key} v${version}. ${next}`,
   formats:
-    'Supported shares: Vault, OpenBao, ssss, gfsplit, SLIP-39 and Horcrux. Supported whole keys: age, OpenPGP and paperkey, Borg, PKCS#12, PEM, JWK, raw bytes and passphrases.',
+    'Supported share formats: Vault, OpenBao, ssss, gfsplit, SLIP-39 and Horcrux. Supported key formats: age, OpenPGP, paperkey, Borg, PKCS#12, PEM, JWK, raw bytes and passphrases.',
   problems: 'Problems',
   keys: 'Keys',
 };
 
 /** Strings for the matrix of key versions and backup sets. */
 export const COVERAGE = {
-  title: 'Which key opens which backup',
+  title: 'Backup coverage by key version',
   period: (until: string | null, since: string, now: number) =>
     until === null ? `since ${since}` : `until ${formatShortDay(until, now)}`,
-  showCustodians: 'Show its custodians',
+  showCustodians: 'Show custodians',
   version: (isRetired: boolean, period: string) => `${isRetired ? 'retired, ' : ''}${period}`,
   rotation: (isUnknown: boolean) => (isUnknown ? 'Unknown key' : 'Rotated'),
-  enrolNewKey: 'Enrol the new key…',
-  addBackupSet: 'Add a backup set…',
-  changeSet: (title: string) => `Change ${title}…`,
+  enrolNewKey: 'Enroll new key…',
+  addBackupSet: 'Add backup set…',
+  changeSet: (title: string) => `Edit ${title}…`,
   removeSet: (title: string) => `Remove ${title}…`,
-  newestBackup: 'newest backup',
+  newestBackup: 'latest backup',
   asOf: (time: string) => `as of ${time} UTC`,
   backupSets: 'Backup sets',
   keyVersion: 'Key version',
   backups: 'Backups',
-  noSet: 'no backup set yet',
+  noSet: 'no backup sets yet',
   notTestable: 'This key cannot be tested on this laptop.',
   addSetHint:
-    'Add the backups that this key encrypts. A verification can then test the key on the oldest and the newest one.',
+    'Add the backups encrypted with this key. Verifications can then test the key against the oldest and latest ones.',
   notTested: 'Not tested',
 };
 
@@ -92,27 +92,27 @@ export const spanOf = (oldest: string, newest: string): string =>
 
 export const CUSTODIANS = {
   title: (version: number) => `Custodians of v${version}`,
-  explanation: 'A custodian is a person who keeps a key, or one part of it: a share.',
-  randomNumbers: 'The program that split the key gave the shares random numbers.',
+  explanation: 'A custodian is a person who holds a key or one of its shares.',
+  randomNumbers: 'The tool that split the key assigned random share numbers.',
   notRecorded: 'not recorded',
-  file: (name: string) => `enrolled from the file “${name}”`,
-  sealedAgain: (bag: string) => `${bag}, sealed again`,
+  file: (name: string) => `enrolled from file “${name}”`,
+  sealedAgain: (bag: string) => `${bag}, resealed`,
   bag: (bag: string | null, seal: SealState | undefined) =>
     `${bag === null ? 'no bag' : bag}, ${seal === undefined ? 'seal not inspected yet' : SEAL_WORD[seal]}`,
   none: 'none',
   printCustodianCard: 'Print custodian card…',
-  assignCustodian: 'Assign a custodian…',
-  changeCustodian: 'Change custodian or place…',
+  assignCustodian: 'Assign custodian…',
+  changeCustodian: 'Edit custodian or location…',
   markBack: 'Mark custodian as back…',
   markAway: 'Mark custodian as away…',
   revokeCustodian: 'Revoke custodian…',
   label: (version: number) => `Custodians of version ${version}`,
-  checkWordsHint: (words: string) => `These words identify the key, and do not reveal it: ${words}`,
-  checkWords: (words: string) => `key’s public fingerprint: ${words}`,
+  checkWordsHint: (words: string) => `These words identify the key without revealing it: ${words}`,
+  checkWords: (words: string) => `public fingerprint: ${words}`,
   columns: [
     { numeric: 'Share' },
     'Custodian',
-    'Place',
+    'Location',
     'Bag, seal',
     'Last verified',
     { numeric: 'Next due' },
@@ -131,56 +131,56 @@ export const SEAL_WORD = {
 
 /** Strings for KMS-wrapped keys. */
 export const KEY_SERVICE = {
-  title: (version: number) => `v${version} is kept by a key service`,
-  label: (version: number) => `Version ${version}, kept by a key service`,
-  notTestable: 'This key cannot be entered or tested here.',
+  title: (version: number) => `v${version} is held by a KMS`,
+  label: (version: number) => `Version ${version}, held by a key management service (KMS)`,
+  notTestable: 'This key cannot be entered or tested offline.',
   testOnline: (detail: string) =>
-    `${detail}. Test it online, with the key service. This warning stays: a recovery needs that service.`,
-  wrappingKey: 'Encrypted with',
-  keyVersion: 'Version in the service',
-  encryptedKey: 'Encrypted key',
+    `${detail}. Test it online with the KMS. This warning is permanent because recovery depends on the KMS.`,
+  wrappingKey: 'Wrapping key',
+  keyVersion: 'KMS key version',
+  encryptedKey: 'Wrapped key',
   lastDecrypted: 'Last decrypted',
   decryptedOn: (at: string | null, now: number) =>
-    at === null ? 'no date recorded' : `${formatShortDay(at, now)}, online`,
+    at === null ? 'not recorded' : `${formatShortDay(at, now)}, online`,
 };
 
 /** Strings for upcoming and past verifications. */
 export const HISTORY = {
-  whatIsDue: 'What is due',
+  whatIsDue: 'Due verifications',
   overdue: (count: number) => `${count} overdue`,
-  nothingIsDue: 'Nothing is due.',
-  moreLater: (count: number) => `and ${count} more, later`,
+  nothingIsDue: 'No verifications are due.',
+  moreLater: (count: number) => `and ${count} more due later`,
   notSigned: 'not signed',
   signer: (name: string, isValid: boolean) => `${name}${isValid ? '' : ' (invalid signature)'}`,
   verifications: 'Verifications',
-  count: (count: number) => (count === 0 ? 'none yet' : `${count} on record`),
-  columns: ['When', 'Result', 'Signed', { hidden: 'Actions' }],
+  count: (count: number) => (count === 0 ? 'none yet' : `${count} recorded`),
+  columns: ['Date', 'Result', 'Signed by', { hidden: 'Actions' }],
   passed: { word: 'Passed', shape: 'sensed', tone: 'green' } as const,
   failed: { word: 'Not all passed', shape: 'failed', tone: 'red' } as const,
-  openRecord: (at: string) => `Open the record of ${at}`,
+  openRecord: (at: string) => `Open verification record from ${at}`,
   open: 'Open',
 };
 
 /** Strings for the warning shown when a share is entered in an ordinary field. */
 export const REFUSED_SHARE = {
-  title: 'Do not enter a share or a key here',
-  backToField: 'Back to the field',
+  title: 'Do not enter a share or key here',
+  backToField: 'Back to field',
   cleared: (looksLike: string) =>
-    `What you entered looks like ${looksLike}. The field was cleared. Nothing was stored or sent.`,
+    `The input looks like ${looksLike}, so the field was cleared. Nothing was stored or sent.`,
   advice:
-    'A ceremony asks for the share at its step “Enter the share”, after “Check the seal”. If you copied the share, copy something else now: other programs can read the clipboard.',
+    'Enter shares only in the ceremony step “Enter the share”, which follows “Check the seal”. If you copied the share, overwrite the clipboard now, because other programs can read it.',
   horcruxShare: 'a Horcrux share',
   privateKey: 'a private key',
-  ssssShare: 'a share made by the program “ssss-split”',
-  shareInHex: 'a share in hex',
-  shareInBase64: 'a share in base64',
-  shareInWords: 'a share in words',
-  shareInGroups: 'a share in groups',
+  ssssShare: 'an ssss share',
+  shareInHex: 'a hex-encoded share',
+  shareInBase64: 'a base64-encoded share',
+  shareInWords: 'a mnemonic share',
+  shareInGroups: 'a share written in groups',
 };
 
 export const PURPOSE_LABELS: Readonly<Record<VerificationPurpose, string>> = {
   routine: 'Routine verification',
-  drill: 'Drill',
+  drill: 'Exercise',
   incident: 'Incident',
   transfer: 'Transfer of custody',
 };
@@ -188,22 +188,22 @@ export const PURPOSE_LABELS: Readonly<Record<VerificationPurpose, string>> = {
 /** The caveat to show for each strength of result. */
 export const WEAKNESS: Readonly<Record<ProofStrength, string | null>> = {
   authenticated: null,
-  structural: 'only its structure was checked',
-  none: 'this alone proves nothing',
+  structural: 'structural check only',
+  none: 'inconclusive on its own',
 };
 
 export const KEY_LABELS: Readonly<Record<EscrowKeyView['state'], StatusLabel>> = {
-  good: { word: 'Proven', shape: 'sensed', tone: 'green' },
+  good: { word: 'Verified', shape: 'sensed', tone: 'green' },
   warning: { word: 'Needs attention', shape: 'needs', tone: 'amber' },
-  bad: { word: 'Do not rely on it', shape: 'failed', tone: 'red' },
+  bad: { word: 'Not reliable', shape: 'failed', tone: 'red' },
 };
 
 const REACHED: Readonly<Record<EscrowLevel, string>> = {
   L0: 'Bag checked',
   L1: 'Shares unchanged',
-  L2: 'Shares agree',
+  L2: 'Shares consistent',
   L3: 'Key verified',
-  L4: 'The key opens it',
+  L4: 'Decrypts',
   L5: 'Used in a recovery',
 };
 
@@ -215,13 +215,13 @@ export function coverageLabel({
 }: Pick<CoverageCell, 'level' | 'state' | 'samples'>): StatusLabel {
   switch (state) {
     case 'good':
-      return { word: level === null ? 'Proven' : REACHED[level], shape: 'sensed', tone: 'green' };
+      return { word: level === null ? 'Verified' : REACHED[level], shape: 'sensed', tone: 'green' };
     case 'warning':
-      return { word: level === null ? 'Not proven' : 'Partly proven', shape: 'needs', tone: 'amber' };
+      return { word: level === null ? 'Not verified' : 'Partially verified', shape: 'needs', tone: 'amber' };
     case 'bad':
       return samples.every(({ opens }) => opens !== false)
-        ? { word: 'Test is overdue', shape: 'stale', tone: 'red' }
-        : { word: 'Does not open', shape: 'failed', tone: 'red' };
+        ? { word: 'Test overdue', shape: 'stale', tone: 'red' }
+        : { word: 'Does not decrypt', shape: 'failed', tone: 'red' };
     case 'none':
       return {
         word: level === null ? 'Not tested' : `${REACHED[level]}, no backup tested`,
@@ -260,31 +260,31 @@ export function shareStatusLabel(
         ? { word: 'Never verified', shape: 'stale', tone: 'amber' }
         : { word: 'Not verified yet', shape: 'unknown', tone: 'amber' };
     case 'revoked':
-      return { word: 'Custodian left', shape: 'failed', tone: 'red' };
+      return { word: 'Custodian revoked', shape: 'failed', tone: 'red' };
     case 'uncommitted':
-      return { word: 'Nothing to compare with', shape: 'unknown', tone: 'amber' };
+      return { word: 'No public hash', shape: 'unknown', tone: 'amber' };
   }
 }
 
 /** Summarises the currently available shares in a line that can be read at a glance. */
 export function describeQuorum({ threshold, total, verified, reachable, unchecked }: QuorumView): string {
-  if (unchecked !== undefined) return `No share is verified yet: exactly ${threshold} were enrolled`;
+  if (unchecked !== undefined) return `No shares verified yet: exactly ${threshold} were enrolled`;
   if (total === 1)
     return verified.length === 1
       ? 'The key is not split into shares.'
-      : 'The key is not split into shares. It is not verified.';
-  const have = `${reachable.length} of ${total} shares are available and verified, ${threshold} are needed`;
+      : 'The key is not split into shares and is not verified.';
+  const have = `${reachable.length} of ${total} shares available and verified, ${threshold} required`;
   const spare = reachable.length - threshold;
-  if (spare < 0) return `${have}: ${pluralize(-spare, 'share is', 'shares are')} missing for a recovery`;
-  if (spare === 0) return `${have}: no share in reserve`;
-  return `${have}: ${pluralize(spare, 'share', 'shares')} in reserve`;
+  if (spare < 0) return `${have}: ${pluralize(-spare, 'more share is', 'more shares are')} needed for recovery`;
+  if (spare === 0) return `${have}: no spare shares`;
+  return `${have}: ${pluralize(spare, 'spare share', 'spare shares')}`;
 }
 
 /** Returns text such as `9 days overdue`, `due now` or `24 Dec`. */
 export function formatEscrowDueDate(at: string, now: number): string {
   const days = Math.floor((now - Date.parse(at)) / DAY_MS);
   if (!isOverdue(at, now)) return formatShortDay(at, now);
-  return days < 1 ? 'due now' : `${pluralize(days, 'day', 'days')} late`;
+  return days < 1 ? 'due now' : `${pluralize(days, 'day', 'days')} overdue`;
 }
 
 export function isOverdue(at: string, now: number): boolean {

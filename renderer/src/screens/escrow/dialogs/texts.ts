@@ -6,76 +6,76 @@ export const DATE_PLACEHOLDER = 'YYYY-MM-DD';
 
 export const ENROL_KEY = {
   introduction: (hasShares: boolean) =>
-    `${hasShares ? 'Blackstart reads the shares once, compares them, and clears them from memory.' : 'Blackstart reads the key once, in a separate process, and clears it from memory.'} It stores only public hashes that recognise the same shares and key later.`,
-  id: { label: 'Key ID, as used in runbooks', placeholder: 'e.g. ampora-master' },
+    `${hasShares ? 'Blackstart reads the shares once, cross-checks them and wipes them from memory.' : 'Blackstart reads the key once in a separate process and wipes it from memory.'} It stores only public hashes, which are used to verify the shares and key later.`,
+  id: { label: 'Key ID (as used in runbooks)', placeholder: 'e.g. ampora-master' },
   displayName: { label: 'Display name (optional)', placeholder: 'e.g. Ampora master key' },
   purpose: { label: 'Purpose (optional)', placeholder: 'e.g. encrypts customer data' },
-  whatCustodiansHold: 'What the custodians hold',
-  sharesNeeded: 'Shares needed',
-  sharesInTotal: 'Shares in total',
+  whatCustodiansHold: 'Key or share format',
+  sharesNeeded: 'Shares required',
+  sharesInTotal: 'Total shares',
   witnesses: {
-    label: 'Witnesses needed in a ceremony',
-    hint: 'With at least 1, nobody is alone with a share.',
+    label: 'Witnesses required per ceremony',
+    hint: 'With at least 1, no one is left alone with a share.',
   },
-  passphrase: 'Passphrase, if there is one',
-  isRandom: 'The key is random, 128 bits or more (if you are not sure, do not tick this)',
-  diffusion: 'ssss-split was run without -D (if you are not sure, leave this ticked)',
-  chooseFiles: (hasShares: boolean) => (hasShares ? 'Choose share files…' : 'Choose key file…'),
+  passphrase: 'Passphrase (if any)',
+  isRandom: 'The key has at least 128 random bits (leave unchecked if unsure)',
+  diffusion: 'ssss-split was run without -D (leave checked if unsure)',
+  chooseFiles: (hasShares: boolean) => (hasShares ? 'Select share files…' : 'Select key file…'),
   type: (isWhole: boolean) => (isWhole ? 'Type the key…' : 'Type a share…'),
   typedLabel: (isWhole: boolean, number: number) => (isWhole ? 'the typed key' : `entry ${number}`),
-  correct: (length: number, unit: string) => `Correct ${length} ${unit}…`,
-  choosePublicKey: 'Choose public key…',
-  publicKeyHint: 'A paperkey printout needs it, from “gpg --export”. The register keeps it.',
+  correct: (length: number, unit: string) => `Edit ${length} ${unit}…`,
+  choosePublicKey: 'Select public key…',
+  publicKeyHint: 'Required for a paperkey printout. Export it with “gpg --export”. It is stored in the register.',
   cannotCheck: (count: number) =>
-    `Exactly ${count} shares cannot be checked against each other, so a typo would not show. They count as not verified until one more share agrees or they open a backup.`,
-  backups: { label: 'Backup to try them on now (optional)', placeholder: 'e.g. /media/kit/erp.sql.age, or a folder' },
-  enrolled: 'The key is enrolled',
+    `With exactly ${count} shares, no cross-check is possible and a typo would go undetected. They remain not verified until they are checked with one more share or decrypt a backup.`,
+  backups: { label: 'Backup to test now (optional)', placeholder: 'e.g. /media/kit/erp.sql.age, or a folder' },
+  enrolled: 'Key enrolled',
   close: 'Close',
-  custodianOf: (file: string) => `Who holds ${file}? (optional)`,
-  filesHint: 'One share per file: text, or a picture of its QR code.',
-  contentStaysHidden: 'The content stays hidden.',
-  needId: 'Enter the ID of the key.',
+  custodianOf: (file: string) => `Custodian of ${file} (optional)`,
+  filesHint: 'One share per file, as text or an image of its QR code.',
+  contentStaysHidden: 'The content is not displayed.',
+  needId: 'Enter the key ID.',
   needFiles: (isWhole: boolean) =>
-    isWhole ? 'Type the key, or choose its file.' : 'Type the shares, or choose their files.',
-  onlyOneFile: 'Choose only one file for a whole key.',
-  needThreshold: 'Enter how many shares are needed.',
-  thresholdTooHigh: 'The shares needed cannot be more than the shares in total.',
+    isWhole ? 'Type the key or select its file.' : 'Type the shares or select their files.',
+  onlyOneFile: 'Select only one file for an unsplit key.',
+  needThreshold: 'Enter the number of shares required.',
+  thresholdTooHigh: 'Shares required cannot exceed total shares.',
   tooFewFiles: (threshold: number, count: number) => `Enter at least ${threshold} shares. You entered ${count}.`,
-  submit: (count: number) => (count > 1 ? `Enrol ${pluralize(count, 'share', 'shares')}` : 'Enrol the key'),
+  submit: (count: number) => (count > 1 ? `Enroll ${pluralize(count, 'share', 'shares')}` : 'Enroll key'),
   busy: 'Enrolling',
 };
 export const ENROL_TITLES = {
-  new: 'Enrol a key',
-  rotate: 'Rotate the key: enrol the new one',
-  reshare: 'Re-split the key: enrol the new shares',
-  correct: 'Correct the enrolment: enrol the same again',
+  new: 'Enroll a key',
+  rotate: 'Enroll a rotated key',
+  reshare: 'Enroll new shares after a re-split',
+  correct: 'Correct enrollment: re-enter the key or shares',
 };
 
 /** Strings for typing a share or key during enrollment. */
 export const TYPE_ENTRY = {
   title: (entry: string | null, isAgain: boolean) =>
-    isAgain ? 'Type the key once more' : entry === null ? 'Type the key' : `Type a share: ${entry}`,
-  whyTwice: 'Nothing in a key of this kind shows a typo. Read it from the paper again.',
-  typeAgain: 'Type it once more',
+    isAgain ? 'Confirm the key' : entry === null ? 'Type the key' : `Type a share: ${entry}`,
+  whyTwice: 'This key format has no checksum to catch typos. Type it again from the printout.',
+  typeAgain: 'Confirm key',
   keep: (what: string) => `Use this ${what}`,
-  differs: 'The two entries are not the same.',
+  differs: 'The entries do not match.',
   close: 'close',
-  discard: 'clear this entry',
-  backToFirst: 'back to the first entry',
+  discard: 'clear input',
+  backToFirst: 'back to first entry',
 };
 
 export const CUSTODY = {
-  title: (slot: string) => `${slot}: custodian and place`,
-  custodian: 'Custodian (the person who keeps it)',
+  title: (slot: string) => `${slot}: custodian and location`,
+  custodian: 'Custodian',
   role: 'Role (optional)',
   deputy: 'Deputy (optional)',
-  acknowledged: { label: 'Date of acceptance (optional)', hint: 'When the custodian accepted this duty in writing.' },
-  dateFormat: 'Write the date like this: 2026-04-25.',
-  place: 'Place where it is kept (optional)',
+  acknowledged: { label: 'Acceptance date (optional)', hint: 'The date the custodian accepted the role in writing.' },
+  dateFormat: 'Use the format YYYY-MM-DD, for example 2026-04-25.',
+  place: 'Storage location (optional)',
   bagNumber: 'Bag number (optional)',
   sealNumber: 'Seal number (optional)',
   custodianChanges: (custodian: string) =>
-    `The custodian changes. Verify the key and its backups again within 30 days. ${custodian} may still know the share.`,
+    `After a change of custodian, verify the key and its backups again within 30 days. ${custodian} may still know the share.`,
   enterCustodian: 'Enter the custodian.',
   dateIsInvalid: 'The date is invalid.',
   saveCustodian: 'Save custodian',
@@ -83,10 +83,10 @@ export const CUSTODY = {
 
 export const AWAY = {
   title: (away: boolean, name: string) => (away ? `${name} is away` : `${name} is back`),
-  whileAway: 'These shares stay valid. They do not count as available until the custodian is back.',
-  whenBack: 'These shares count as available again.',
-  lastDay: 'Last day away (leave empty if unknown)',
-  dateFormat: 'Write the date like this: 2026-04-25.',
+  whileAway: 'Their shares remain valid but do not count as available until the custodian is back.',
+  whenBack: 'Their shares count as available again.',
+  lastDay: 'Last day of absence (leave empty if unknown)',
+  dateFormat: 'Use the format YYYY-MM-DD, for example 2026-04-25.',
   dateIsInvalid: 'The date is invalid.',
   submit: (away: boolean) => (away ? 'Mark as away' : 'Mark as back'),
 };
@@ -94,67 +94,67 @@ export const AWAY = {
 export const REVOKE = {
   title: (name: string) => `Revoke ${name}`,
   consequence: (name: string) =>
-    `Shares of ${name} no longer count as available. ${name} may still know them: re-split the key, then record how the old shares were destroyed.`,
+    `Shares held by ${name} will no longer count as available. ${name} may still know them, so re-split the key and record the destruction of the old shares.`,
   reason: 'Reason',
 };
 
 export const BACKUP_SET = {
   addTitle: 'Add a backup set',
-  changeTitle: (title: string) => `Change ${title}`,
-  whichBackups: 'Backups of',
-  ownPlace: 'A place that you name',
-  place: { label: 'Place of the backups', placeholder: 'A folder, file, pattern, repository, s3://… or sftp://…' },
-  endpoint: { label: 'Endpoint, if it is not AWS', placeholder: 'e.g. https://s3.example.org' },
-  credentials: { label: 'Credentials (optional)', placeholder: 'A file, a profile or keychain:…' },
-  looking: 'Looking for backups…',
-  found: (count: number) => (count === 0 ? 'No backup found now' : 'Backups found now'),
-  otherEncryption: 'Blackstart does not recognise the encryption',
-  fileAdvice: { hint: 'Choose the file with the `answer:` mapping.' },
+  changeTitle: (title: string) => `Edit ${title}`,
+  whichBackups: 'Backup source',
+  ownPlace: 'Custom location',
+  place: { label: 'Backup location', placeholder: 'Folder, file, pattern, repository, s3://… or sftp://…' },
+  endpoint: { label: 'Endpoint (if not AWS)', placeholder: 'e.g. https://s3.example.org' },
+  credentials: { label: 'Credentials (optional)', placeholder: 'File, profile or keychain:…' },
+  looking: 'Searching for backups…',
+  found: (count: number) => (count === 0 ? 'No backups found' : 'Backups found'),
+  otherEncryption: 'Encryption that Blackstart does not detect',
+  fileAdvice: { hint: 'Select a file that contains the `answer:` mapping.' },
   tooLarge: (file: string) => `${file} is larger than 64 KiB.`,
   looksSecret: (file: string, looksLike: string) => `${file} looks like ${looksLike}, so it was not loaded.`,
   knownAnswer: {
-    label: 'How the backups are encrypted (YAML)',
-    hint: 'See “Known answers” in the runbook guide. Do not enter secrets.',
+    label: 'Encryption definition (YAML)',
+    hint: 'Use the canary format from the runbook guide. Do not enter secrets.',
   },
-  loadFromFile: 'Load from a file…',
+  loadFromFile: 'Load from file…',
   sample: (which: string) => `${which} backup (optional)`,
   displayName: { label: 'Display name (optional)', placeholder: 'e.g. Daily dumps' },
-  needPlace: 'Enter the place of the backups.',
+  needPlace: 'Enter the backup location.',
   saveBackupSet: 'Save backup set',
 };
 
 export const REMOVE_SET = {
   title: (title: string) => `Remove ${title}`,
   consequence:
-    'Verifications will no longer test these backups. The set and its warnings disappear from this screen. Earlier records are kept.',
-  reason: { label: 'Reason', placeholder: 'e.g. the backups were moved to another key' },
+    'Verifications will no longer test these backups. The set and its warnings are removed from this screen. Existing verification records are kept.',
+  reason: { label: 'Reason', placeholder: 'e.g. the backups now use a different key' },
   removeBackupSet: 'Remove backup set',
 };
 
 export const START_CEREMONY = {
-  title: (title: string, version: number) => `Verify ${title}, v${version}`,
-  checkingNetwork: 'Checking whether this laptop is offline. Nothing is sent.',
+  title: (title: string, version: number) => `Verify ${title} v${version}`,
+  checkingNetwork: 'Checking that this laptop is offline. No traffic is sent.',
   network: (isOffline: boolean) => (isOffline ? 'This laptop is offline.' : 'This laptop is online.'),
   unplug: 'Unplug the network cable and turn off Wi-Fi.',
   details: 'Details',
   networkDetails: (words: string, how: string) => `${words} Checked: ${how}.`,
   checkAgain: 'Check again',
-  witnesses: (needed: number) => `Witnesses, who also sign${needed > 0 ? ` (at least ${needed})` : ''}`,
+  witnesses: (needed: number) => `Signing witnesses${needed > 0 ? ` (at least ${needed})` : ''}`,
   tooFewWitnesses: (what: string) =>
-    `There are not enough witnesses. A witness must not run the ceremony or hold ${what}. Enrol more people under This laptop, People.`,
+    `Not enough eligible witnesses. A witness cannot be the operator or hold ${what}. Enroll more people under Settings, People.`,
   onlineDeviation: (why: string) => `${ONLINE_BECAUSE}${why}`,
-  whatItProves: 'In a ceremony, custodians open their sealed bags and enter what is in them. What must it prove?',
-  occasion: 'Occasion',
-  whoRunsIt: 'Who runs the ceremony',
-  choose: (count: number) => (count === 0 ? 'Nobody is enrolled yet' : 'Choose'),
+  whatItProves: 'In a key ceremony, custodians open their sealed bags and enter the contents. Select what to verify.',
+  occasion: 'Purpose',
+  whoRunsIt: 'Operator',
+  choose: (count: number) => (count === 0 ? 'No people enrolled yet' : 'Select'),
   held: (isWholeKey: boolean) => (isWholeKey ? 'the key' : 'a share'),
-  whyOnline: 'Why do you continue while online? (recorded)',
+  whyOnline: 'Reason for continuing online (recorded)',
   needNetwork: 'Blackstart is checking the network.',
-  needOperator: 'Choose who runs the ceremony.',
+  needOperator: 'Select an operator.',
   needWitnesses: (count: number) =>
-    `Nobody may be alone with this key: choose ${pluralize(count, 'more witness', 'more witnesses')}.`,
-  needReason: 'Enter why you continue while online.',
-  submit: 'Start the ceremony',
+    `This key requires dual control. Select ${pluralize(count, 'more witness', 'more witnesses')}.`,
+  needReason: 'Enter a reason for continuing online.',
+  submit: 'Start ceremony',
 };
 
 export type CeremonyGoal = CeremonyView['goal'];
@@ -162,25 +162,25 @@ export const GOALS: readonly { value: CeremonyGoal; label: string; detail: strin
   {
     value: 'L1',
     label: 'Each share is unchanged',
-    detail: 'Compares each share with the hash saved at enrolment. The key is not rebuilt.',
+    detail: 'Compares each share with its public hash from enrollment. The key is not reconstructed.',
   },
   {
     value: 'L3',
-    label: 'The shares rebuild the key',
-    detail: 'Compares the rebuilt key with the hash saved at enrolment.',
+    label: 'The shares reconstruct the key',
+    detail: 'Compares the reconstructed key with its public hash from enrollment.',
   },
   {
     value: 'L4',
-    label: 'The key opens the backups',
-    detail: 'Tests the key on the oldest and the newest backup of each set.',
+    label: 'The key decrypts the backups',
+    detail: 'Tests the key against the oldest and latest backups of each set.',
   },
 ];
 
 export const WHOLE_GOALS: typeof GOALS = [
   {
     value: 'L3',
-    label: 'This is the enrolled key',
-    detail: 'Compares the key with the hash saved at enrolment.',
+    label: 'The key matches the enrolled key',
+    detail: 'Compares the key with its public hash from enrollment.',
   },
   ...GOALS.filter(({ value }) => value === 'L4'),
 ];
@@ -188,32 +188,32 @@ export const WHOLE_GOALS: typeof GOALS = [
 export const RETIRE = {
   title: (version: number) => `Retire version ${version}`,
   consequence:
-    'Blackstart will stop checking this version. If its shares are lost, the backups that only this version opens are lost too. Check first which backups it opens.',
-  reason: 'Why is it no longer needed?',
+    'Blackstart will stop verifying this version. If its shares are lost, backups that only this version decrypts become unrecoverable. Check which backups it decrypts first.',
+  reason: 'Reason for retirement',
   confirm: (version: number) => `Type “v${version}” to confirm`,
   needVersion: (version: number) => `Type “v${version}” to confirm.`,
 };
 
 export const DESTROYED = {
-  title: (version: number) => `Which shares of version ${version} were destroyed?`,
-  introduction: 'Old shares can still rebuild the key. Tick the shares that somebody saw being destroyed.',
+  title: (version: number) => `Record destroyed shares of version ${version}`,
+  introduction: 'Old shares can still reconstruct the key. Select the shares whose destruction was witnessed.',
   share: (x: number) => `share ${x}`,
-  method: { label: 'How they were destroyed', placeholder: 'e.g. shredded and burned' },
+  method: { label: 'Destruction method', placeholder: 'e.g. shredded and burned' },
   witness: 'Witness',
-  chooseDestroyedShares: 'Choose the destroyed shares.',
-  needMethod: 'Describe how they were destroyed.',
+  chooseDestroyedShares: 'Select the destroyed shares.',
+  needMethod: 'Enter the destruction method.',
   submit: (count: number) => `Record ${pluralize(count, 'destroyed share', 'destroyed shares')}`,
 };
 
 /** Strings for the print preview. */
 export const SHEET = {
   close: 'Close',
-  saveVerificationRecord: 'Save the verification record',
+  saveVerificationRecord: 'Save verification record',
   verificationRecord: 'Verification record',
   saveAs: 'Save in another format…',
   cards: (isAll: boolean) => (isAll ? 'Custodian cards' : 'Custodian card'),
-  preparing: 'The document is being prepared.',
-  submit: 'Save as PDF to print',
+  preparing: 'Preparing the document…',
+  submit: 'Save as PDF',
 };
 export const FILE_KINDS = [
   { name: 'JSON', extensions: ['json'] },
