@@ -25,7 +25,7 @@ export function renderCallTree(books: readonly ContactBook[], at: Date): string 
         h(
           'p',
           { class: 'sub' },
-          `From the contacts files, ${formatUtcDateTime(at.toISOString())}. Use the channels in this order. If nobody answers, use the next one. Tick each person that you reached, and write down the time.`,
+          `Generated from the contacts files at ${formatUtcDateTime(at.toISOString())}. Try the channels in the order listed. If there is no answer, use the next channel. Tick off each person you reach and note the time.`,
         ),
       ]),
       h('span', { class: 'brand' }, 'Blackstart'),
@@ -41,7 +41,7 @@ function bookOf({ system, path, runbooks, groups, problem, max_age_days: days }:
     h(
       'p',
       { class: 'quiet from' },
-      `For ${runbooks.map(({ title }) => title).join('; ')}. ${path}; an entry must be verified every ${days} days.`,
+      `Runbooks: ${runbooks.map(({ title }) => title).join('; ')}. Source: ${path}. Entries must be verified every ${days} days.`,
     ),
     ...(problem === null ? [] : [h('p', renderStatus(statusMark('bad', problem)))]),
     ...groups.map((group) =>
@@ -68,7 +68,7 @@ function tellOf({ audiences }: Group): Element[] {
   if (audiences.length === 0) return [h('p', { class: 'quiet' }, 'No runbook notifies this group.')];
   const lines = audiences.map(
     ({ cadence, channels }) =>
-      `${cadence}; by ${channels.map(({ kind, address }) => (address === null ? kind : `${kind} (${address})`)).join(', else ')}`,
+      `${cadence}; by ${channels.map(({ kind, address }) => (address === null ? kind : `${kind} (${address})`)).join(', otherwise ')}`,
   );
   return [
     h(
@@ -81,7 +81,7 @@ function tellOf({ audiences }: Group): Element[] {
 
 function peopleTable(people: readonly ContactCard[]): Element {
   if (people.length === 0) return h('p', renderStatus(statusMark('bad', 'This group is empty.')));
-  const head = ['', 'Name', 'Phone', 'SMS', 'Mail', 'Verified', 'Reached at'];
+  const head = ['', 'Name', 'Phone', 'SMS', 'Email', 'Verified', 'Reached at'];
   return renderTable(head, people.map(rowOf));
 }
 
@@ -105,5 +105,5 @@ function rowOf(card: ContactCard): TableCell[] {
 function verifiedWords({ verified, stale, age_days: age }: ContactCard): ReportCell {
   if (verified === null) return statusMark('care', 'never');
   if (!stale) return verified;
-  return statusMark('care', age !== null && age < 0 ? `${verified}, in the future` : `${verified}, too old`);
+  return statusMark('care', age !== null && age < 0 ? `${verified}, in the future` : `${verified}, expired`);
 }

@@ -41,7 +41,7 @@ export function readAudienceContacts(
   const days = maxVerificationDays(runbook);
   const none = (problem: string): AudienceContacts => ({ people: [], max_age_days: days, problem });
   if (audience.people === undefined)
-    return none('The runbook has no phone list for these people. Use your own if you need one.');
+    return none('The runbook has no contact list for this audience. Use your own list if needed.');
   const { path, group } = placeOf(audience.people, folder);
   const read = readContacts(path);
   if (typeof read === 'string') return none(read);
@@ -50,7 +50,7 @@ export function readAudienceContacts(
   return {
     people: people.map((person) => createContactCard(person, days, now)),
     max_age_days: days,
-    problem: people.length === 0 ? `${path} has nobody in this group.` : null,
+    problem: people.length === 0 ? `This group has no contacts in ${path}.` : null,
   };
 }
 

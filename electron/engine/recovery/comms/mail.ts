@@ -72,7 +72,7 @@ export function composePlainText(
   const people = to.map(({ name }) => toSingleLine(name)).join(', ');
   const head = [
     `To: ${toSingleLine(audience)}${people === '' ? '' : ` (${people})`}`,
-    ...(ways.length === 0 || exercise ? [] : [`By: ${ways.map(toSingleLine).join(', ')}`]),
+    ...(ways.length === 0 || exercise ? [] : [`Via: ${ways.map(toSingleLine).join(', ')}`]),
     ...(subject.trim() === '' ? [] : [`Subject: ${toSingleLine(subject)}`]),
   ];
   return `${head.join('\n')}\n\n${text.replace(/\r\n?/gu, '\n').trimEnd()}\n`;

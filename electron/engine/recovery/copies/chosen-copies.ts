@@ -64,7 +64,7 @@ function ofChosenCopy(check: CheckResult, { chosen, mark, isChosen, obstacle, pr
   const own = toMark(evidence, { at, outcome: 'pass', summary, check: id });
   if (isChosen(own) && (mark === null || Date.parse(mark.at) <= Date.parse(at))) return check;
   if (mark === null || chosen.standing === 'none') {
-    const unproven = `The copy ${chosen.name} is not proven. ${chosen.note}`.trim();
+    const unproven = `Backup ${chosen.name} is not verified. ${chosen.note}`.trim();
     return { ...check, outcome: 'unknown', summary: unproven, evidence: {}, expired: false, remedy: null };
   }
   const outcome =

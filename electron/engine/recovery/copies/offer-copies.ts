@@ -62,7 +62,7 @@ interface Listing {
 const MOST_COPIES = 400;
 /** Parameter values that select the latest restore point. */
 const NEWEST = ['', 'latest'];
-const FOUND_IN_RUN = 'A step of the run finds out which copy is needed.';
+const FOUND_IN_RUN = 'The restore point is determined by a step during the run.';
 const NO_COPY = { copies: [], chosen: null, mark: null, isChosen: () => false };
 
 export async function offerCopies(run: RunToRestore, sources: CopySources): Promise<CopyOffer[]> {
@@ -109,12 +109,12 @@ function findBefore(uses: readonly CopyUse[]): number | string {
     if (text === null) {
       const isAsked = variablesIn(written).every((name) => runbook.front.params?.[name]?.required === true);
       return isAsked
-        ? 'The copies are listed when you have given the time that they must be older than.'
+        ? 'Enter the cutoff time to list the restore points that predate it.'
         : FOUND_IN_RUN;
     }
     if (text === '') continue;
     const read = parseCapturedValue(text, 'datetime');
-    if ('problem' in read) return `The field before is invalid: ${read.problem}`;
+    if ('problem' in read) return `Field "before" is invalid: ${read.problem}`;
     earliest = Math.min(earliest, Date.parse(read.text));
   }
   return earliest;
@@ -128,7 +128,7 @@ async function list({ name, backup, step, runbook, values }: CopyUse, sources: C
     return { at: '', copies: candidates.flatMap(describeFile) };
   }
   if (valuesFilledInto(backup).some((one) => !(one in values)))
-    return 'The copies cannot be listed yet, because the place of the backup depends on a value that is not known.';
+    return 'Restore points cannot be listed yet: the backup location depends on a parameter that has no value.';
   try {
     const filled = BackupToProve.strip().parse(
       fillNestedTemplates(backup, (text) => fillTemplate(text, values, { in: 'text' })),
@@ -143,7 +143,7 @@ async function list({ name, backup, step, runbook, values }: CopyUse, sources: C
       if (!('outcome' in found)) return { at: found.source.at, copies: found.copies, engine: found.engine };
       problems.push(found.summary);
     }
-    return problems.join(' ') || 'The place of the backup is marked as down.';
+    return problems.join(' ') || 'The backup location is marked as down.';
   } catch (thrown) {
     return describeError(thrown);
   }
@@ -214,7 +214,7 @@ function judge(
     chosen: meant === undefined ? null : (copies[shown.indexOf(meant)] ?? null),
     ...(isLate
       ? describeLate(early.length === 0 ? null : value, before)
-      : { problem: copies.length === 0 ? 'There is no copy.' : null, obstacle: null }),
+      : { problem: copies.length === 0 ? 'No restore points found.' : null, obstacle: null }),
     mark: meant === undefined ? null : markOf(meant),
     isChosen: (mark) => meant !== undefined && isOfCopy(mark, meant, place),
   };
@@ -224,8 +224,8 @@ function judge(
 function describeLate(named: string | null, before: number): Pick<CopyOffer, 'problem' | 'obstacle'> {
   const time = formatUtcDateTime(iso(before));
   return named === null
-    ? { problem: `No copy was made before ${time}.`, obstacle: 'none-early' }
-    : { problem: `The copy ${named} was not made before ${time}.`, obstacle: 'too-late' };
+    ? { problem: `No restore point is older than ${time}.`, obstacle: 'none-early' }
+    : { problem: `Restore point ${named} is not older than ${time}.`, obstacle: 'too-late' };
 }
 
 function standingOf(mark: ProofMark | null, expires: string, now: number): CopyStanding {
@@ -236,5 +236,5 @@ function standingOf(mark: ProofMark | null, expires: string, now: number): CopyS
 
 function compareSize({ size }: DatedCopy, older: readonly DatedCopy[]): string {
   const usual = older.map((one) => one.size).sort((a, b) => a - b)[Math.floor(older.length / 2)] ?? 0;
-  return size < usual * 0.8 ? `It has ${Math.round((100 * size) / usual)} % of the usual size.` : '';
+  return size < usual * 0.8 ? `This backup is ${Math.round((100 * size) / usual)} % of the usual size.` : '';
 }

@@ -42,23 +42,23 @@ export function admitRun(
   if (mode !== incident.mode)
     throw new EngineError(
       'refused',
-      `The incident ${id} is ${incident.mode === 'live' ? 'live' : 'a rehearsal'}, so a ${mode} run cannot join it.`,
-      { hint: 'All runs of an incident are live, or all are rehearsals.' },
+      `Incident ${id} is ${incident.mode === 'live' ? 'live' : 'a rehearsal'}, so a ${mode} run cannot join it.`,
+      { hint: 'All runs in an incident must use the same mode, live or rehearsal.' },
     );
   const member = incident.members.find((one) => one.runbook.id === runbook);
   if (member === undefined)
-    throw new EngineError('refused', `${runbook} is not in the incident ${id}.`, {
+    throw new EngineError('refused', `${runbook} is not part of incident ${id}.`, {
       hint: `To add it, run: blackstart incident add ${id} ${runbook} --by NAME`,
     });
   if (outage_at !== undefined && Date.parse(outage_at) !== Date.parse(incident.outage_at))
-    throw new EngineError('usage', `All runs of this incident use its outage time, ${incident.outage_at}.`, {
+    throw new EngineError('usage', `All runs in this incident must use its start time, ${incident.outage_at}.`, {
       hint: 'Remove --outage-at.',
     });
   const own = runs.filter(({ created }) => created.incident?.id === id);
   const open = own.find((run) => run.created.runbook.id === runbook && run.finished === null);
   if (open !== undefined)
     throw new EngineError('refused', `This incident already has an open run of ${runbook}: ${open.id}.`, {
-      hint: `To continue it, run: blackstart resume ${open.id}`,
+      hint: `To resume it, run: blackstart resume ${open.id}`,
     });
   const lacking = member.after.filter((before) => !own.some((run) => run.created.runbook.id === before && isBack(run)));
   const reason = despite.trim();
@@ -68,9 +68,9 @@ export function admitRun(
       .join(' and ');
     throw new EngineError(
       'waiting',
-      `${member.system} depends on ${systems}, which ${lacking.length === 1 ? 'is' : 'are'} not back.`,
+      `${member.system} depends on ${systems}, which ${lacking.length === 1 ? 'is' : 'are'} not recovered yet.`,
       {
-        hint: 'Recover that first. Or start anyway with --despite-dependencies REASON and your name; the record keeps both.',
+        hint: 'Recover the dependencies first, or start anyway with --despite-dependencies REASON and your name. Both are recorded in the audit log.',
       },
     );
   }

@@ -105,15 +105,15 @@ function partOf(
   const begun = one.begun !== null;
   const waited =
     before === null
-      ? `it ${begun ? 'waited' : 'waits'} for no other system`
-      : `it ${begun ? 'waited' : 'cannot begin'} ${begun ? 'for' : 'before'} ${before.system}${begun ? '' : ' is back'}`;
+      ? `it ${begun ? 'did' : 'does'} not wait for another system`
+      : `it ${begun ? 'waited' : 'cannot start'} ${begun ? 'for' : 'until'} ${before.system}${begun ? '' : ' is recovered'}`;
   const idleWords =
     idle < AT_ONCE_MS
       ? ''
       : begun
-        ? `, and started ${formatDuration(idle / 1000)} after ${before === null ? 'the outage' : 'that'}`
+        ? `, and started ${formatDuration(idle / 1000)} after ${before === null ? 'the incident start' : 'that system was recovered'}`
         : `, and has not started`;
-  const role = isLast ? `The last to be back${measured ? '' : ', by the forecast'}` : 'Others wait for it';
+  const role = isLast ? `Last system to recover${measured ? '' : ' (forecast)'}` : 'Blocks other systems';
   const iso = (wall: number): string => new Date(wall).toISOString();
   return {
     runbook: one.runbook,

@@ -34,12 +34,12 @@ export function createIncidentReport(
 function headlineOf({ total, state }: IncidentView): string {
   if (total.of === 0) return 'This incident has no systems.';
   if (total.achieved_s !== null)
-    return `All ${pluralize(total.of, 'system was', 'systems were')} back ${formatDuration(total.achieved_s)} after the outage.`;
-  const back = `${total.recovered} of ${pluralize(total.of, 'system is', 'systems are')} back`;
+    return `All ${pluralize(total.of, 'system was', 'systems were')} recovered ${formatDuration(total.achieved_s)} after the incident start.`;
+  const back = `${total.recovered} of ${pluralize(total.of, 'system', 'systems')} recovered`;
   if (state === 'closed') return `${back}. The incident was closed early.`;
   return total.forecast_s === null
-    ? `${back}. The time of the last one is not known.`
-    : `${back}. The last one is expected ${formatDuration(total.forecast_s)} after the outage.`;
+    ? `${back}. The time to full recovery is unknown.`
+    : `${back}. Full recovery is expected ${formatDuration(total.forecast_s)} after the incident start.`;
 }
 
 export function renderIncidentReport(report: IncidentReport): string {
@@ -49,12 +49,12 @@ export function renderIncidentReport(report: IncidentReport): string {
     title: `${incident.title}, incident ${incident.id}`,
     banner: incident.mode === 'live' ? null : 'REHEARSAL: no production system was changed',
     heading: incident.title,
-    sub: `${incident.mode === 'live' ? 'Incident' : 'Rehearsed incident'}, outage ${formatReportDateTime(incident.outage_at) ?? ''}`,
+    sub: `${incident.mode === 'live' ? 'Incident' : 'Rehearsed incident'}, started ${formatReportDateTime(incident.outage_at) ?? ''}`,
     verdict: { met: total.met, sentence: headline },
     parts: [
       { id: 'incident', title: 'Incident', blocks: aboutBlocks(report) },
-      { id: 'systems', title: 'Systems: target and result', blocks: [systemsTable(incident.members)] },
-      { id: 'critical', title: 'What took the longest', blocks: [pathTable(incident.critical)] },
+      { id: 'systems', title: 'Recovery time by system', blocks: [systemsTable(incident.members)] },
+      { id: 'critical', title: 'Critical path', blocks: [pathTable(incident.critical)] },
       { id: 'notes', title: 'Deviations', blocks: [deviations(incident.members)] },
     ],
   });
@@ -64,24 +64,24 @@ function aboutBlocks({ incident: i, laptop, generated_at, generated_with }: Inci
   return [
     pairs([
       ['Incident', i.id],
-      ['Outage began', formatReportDateTime(i.outage_at)],
+      ['Incident start', formatReportDateTime(i.outage_at)],
       ...outageCorrectionRows(i.outage_corrections),
       ['Disaster declared', formatReportDateTime(i.declared_at)],
       ['Opened', `by ${i.opened.by}, ${formatReportDateTime(i.opened.at) ?? ''}`],
       [
         'Closed',
         i.closed === null
-          ? 'not yet'
+          ? 'still open'
           : `by ${i.closed.by}, ${formatReportDateTime(i.closed.at) ?? ''}${i.closed.reason === null ? '' : `: “${i.closed.reason}”`}`,
       ],
-      ['Recovery time', i.total.achieved_s === null ? 'not all systems are back' : formatSpan(i.total.achieved_s)],
+      ['Recovery time', i.total.achieved_s === null ? 'not all systems recovered' : formatSpan(i.total.achieved_s)],
       [
         'Forecast',
         i.total.forecast_at === null
           ? '–'
           : `${formatSpan(i.total.forecast_s) ?? ''}, at ${formatReportDateTime(i.total.forecast_at) ?? ''}`,
       ],
-      ['Longest target', formatSpan(i.total.target_s) ?? 'none set'],
+      ['Longest RTO (recovery time objective)', formatSpan(i.total.target_s) ?? 'not set'],
       ['Report created', `${formatReportDateTime(generated_at) ?? ''} on ${laptop}, Blackstart ${generated_with}`],
     ]),
   ];
@@ -90,7 +90,7 @@ function aboutBlocks({ incident: i, laptop, generated_at, generated_with }: Inci
 function systemsTable(members: readonly IncidentMember[]): ReportBlock {
   return {
     kind: 'table',
-    head: ['System', 'Runbook', 'Waits for', 'Run started', 'Back', 'Downtime', 'Target', 'Result', 'Run'],
+    head: ['System', 'Runbook', 'Depends on', 'Run started', 'Recovered', 'Downtime', 'RTO', 'Result', 'Run'],
     none: 'None.',
     rows: members.map((m): ReportCell[] => [
       m.system,
@@ -108,7 +108,7 @@ function systemsTable(members: readonly IncidentMember[]): ReportBlock {
 
 function resultOf({ met, state, target_s }: IncidentMember): ReportCell {
   if (met !== null) return met ? statusMark('good', 'met') : statusMark('bad', 'missed');
-  if (state === 'recovered') return statusMark('quiet', target_s === null ? 'back, no target' : 'back');
+  if (state === 'recovered') return statusMark('quiet', target_s === null ? 'recovered, no RTO' : 'back');
   if (state === 'ended') return statusMark('care', 'run ended', '×');
   return statusMark('care', { blocked: 'waits', ready: 'not started', open: 'running' }[state]);
 }
@@ -116,8 +116,8 @@ function resultOf({ met, state, target_s }: IncidentMember): ReportCell {
 function pathTable(critical: readonly CriticalPathPart[]): ReportBlock {
   return {
     kind: 'table',
-    head: ['System', 'From', 'To', 'Took', 'Why'],
-    none: 'Not known yet: some systems are not back and have no forecast.',
+    head: ['System', 'From', 'To', 'Duration', 'Reason'],
+    none: 'Unknown: some systems are not recovered and have no forecast.',
     rows: critical.map(({ system, from, to, measured, why }) => [
       system,
       formatReportTime(from),
@@ -135,16 +135,16 @@ function deviations(members: readonly IncidentMember[]): ReportBlock {
       : [
           [
             m.system,
-            `Started before ${m.despite.lacking.join(', ')} was back`,
+            `Started before the recovery of ${m.despite.lacking.join(', ')}`,
             `${m.despite.by}: “${m.despite.reason}”`,
           ],
         ]),
     ...(m.run?.from == null
       ? []
-      : [[m.system, `Its run was taken over from the laptop ${m.run.from}`, m.run.operator ?? '–']]),
+      : [[m.system, `Run taken over from laptop ${m.run.from}`, m.run.operator ?? '–']]),
     ...(m.earlier.length === 0
       ? []
       : [[m.system, `${pluralize(m.earlier.length, 'other run', 'other runs')}`, m.earlier.join(', ')]]),
   ]);
-  return { kind: 'table', head: ['System', 'What', 'Who, why'], rows, none: 'Nothing.' };
+  return { kind: 'table', head: ['System', 'Deviation', 'Person and reason'], rows, none: 'None.' };
 }

@@ -18,8 +18,8 @@ export function parseIncidentTime(name: string, text: string | undefined, now: n
   if (instant.getTime() > now + AHEAD_MS)
     throw new EngineError(
       'usage',
-      `${name}: ${formatUtcDateTime(instant.toISOString())} is in the future; this laptop's clock says ${formatUtcDateTime(new Date(now).toISOString())}.`,
-      { hint: 'Correct the time, or the clock of this laptop.' },
+      `${name}: ${formatUtcDateTime(instant.toISOString())} is in the future. The current time on this laptop is ${formatUtcDateTime(new Date(now).toISOString())}.`,
+      { hint: 'Correct the time or the system clock.' },
     );
   return instant.toISOString();
 }

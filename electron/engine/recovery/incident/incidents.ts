@@ -50,13 +50,13 @@ export function openIncident(
   const now = clock.now();
   const begun = new Date(now).toISOString();
   if (title.trim() === '')
-    throw new EngineError('usage', 'The incident needs a title.', { hint: 'For example "Data centre lost".' });
+    throw new EngineError('usage', 'An incident title is required.', { hint: 'Enter a title such as "Data centre failure".' });
   if (mode === 'live' && outage_at === undefined)
     throw new EngineError(
       'usage',
-      'The time of the outage is missing. The recovery time of every run counts from it.',
+      'The incident start is required. The recovery time of every run is measured from it.',
       {
-        hint: 'Give --outage-at TIME.',
+        hint: 'Add --outage-at TIME.',
       },
     );
   const declared = parseIncidentTime('--declared-at', declared_at, now) ?? begun;
@@ -121,18 +121,18 @@ function membersCalled(name: string, self: string, known: readonly { id: string;
     ? [name]
     : known.filter(({ system, id }) => system === name && id !== self).map(({ id }) => id);
   if (found.includes(self))
-    throw new EngineError('usage', `${self} cannot depend on itself.`, { hint: 'Name another system.' });
+    throw new EngineError('usage', `${self} cannot depend on itself.`, { hint: 'Specify a different system.' });
   if (found.length > 0) return found;
   if (known.some(({ system }) => system === name))
-    throw new EngineError('not-found', `${self} is the only runbook of ${name} here, and cannot depend on itself.`, {
-      hint: 'Name another system.',
+    throw new EngineError('not-found', `${self} is the only runbook for ${name} in this incident and cannot depend on itself.`, {
+      hint: 'Specify a different system.',
     });
   const meant = closestWord(
     name,
     known.map(({ id }) => id),
   );
-  throw new EngineError('not-found', `${name} is not in this incident, so no runbook can wait for it.`, {
-    hint: meant === null || meant === self ? 'Add it first.' : `Did you mean ${meant}?`,
+  throw new EngineError('not-found', `${name} is not part of this incident, so it cannot be a dependency.`, {
+    hint: meant === null || meant === self ? 'Add it to the incident first.' : `Did you mean ${meant}?`,
   });
 }
 
@@ -141,7 +141,7 @@ function refuseCircle(after: ReadonlyMap<string, readonly string[]>): void {
     if (way.includes(id))
       throw new EngineError(
         'usage',
-        `These runbooks would wait for each other: ${[...way.slice(way.indexOf(id)), id].join(' → ')}.`,
+        `These runbooks have a circular dependency: ${[...way.slice(way.indexOf(id)), id].join(' → ')}.`,
         { hint: 'Remove one of the dependencies.' },
       );
     for (const next of after.get(id) ?? []) walk(next, [...way, id]);
@@ -158,17 +158,17 @@ export function removeFromIncident(
 ): void {
   const incident = requireOpenIncident(journal, id);
   if (!incident.members.some((member) => member.runbook.id === runbook))
-    throw new EngineError('not-found', `${runbook} is not in the incident ${id}.`, {
-      hint: 'To see its systems, run: blackstart incident show',
+    throw new EngineError('not-found', `${runbook} is not part of incident ${id}.`, {
+      hint: 'To list its systems, run: blackstart incident show',
     });
   const [run] = runsOf(id, runs).filter((one) => one.runbook.id === runbook);
   if (run !== undefined)
-    throw new EngineError('refused', `${runbook} cannot be removed: its run ${run.id} has started.`, {
-      hint: 'To give up this recovery, abort the run.',
+    throw new EngineError('refused', `${runbook} cannot be removed: run ${run.id} has already started.`, {
+      hint: 'To abandon this recovery, abort the run.',
     });
   if (reason.trim() === '')
-    throw new EngineError('usage', 'The reason for removing it is missing.', {
-      hint: 'Add --reason TEXT. The record keeps it.',
+    throw new EngineError('usage', 'A reason is required to remove a runbook.', {
+      hint: 'Add --reason TEXT. The reason is recorded in the audit log.',
     });
   append(journal, { type: 'incident.removed', data: { incident: id, runbook, by: named(by), reason: reason.trim() } });
 }
@@ -209,10 +209,10 @@ export function closeIncident(
   if (why === '' && (open.length > 0 || isUnsaid)) {
     const reasons = [
       ...(open.length === 0 ? [] : [`${pluralize(open.length, 'run is', 'runs are')} still open (${open.join(', ')})`]),
-      ...(lost.length === 0 ? [] : [`${lost.join(', ')} ${lost.length === 1 ? 'is' : 'are'} not back`]),
+      ...(lost.length === 0 ? [] : [`${lost.join(', ')} ${lost.length === 1 ? 'is' : 'are'} not recovered`]),
     ];
     throw new EngineError('waiting', `The incident cannot be closed yet: ${reasons.join(', and ')}.`, {
-      hint: 'Finish that first, or close it anyway with --reason TEXT. The record keeps the reason.',
+      hint: 'Finish the recovery first, or close the incident anyway with --reason TEXT. The reason is recorded in the audit log.',
     });
   }
   const concluded = { type: 'run.concluded', actor: 'engine', data: { ...answers, by: who, unattended } } as const;
@@ -235,7 +235,7 @@ export function closeIncident(
 export function markSystemUp(journal: Journal, incidents: readonly IncidentView[], system: string, by: string): string {
   const incident = findLeftDown(incidents, system);
   if (incident === undefined)
-    throw new EngineError('not-found', `No closed incident has left the system ${system} down.`, {
+    throw new EngineError('not-found', `System ${system} is not marked as down by any closed incident.`, {
       hint: 'To see which systems are down, run: blackstart status',
     });
   append(journal, { type: 'incident.marked-up', data: { incident: incident.id, by: named(by), system } });
@@ -244,8 +244,8 @@ export function markSystemUp(journal: Journal, incidents: readonly IncidentView[
 
 function named(by: string): string {
   if (by.trim() === '')
-    throw new EngineError('usage', 'Your name is missing.', {
-      hint: 'Add --by NAME. The record keeps it.',
+    throw new EngineError('usage', 'Your name is required.', {
+      hint: 'Add --by NAME. The name is recorded in the audit log.',
     });
   return by.trim();
 }
@@ -260,22 +260,22 @@ export function findIncident(journal: Pick<JournalReader, 'events'>, name: strin
   const last = [...all].reverse().find(({ closed }) => closed === null) ?? all.at(-1);
   if (name === 'last' && last !== undefined) return last;
   if (name === 'last')
-    throw new EngineError('not-found', 'There is no incident yet.', {
+    throw new EngineError('not-found', 'No incidents found.', {
       hint: 'To see how to open one, run: blackstart incident open --help',
     });
   const exact = all.find(({ id }) => id === name);
   const matching = exact === undefined ? all.filter(({ id }) => name !== '' && id.startsWith(name)) : [exact];
   if (matching.length > 1)
-    throw new EngineError('usage', `${matching.length} incidents have an id that begins with "${name}".`, {
-      hint: `Type more of the id: ${matching
+    throw new EngineError('usage', `The ID prefix "${name}" matches ${matching.length} incidents.`, {
+      hint: `Use a longer prefix. Matches include: ${matching
         .map(({ id }) => id)
         .slice(0, 4)
         .join(', ')}.`,
     });
   const [only] = matching;
   if (only === undefined)
-    throw new EngineError('not-found', `There is no incident "${name}".`, {
-      hint: 'To see all incidents, run: blackstart incident list',
+    throw new EngineError('not-found', `Incident "${name}" not found.`, {
+      hint: 'To list all incidents, run: blackstart incident list',
     });
   return only;
 }
@@ -284,8 +284,8 @@ export function findIncident(journal: Pick<JournalReader, 'events'>, name: strin
 export function requireOpenIncident(journal: Pick<JournalReader, 'events'>, id: string): IncidentRecord {
   const incident = findIncident(journal, id);
   if (incident.closed !== null)
-    throw new EngineError('refused', `The incident ${incident.id} is closed (by ${incident.closed.by}).`, {
-      hint: 'Open a new one.',
+    throw new EngineError('refused', `Incident ${incident.id} was closed by ${incident.closed.by}.`, {
+      hint: 'Open a new incident.',
     });
   return incident;
 }

@@ -55,7 +55,7 @@ function apply(incidents: Map<string, IncidentRecord>, stored: JournalEvent): vo
   }
   const incident = incidents.get(data.incident);
   if (incident === undefined)
-    throw new Error(`the journal speaks of the incident ${data.incident}, which was never opened`);
+    throw new Error(`the journal refers to incident ${data.incident}, which was never opened`);
   switch (type) {
     case 'incident.added': {
       const { incident: _incident, by: _by, place, replaces, ...member } = data;

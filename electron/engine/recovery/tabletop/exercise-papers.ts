@@ -44,8 +44,8 @@ const BOX = '☐';
 /** @throws EngineError `refused` if the run is not a tabletop exercise. */
 export function paperSourceOf({ id, exercise, phases, steps }: RunView): PaperSource {
   if (exercise === undefined)
-    throw new EngineError('refused', `Run ${id} is not a tabletop exercise, so it has no sheet or handout.`, {
-      hint: 'To see which runs are tabletops, run: blackstart runs',
+    throw new EngineError('refused', `Run ${id} is not a tabletop exercise, so it has no facilitator’s sheet or handout.`, {
+      hint: 'To see the mode of each run, run: blackstart runs',
     });
   const stages = phases.map((phase) => ({
     title: phase.title,
@@ -111,12 +111,12 @@ function opening({ plan, story }: PaperSource, banner: string, storyHeading: str
 
 function stagesOf({ stages }: PaperSource): Element[] {
   const lines = stages.map(({ title, steps }) => `${title}: ${steps.map((step) => step.title).join('; ')}`);
-  return list('ul', h('h2', 'Stages of the runbook'), lines);
+  return list('ul', h('h2', 'Runbook stages'), lines);
 }
 
 function questionsOf(inject: ExerciseInject): Element[] {
   const asked = inject.for === undefined ? '' : ` for ${inject.for.join(', ')}`;
-  const questions = inject.questions ?? ['What do you do next, and whom do you notify?'];
+  const questions = inject.questions ?? ['What do you do next, and who do you notify?'];
   return list('ol', h('h3', `Questions${asked}`), questions);
 }
 
@@ -132,12 +132,12 @@ function handout(source: PaperSource): Element[] {
   );
   const keepBack = h(
     'p.quiet',
-    'For the facilitator: cut these cards apart, and hand out each one when its inject comes.',
+    'Facilitator: cut out these cards and hand out each one when you announce its inject.',
   );
   return [
-    ...opening(source, 'EXERCISE. Nothing on this paper is really happening.', 'The story'),
+    ...opening(source, 'EXERCISE. All events in this handout are fictional.', 'Scenario'),
     ...stagesOf(source),
-    h('h2', 'Your notes'),
+    h('h2', 'Notes'),
     ...blankLines(6),
     ...(cards.length === 0 ? [] : [h('div.page', [keepBack, ...cards])]),
   ];
@@ -150,12 +150,12 @@ function sheet(source: PaperSource): Element[] {
   return [
     ...opening(
       source,
-      'EXERCISE. Facilitator’s sheet: do not show it to the participants.',
-      'The story: read it aloud',
+      'EXERCISE. Facilitator’s sheet: do not share with participants.',
+      'Scenario (read aloud)',
     ),
-    ...(plan.note === undefined ? [] : [h('h2', 'Note for you'), ...paragraph('private', plan.note)]),
+    ...(plan.note === undefined ? [] : [h('h2', 'Facilitator notes'), ...paragraph('private', plan.note)]),
     ...stagesOf(source),
-    h('section.inject', [h('h2', 'Attendance'), renderTable(['Name', 'Role', 'Came'], [...invited, ...blank], 'form')]),
+    h('section.inject', [h('h2', 'Attendance'), renderTable(['Name', 'Role', 'Present'], [...invited, ...blank], 'form')]),
     ...injects.map((inject, index) => injectOnSheet(source, inject, index + 1)),
     h('div.page', debrief(plan)),
   ];
@@ -166,9 +166,9 @@ function whenItComes({ stages }: PaperSource, { at, after }: ExerciseInject): st
   const step = stages.flatMap(({ steps }) => steps).find(({ id }) => id.split('/').at(-1) === after);
   const moments = [
     ...(ms === null ? [] : [ms === 0 ? 'at the start' : `after ${formatDuration(ms / 1000)}`]),
-    ...(after === undefined ? [] : [`after the step “${step?.title ?? after}”`]),
+    ...(after === undefined ? [] : [`after step “${step?.title ?? after}”`]),
   ];
-  return moments.length === 0 ? 'when you choose' : moments.join(', or earlier ');
+  return moments.length === 0 ? 'at your discretion' : moments.join(', or earlier ');
 }
 
 function expectationRow({ action, within }: InjectExpectation): string[] {
@@ -184,9 +184,9 @@ function injectOnSheet(source: PaperSource, inject: ExerciseInject, card: number
     ...paragraph('said', inject.text),
     ...questionsOf(inject),
     ...(expected.length === 0 ? [] : [renderTable(['Expected action', 'Met', 'Partly', 'Missed'], expected, 'marks')]),
-    ...list('ul', h('h3', 'Hints, if the participants need help'), inject.hints),
+    ...list('ul', h('h3', 'Hints (if participants need help)'), inject.hints),
     ...paragraph('private', inject.note),
-    h('h3', 'Answers and decisions'),
+    h('h3', 'Responses and decisions'),
     ...blankLines(3),
   ]);
 }
@@ -197,12 +197,12 @@ function debrief({ objectives }: ExercisePlan): Element[] {
   const rows = objectives.map(({ text }) => [text, ...ratings.map(() => BOX)]);
   return [
     h('h1', 'Debrief'),
-    ...(rows.length === 0 ? [] : [h('h2', 'Rate the objectives'), renderTable(head, rows, 'marks')]),
+    ...(rows.length === 0 ? [] : [h('h2', 'Objective ratings'), renderTable(head, rows, 'marks')]),
     h('h2', 'Decisions'),
-    blankTable(['What was decided', 'By whom', 'When'], 5),
+    blankTable(['Decision', 'Decided by', 'Time'], 5),
     h('h2', 'What went well'),
     ...blankLines(4),
-    h('h2', 'Lessons'),
-    blankTable(['What must change', 'Owner', 'Due'], 6),
+    h('h2', 'Lessons learned'),
+    blankTable(['Action item', 'Owner', 'Due'], 6),
   ];
 }

@@ -66,9 +66,9 @@ export function applyExerciseAct(
   now: ClockReading,
 ): CommandDecision {
   const { exercise } = runState;
-  if (exercise === null) return reject('Only a tabletop exercise has injects and an exercise clock.');
+  if (exercise === null) return reject('Injects and the exercise clock are only available in a tabletop exercise.');
   if (exercise.ended !== null)
-    return reject(`The exercise was ended at ${formatExerciseTime(exercise.ended.h_ms)}. It cannot be changed.`);
+    return reject(`The exercise ended at ${formatExerciseTime(exercise.ended.h_ms)} and cannot be changed.`);
   if (runState.aborted !== null) return reject('The exercise is being aborted.');
   if (exercise.started === null && !BEFORE_THE_START.has(act.act))
     return reject('The exercise has not started.', 'Start the exercise first.');
@@ -106,7 +106,7 @@ function rule(context: ActContext, act: ResolvedAct): CommandDecision {
       return note(context, act);
     case 'debrief':
       return exercise.inDebrief === act.open
-        ? reject(act.open ? 'The debrief has already begun.' : 'The debrief has not begun.')
+        ? reject(act.open ? 'The debrief has already started.' : 'The debrief has not started.')
         : accept({ type: 'exercise.debrief', data: { h_ms, by, open: act.open } });
     case 'rate':
       if (
@@ -114,7 +114,7 @@ function rule(context: ActContext, act: ResolvedAct): CommandDecision {
           exercise.plan?.objectives ?? defaultExercisePlan(context.runState.plan.snapshot.root.runbook).objectives
         ).some(({ id }) => id === act.objective)
       )
-        return reject(`The plan has no objective "${act.objective}".`);
+        return reject(`Objective "${act.objective}" not found in the plan.`);
       return accept({
         type: 'exercise.rated',
         data: { h_ms, by, objective: act.objective, rating: act.rating, reason: act.reason ?? null },
@@ -128,7 +128,7 @@ function rule(context: ActContext, act: ResolvedAct): CommandDecision {
           h_ms,
           by,
           why: 'over',
-          reason: (act.reason ?? '').trim() === '' ? 'The facilitator ended it' : (act.reason ?? ''),
+          reason: (act.reason ?? '').trim() === '' ? 'Ended by the facilitator' : (act.reason ?? ''),
         },
       });
     case 'stop':
@@ -138,7 +138,7 @@ function rule(context: ActContext, act: ResolvedAct): CommandDecision {
 
 /** Stops the exercise immediately for a real emergency. The audit log shows that it did not end normally. */
 function stop({ h_ms, by }: ActContext, given: string | undefined): CommandDecision {
-  const reason = (given ?? '').trim() === '' ? 'A real emergency' : (given ?? '');
+  const reason = (given ?? '').trim() === '' ? 'Real emergency' : (given ?? '');
   return accept(
     { type: 'exercise.ended', data: { h_ms, by, why: 'real-emergency', reason } },
     { type: 'run.aborted', data: { reason: `The exercise was stopped: ${reason}` } },
@@ -149,11 +149,11 @@ function plan({ h_ms, by }: ActContext, head: ExercisePlan): CommandDecision {
   if (Buffer.byteLength(JSON.stringify(head)) > MAX_PLAN_BYTES)
     return reject(
       'The plan is too long.',
-      `Shorten the scope, the objectives or the rules to ${MAX_PLAN_BYTES / 1024} KiB in total.`,
+      `Shorten the scope, objectives and rules to ${MAX_PLAN_BYTES / 1024} KiB in total.`,
     );
   const ids = head.objectives.map(({ id }) => id);
   const twice = ids.find((id, index) => ids.indexOf(id) !== index);
-  if (twice !== undefined) return reject(`Two objectives have the id "${twice}".`);
+  if (twice !== undefined) return reject(`Duplicate objective ID "${twice}".`);
   return accept({ type: 'exercise.planned', data: { h_ms, by, plan: head } });
 }
 
@@ -163,8 +163,8 @@ function plan({ h_ms, by }: ActContext, head: ExercisePlan): CommandDecision {
  */
 function takeOver(context: ActContext, from: ExerciseState, run: string): CommandDecision {
   const { exercise, h_ms, by } = context;
-  if (exercise.started !== null) return reject('An earlier plan can only be used before the exercise starts.');
-  if (from.plan === null) return reject(`The exercise ${run} has no plan to use.`);
+  if (exercise.started !== null) return reject('An earlier plan can only be reused before the exercise starts.');
+  if (from.plan === null) return reject(`Exercise ${run} has no plan to reuse.`);
   const people = [...from.people.values()].map((one) =>
     presenceEvent(one, { h_ms, by, presence: 'here', reason: null }),
   );
@@ -205,7 +205,7 @@ function person({ h_ms, by, exercise }: ActContext, act: Extract<ResolvedAct, { 
   const id = personIdAmong(name, exercise.people);
   const known = exercise.people.get(id);
   if (known === undefined && exercise.people.size >= 100)
-    return reject('The exercise already has a hundred participants.');
+    return reject('The exercise has reached the limit of 100 participants.');
   return accept(presenceEvent({ ...act, name, id }, { h_ms, by, presence: act.presence, reason: act.reason ?? null }));
 }
 
@@ -231,7 +231,7 @@ function clock(
     case 'jump':
       if (act.to_ms <= h_ms)
         return reject(
-          `The exercise clock is at ${formatExerciseTime(h_ms)} and only goes forward.`,
+          `The exercise clock is at ${formatExerciseTime(h_ms)} and can only move forward.`,
           'Choose a later time.',
         );
       return accept(...createJumpEvents(context.runState, exercise, act.to_ms, by));
@@ -254,31 +254,31 @@ export function createJumpEvents(runState: RunState, exercise: ExerciseState, to
 
 function fire({ runState, exercise, h_ms, by }: ActContext, id: string): CommandDecision {
   const one = findInject(exercise, id);
-  if (one === undefined) return reject(`The exercise has no inject "${id}".`);
+  if (one === undefined) return reject(`Inject "${id}" not found in this exercise.`);
   if (one.fired !== null)
-    return reject(`The inject "${id}" was already announced, at ${formatExerciseTime(one.fired.h_ms)}.`);
+    return reject(`Inject "${id}" was already announced at ${formatExerciseTime(one.fired.h_ms)}.`);
   if (one.withdrawn !== null)
     return reject(
-      `The inject "${id}" was withdrawn: ${toSentence(one.withdrawn.reason)}`,
-      'To use it again, give it a new time.',
+      `Inject "${id}" was withdrawn: ${toSentence(one.withdrawn.reason)}`,
+      'To use it again, reschedule it.',
     );
-  if (exercise.inDebrief) return reject('No inject is announced during the debrief.', 'Go back to the injects first.');
+  if (exercise.inDebrief) return reject('Injects cannot be announced during the debrief.', 'Return to the injects first.');
   return accept(...createInjectEvents(runState, exercise, one, h_ms, by));
 }
 
 function add({ exercise, h_ms, by, runState }: ActContext, inject: ExerciseInject): CommandDecision {
   if (findInject(exercise, inject.id) !== undefined)
-    return reject(`The exercise already has an inject "${inject.id}".`);
+    return reject(`Inject "${inject.id}" already exists in this exercise.`);
   return refuseInject(runState, inject) ?? accept({ type: 'inject.added', data: { h_ms, by, inject } });
 }
 
 function edit({ exercise, h_ms, by, runState }: ActContext, inject: ExerciseInject): CommandDecision {
   const one = findInject(exercise, inject.id);
-  if (one === undefined) return reject(`The exercise has no inject "${inject.id}".`);
+  if (one === undefined) return reject(`Inject "${inject.id}" not found in this exercise.`);
   if (one.fired !== null)
     return reject(
-      `The inject "${inject.id}" was already announced, at ${formatExerciseTime(one.fired.h_ms)}.`,
-      'Withdraw it, and add another one.',
+      `Inject "${inject.id}" was already announced at ${formatExerciseTime(one.fired.h_ms)}.`,
+      'Withdraw it and add a new inject.',
     );
   return refuseInject(runState, inject) ?? accept({ type: 'inject.edited', data: { h_ms, by, inject } });
 }
@@ -298,10 +298,10 @@ function refuseInject(runState: RunState, inject: ExerciseInject): CommandDecisi
   const unknown = (inject.affects ?? []).find((target) => !known.has(target));
   if (unknown !== undefined)
     return reject(
-      `The inject "${inject.id}" affects "${unknown}", which is neither a step nor a check of this runbook.`,
+      `Inject "${inject.id}" affects "${unknown}", which is not a step or check in this runbook.`,
     );
   if (inject.after !== undefined && !runState.plan.steps.some(({ block }) => block.id === inject.after))
-    return reject(`The inject "${inject.id}" comes after "${inject.after}", which is not a step of this runbook.`);
+    return reject(`Inject "${inject.id}" is scheduled after "${inject.after}", which is not a step in this runbook.`);
   return null;
 }
 
@@ -312,33 +312,33 @@ function move(
   reason: string | null,
 ): CommandDecision {
   const one = findInject(exercise, id);
-  if (one === undefined) return reject(`The exercise has no inject "${id}".`);
+  if (one === undefined) return reject(`Inject "${id}" not found in this exercise.`);
   if (one.fired !== null)
-    return reject(`The inject "${id}" was already announced, at ${formatExerciseTime(one.fired.h_ms)}.`);
+    return reject(`Inject "${id}" was already announced at ${formatExerciseTime(one.fired.h_ms)}.`);
   if (to_ms !== null && to_ms < h_ms)
     return reject(
       `${formatExerciseTime(to_ms)} is in the past: the exercise clock is at ${formatExerciseTime(h_ms)}.`,
-      'Announce it now, or give it a later time.',
+      'Announce the inject now, or schedule it for a later time.',
     );
   return accept({ type: 'inject.moved', data: { h_ms, by, inject: id, due_ms: to_ms, reason } });
 }
 
 function withdraw({ exercise, h_ms, by }: ActContext, id: string, reason: string): CommandDecision {
   const one = findInject(exercise, id);
-  if (one === undefined) return reject(`The exercise has no inject "${id}".`);
-  if (one.withdrawn !== null) return reject(`The inject "${id}" was already withdrawn.`);
-  if (reason.trim() === '') return reject('Give a reason for withdrawing it. The record keeps it.');
+  if (one === undefined) return reject(`Inject "${id}" not found in this exercise.`);
+  if (one.withdrawn !== null) return reject(`Inject "${id}" was already withdrawn.`);
+  if (reason.trim() === '') return reject('A reason is required to withdraw an inject. It is recorded in the audit log.');
   return accept({ type: 'inject.withdrawn', data: { h_ms, by, inject: id, reason } });
 }
 
 function score({ exercise, h_ms, by }: ActContext, act: Extract<ResolvedAct, { act: 'score' }>): CommandDecision {
   const one = findInject(exercise, act.inject);
-  if (one === undefined) return reject(`The exercise has no inject "${act.inject}".`);
-  if (one.withdrawn !== null) return reject(`The inject "${act.inject}" was withdrawn and is not scored.`);
+  if (one === undefined) return reject(`Inject "${act.inject}" not found in this exercise.`);
+  if (one.withdrawn !== null) return reject(`Inject "${act.inject}" was withdrawn and cannot be scored.`);
   if (one.fired === null)
-    return reject(`The inject "${act.inject}" has not been announced yet, so it cannot be scored.`);
+    return reject(`Inject "${act.inject}" cannot be scored before it is announced.`);
   if (act.expectation >= expectationsOf(one.inject).length)
-    return reject(`The inject "${act.inject}" has no expectation ${act.expectation + 1}.`);
+    return reject(`Inject "${act.inject}" has no expected action ${act.expectation + 1}.`);
   const seen_ms = act.seen_ms ?? h_ms;
   if (seen_ms > h_ms)
     return reject(
@@ -364,8 +364,8 @@ function note(
 ): CommandDecision {
   if (act.text.trim() === '') return reject('The text is empty.');
   if (act.inject !== undefined && findInject(exercise, act.inject) === undefined)
-    return reject(`The exercise has no inject "${act.inject}".`);
-  if (act.step !== undefined && !runState.steps.has(act.step)) return reject(`This run has no step "${act.step}".`);
+    return reject(`Inject "${act.inject}" not found in this exercise.`);
+  if (act.step !== undefined && !runState.steps.has(act.step)) return reject(`Step "${act.step}" not found in this run.`);
   return accept({
     type: 'exercise.noted',
     data: {
@@ -382,30 +382,30 @@ function note(
   });
 }
 
-const AWAY = { absent: 'is not to be reached in this exercise', gone: 'has left the table', missing: 'did not come' };
+const AWAY = { absent: 'is unreachable in this exercise', gone: 'has left the exercise', missing: 'did not attend' };
 
 /** No credential is required because nothing runs, but an unreachable participant still cannot approve. */
 function approve({ runState, exercise }: ActContext, path: string, named: string): CommandDecision {
   const step = runState.steps.get(path);
   const wanted = step === undefined ? null : approvalRequirement(step);
-  if (step === undefined || wanted === null) return reject(`Step ${path} needs no approval.`);
-  if (step.waitingFor !== 'approval') return reject(`Step ${path} is not waiting for an approval.`);
+  if (step === undefined || wanted === null) return reject(`Step ${path} does not require approval.`);
+  if (step.waitingFor !== 'approval') return reject(`Step ${path} is not waiting for approval.`);
   const who = exercise.people.get(personIdAmong(named, exercise.people));
-  if (who === undefined) return reject(`No participant is called "${named}".`);
+  if (who === undefined) return reject(`Participant "${named}" not found.`);
   if (who.presence !== 'here')
     return reject(
       `${who.name} ${AWAY[who.presence]}${who.reason === null ? '' : ` (${who.reason})`} and cannot approve ${path}.`,
       'Ask the deputy, or choose another way to continue.',
     );
   if (!wanted.by.includes(who.role))
-    return reject(`${who.name} is ${who.role}; ${path} is approved by: ${wanted.by.join(', ')}.`);
+    return reject(`${who.name} has the role ${who.role}, but ${path} requires one of: ${wanted.by.join(', ')}.`);
   if (wanted.not_self && who.id === runState.operator?.id)
     return reject(
       `${who.name} is the operator of this run and cannot also approve ${path}.`,
       'Ask another person to approve.',
     );
   if (approvers(step).includes(who.id))
-    return reject(`${who.name} has already approved ${path}. Another person has to approve too.`);
+    return reject(`${who.name} has already approved ${path}. Approval from another person is required.`);
   return accept({
     type: 'step.approved',
     data: {

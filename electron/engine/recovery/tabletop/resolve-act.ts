@@ -32,11 +32,11 @@ export function resolveAct(act: FacilitatorAction, sources: ExerciseSources): Re
 function fromStock(stock: readonly Inject[], id: string, at: string | undefined): ExerciseInject {
   const found = stock.find((inject) => inject.id === id);
   if (found === undefined)
-    throw new EngineError('not-found', `The inject library has no inject "${id}".`, {
+    throw new EngineError('not-found', `Inject "${id}" not found in the inject library.`, {
       hint:
         stock.length === 0
-          ? 'No inject library was found in the folder of the runbooks.'
-          : `It has: ${stock.map((inject) => inject.id).join(', ')}.`,
+          ? 'No inject library was found in the runbook folder.'
+          : `Available injects: ${stock.map((inject) => inject.id).join(', ')}.`,
     });
   return { ...found, id: found.id, stock: found.id, ...(at === undefined ? {} : { at }) };
 }

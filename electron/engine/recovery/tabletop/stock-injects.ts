@@ -42,8 +42,8 @@ export function parseStockInjects(bytes: Uint8Array, path: string): Inject[] {
   const ids = injects.map(({ id }) => id);
   const twice = ids.find((id, index) => ids.indexOf(id) !== index);
   if (twice !== undefined)
-    throw new EngineError('refused', `${path} has two injects "${twice}".`, {
-      hint: 'Give each inject its own id.',
+    throw new EngineError('refused', `${path} has a duplicate inject ID "${twice}".`, {
+      hint: 'Give each inject a unique ID.',
       at: { file: path },
     });
   return injects;

@@ -98,7 +98,7 @@ export class UnattendedExercise {
     } else this.#advanceClockTo(parseExerciseTime(end) ?? 0);
     this.#judge();
     const hasSteps = this.#run.runState.order.length > 0;
-    this.#act({ act: 'end', reason: hasSteps ? 'Every step is over' : 'The scenario is over' });
+    this.#act({ act: 'end', reason: hasSteps ? 'All steps have ended' : 'The scenario has ended' });
     return true;
   }
 

@@ -51,8 +51,8 @@ export async function openBundle(
 async function readerOf(files: BundleFiles, { head }: BundleVerification): Promise<JournalReader> {
   const journal = await files.read('journal.ndjson', LARGEST_JOURNAL);
   if (journal === null)
-    throw new EngineError('refused', 'The journal of the bundle is too large to be shown here.', {
-      hint: 'You can still verify it.',
+    throw new EngineError('refused', 'The audit log in this bundle is too large to display.', {
+      hint: 'You can still verify the bundle.',
     });
   const events = journal
     .toString('utf8')
@@ -74,8 +74,8 @@ function bundleReader(
   const read = (sha256: string): Buffer => {
     const bytes = outputs.get(sha256);
     if (bytes === undefined)
-      throw new EngineError('not-found', `The output ${sha256} is too large to be shown from a bundle.`, {
-        hint: 'Unpack the bundle with a zip program, and open the file under outputs/.',
+      throw new EngineError('not-found', `Output ${sha256} is too large to display from a bundle.`, {
+        hint: 'Unzip the bundle and open the file under outputs/.',
       });
     return bytes;
   };

@@ -50,8 +50,8 @@ function folderOf(dataDir: string): string {
  */
 export async function importBundle(journal: Journal, place: ImportContext, file: string): Promise<ImportedRun> {
   if (!existsSync(file))
-    throw new EngineError('not-found', `There is no bundle at ${file}.`, {
-      hint: 'Check the path, and that the stick is connected.',
+    throw new EngineError('not-found', `Bundle ${file} not found.`, {
+      hint: 'Check the path, and check that the USB drive is connected.',
     });
   const { path, sha256, bytes } = await copyIntoFolder(place.dataDir, file);
   const opened = await openBundle(path, place.trusted());
@@ -73,7 +73,7 @@ export async function importBundle(journal: Journal, place: ImportContext, file:
       data: { sha256, bytes, run: opened.run, device: signer?.name ?? '', vkey: signer?.vkey ?? '' },
     });
   const [shown] = (await listImportedRuns(journal, place)).filter(({ imported }) => imported.sha256 === sha256);
-  if (shown === undefined) throw new EngineError('internal', 'The imported bundle cannot be found.');
+  if (shown === undefined) throw new EngineError('internal', 'The imported bundle was not found.');
   return shown.imported;
 }
 
@@ -81,11 +81,11 @@ function refusalOf({ verification }: Pick<OpenedBundle, 'verification'>, journal
   const [problem] = verification.problems;
   if (problem !== undefined)
     return new EngineError('refused', `The bundle was not imported. ${toSentence(problem.message)}`, {
-      hint: 'Get the bundle again. To see every problem, run: blackstart record verify-bundle FILE',
+      hint: 'Obtain a new copy of the bundle. To list all problems, run: blackstart record verify-bundle FILE',
     });
   if (verification.signer?.vkey === journal.device.vkey)
-    return new EngineError('refused', 'This bundle is from this laptop, so its run is already here.', {
-      hint: 'To see it, run: blackstart runs',
+    return new EngineError('refused', 'This bundle was exported from this laptop, so the run already exists here.', {
+      hint: 'To list all runs, run: blackstart runs',
     });
   return null;
 }
@@ -144,7 +144,7 @@ async function verifyImport(
         ...base,
         ok: false,
         known: false,
-        problems: ['The bundle is missing from the folder of imported records.'],
+        problems: ['The bundle is missing from the import folder.'],
         summary: null,
       },
     };
@@ -152,7 +152,7 @@ async function verifyImport(
   const { verification } = opened;
   const problems = verification.problems.map(({ message }) => message);
   if (opened.run !== null && (verification.signer?.vkey !== one.vkey || opened.run !== one.run))
-    problems.push('The imported bundle was replaced by another file.');
+    problems.push('The imported bundle was replaced by a different file.');
   const view =
     opened.run === null || problems.length > 0
       ? null
@@ -181,14 +181,14 @@ export async function openImportedRun(
   const matching = [...importsOf(journal)].filter(({ run }) => run === name || (name !== '' && run.startsWith(name)));
   const one = matching.findLast(({ run }) => run === name) ?? matching.at(-1); // Prefer the latest import of a run.
   if (one === undefined)
-    throw new EngineError('not-found', `There is no imported run "${name}".`, {
-      hint: 'To import a run of another laptop, run: blackstart record import FILE',
+    throw new EngineError('not-found', `Imported run "${name}" not found.`, {
+      hint: 'To import a run from another laptop, run: blackstart record import FILE',
     });
   const opened = await openBundle(join(folderOf(place.dataDir), `${one.sha256}.zip`), place.trusted());
   if (opened.run === null || opened.verification.signer?.vkey !== one.vkey)
     throw new EngineError(
       'bad',
-      `The imported bundle of run ${one.run} is no longer valid: ${toSentence(opened.verification.problems[0]?.message ?? 'it was replaced by another file')}`,
+      `The imported bundle for run ${one.run} is no longer valid: ${toSentence(opened.verification.problems[0]?.message ?? 'it was replaced by a different file')}`,
       { hint: 'Import the bundle again from its source.' },
     );
   return {

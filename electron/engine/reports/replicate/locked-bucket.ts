@@ -80,7 +80,7 @@ class Bucket implements LockedBucket {
         (name !== 'NoSuchBucket' && (status === 404 || status === 501))
       )
         return null;
-      return throwS3Fault(thrown, this.facts.where, `read the Object Lock of s3://${this.facts.bucket}`);
+      return throwS3Fault(thrown, this.facts.where, `read the Object Lock configuration of s3://${this.facts.bucket}`);
     }
   }
 
@@ -159,7 +159,7 @@ class Bucket implements LockedBucket {
     );
     if (head.lock !== null) return head;
     // Some stores do not return the lock status with the object metadata.
-    const { Retention } = await this.#ask(`read the lock of s3://${this.facts.bucket}/${key}`, () =>
+    const { Retention } = await this.#ask(`read the retention settings of s3://${this.facts.bucket}/${key}`, () =>
       client.send(new sdk.GetObjectRetentionCommand(at), { abortSignal: this.#signal }).catch((thrown: unknown) => {
         if (toS3Fault(thrown).status === 404) return { Retention: undefined };
         throw thrown;

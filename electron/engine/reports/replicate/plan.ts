@@ -68,11 +68,11 @@ function segmentBytes(journal: Source, { from, to }: Pick<JournalSegment, 'from'
 function conflictOf(journal: Source, segment: JournalSegment, size: number): string | null {
   const { from, to, sha256 } = segment;
   if (to > size)
-    return `The bucket holds entries up to ${to} of this laptop's record, and the laptop only ${size}: the record here was rolled back, or its data folder was replaced.`;
+    return `The bucket contains audit log entries up to ${to}, but this laptop has only ${size}. The local audit log was rolled back, or the data folder was replaced.`;
   const own = createHash('sha256').update(segmentBytes(journal, segment)).digest('hex');
   return own === sha256
     ? null
-    : `Entries ${from} to ${to} are others here than in the bucket: the record here was rewritten since they were copied.`;
+    : `Entries ${from} to ${to} differ from those in the bucket. The local audit log was rewritten after they were copied.`;
 }
 
 /** Splits the entries that are not yet in the bucket into segments. */

@@ -104,7 +104,7 @@ export async function replicate(
     throw fault;
   }
   const found = readReplications(journal).find(({ id }) => id === started.id);
-  if (found === undefined) throw new Error('a replication that was journaled is not in the journal');
+  if (found === undefined) throw new Error('the replication is missing from the journal after being appended');
   return found;
 }
 
@@ -112,9 +112,9 @@ function targetOf({ to, endpoint, credentials }: ReplicationRequest, vkey: strin
   try {
     const { bucket, key } = readS3Address(to);
     if (/[\p{Cc}\\]/u.test(key) || key.split('/').some((part) => part === '..' || part === '.'))
-      throw new InconclusiveError('refused', `${to} is not a folder in a bucket.`);
+      throw new InconclusiveError('refused', `${to} is not a valid bucket path.`);
     if (endpoint !== undefined && !/^https?:\/\/[^@\s]+$/u.test(endpoint))
-      throw new InconclusiveError('refused', 'The endpoint must be an http or https address without a password.');
+      throw new InconclusiveError('refused', 'The endpoint must be an HTTP or HTTPS URL without credentials.');
     return { bucket, folder: prefixFolder(key) + deviceFolder(vkey), endpoint, credentials };
   } catch (thrown) {
     if (thrown instanceof InconclusiveError)
@@ -203,16 +203,16 @@ async function copy({
   if (lock === null)
     throw new EngineError(
       'refused',
-      `The bucket ${facts.bucket} has no Object Lock, so the copy could be deleted. Nothing was written.`,
-      { hint: 'Create a new bucket with Object Lock switched on.' },
+      `Object Lock is not enabled on bucket ${facts.bucket}, so the copy could be deleted. Nothing was written.`,
+      { hint: 'Create a new bucket with Object Lock enabled.' },
     );
-  watch.onProgress?.({ doing: 'listing what is there', done: 0, total: 0 });
+  watch.onProgress?.({ doing: 'listing objects', done: 0, total: 0 });
   const versions = await bucket.versions(target.folder);
   const present = new Set(versions.filter(({ marker }) => !marker).map(({ key }) => key.slice(target.folder.length)));
   const plan = planCopy(host.journal, host.dataDir, entries, present);
   if (plan.conflicts.length > 0)
     throw new EngineError('bad', `${plan.conflicts.slice(0, 3).join(' ')} Nothing was written.`, {
-      hint: 'The copy in the bucket cannot have been changed. Compare the record on this laptop with a saved checkpoint ("blackstart record match"). To keep both, copy to another prefix.',
+      hint: 'The copy in the bucket is immutable. Compare the local audit log with a saved checkpoint ("blackstart record match"). To keep both, copy to a different prefix.',
     });
   const all = plan.groups.flat();
   const locked = new Date(Math.max(until.getTime(), host.clock.now() + lock.days * 86_400_000));
@@ -223,11 +223,11 @@ async function copy({
     target.folder,
     all.filter(({ key }) => !damaged.includes(key)),
     host.clock.now(),
-    () => watch.onProgress?.({ doing: 'reading back', done: ++checked, total: all.length }),
+    () => watch.onProgress?.({ doing: 'verifying', done: ++checked, total: all.length }),
   );
   const here = [
-    ...plan.missing.map((sha256) => `The output ${sha256} is not on this laptop, so it could not be copied.`),
-    ...damaged.map((key) => `${key} is damaged on this laptop and was not copied.`),
+    ...plan.missing.map((sha256) => `Output ${sha256} is missing on this laptop and was not copied.`),
+    ...damaged.map((key) => `${key} is corrupt on this laptop and was not copied.`),
   ];
   return {
     objects: all.length,
@@ -294,10 +294,10 @@ const CODES: Readonly<Record<string, EngineError['code']>> = {
 function faultOf(thrown: unknown, signal: AbortSignal | undefined): EngineError {
   if (thrown instanceof EngineError) return thrown;
   if (signal?.aborted === true)
-    return new EngineError('waiting', 'The copy was stopped. Copy again to continue where it stopped.');
+    return new EngineError('waiting', 'The copy was interrupted. Run it again to resume.');
   if (thrown instanceof NoSuchBucket)
     return new EngineError('not-found', 'The bucket does not exist.', {
-      hint: 'Check the address and the endpoint, or create the bucket with Object Lock.',
+      hint: 'Check the address and endpoint, or create the bucket with Object Lock enabled.',
       cause: thrown,
     });
   if (thrown instanceof InconclusiveError) {
@@ -305,11 +305,11 @@ function faultOf(thrown: unknown, signal: AbortSignal | undefined): EngineError 
     return new EngineError(CODES[thrown.reason] ?? 'refused', thrown.message, {
       cause: thrown,
       hint: away
-        ? 'Check the endpoint and the network, then copy again. The copy continues where it stopped.'
-        : 'Correct this, then copy again.',
+        ? 'Check the endpoint and the network, then try again. The copy resumes where it stopped.'
+        : 'Fix the problem, then try again.',
     });
   }
-  const disk = toDiskError(thrown, 'reading the record');
+  const disk = toDiskError(thrown, 'reading the audit log');
   if (disk instanceof EngineError) return disk;
   return new EngineError('internal', `The copy failed unexpectedly (${errorMessage(thrown)}).`, { cause: thrown });
 }

@@ -70,7 +70,7 @@ async function judge(
   now: number,
 ): Promise<CopyVerdict> {
   const [first, ...later] = versions.filter(({ marker }) => !marker).toSorted((a, b) => a.modifiedMs - b.modifiedMs);
-  if (first === undefined) return { problems: [`${object.key} is not there.`], lockedUntil: null };
+  if (first === undefined) return { problems: [`${object.key} is missing.`], lockedUntil: null };
   const heads = await Promise.all(
     [first, ...later].map((version) => bucket.look(version.key, version.versionId).then((head) => ({ version, head }))),
   );
@@ -78,12 +78,12 @@ async function judge(
   for (const { version, head } of heads) if (!(await holdsSame(bucket, object, version, head))) others.push(version);
   const lock = heads[0]?.head.lock ?? null;
   const problems = [
-    ...(others.includes(first) ? [`${object.key} holds something else than this laptop's record.`] : []),
+    ...(others.includes(first) ? [`${object.key} does not match the local audit log.`] : []),
     ...(others.some((version) => version !== first)
-      ? [`${object.key} was written again with other content; its first version is still there.`]
+      ? [`${object.key} was overwritten with different content. The original version still exists.`]
       : []),
     ...(versions.some(({ marker }) => marker)
-      ? [`${object.key} was hidden by a delete marker; its version is still there.`]
+      ? [`${object.key} is hidden by a delete marker. The original version still exists.`]
       : []),
     ...lockProblems(object.key, lock, now),
   ];
@@ -91,12 +91,12 @@ async function judge(
 }
 
 function lockProblems(key: string, lock: ObjectHead['lock'], now: number): string[] {
-  if (lock === null) return [`${key} is not locked: it can be deleted.`];
+  if (lock === null) return [`${key} is not locked and can be deleted.`];
   if (lock.mode !== 'COMPLIANCE')
-    return [`${key} is locked in the mode ${lock.mode}, which a privileged account can lift.`];
+    return [`${key} is locked in ${lock.mode} mode, which a privileged account can bypass.`];
   return lock.untilMs > now
     ? []
-    : [`The lock of ${key} ended at ${new Date(lock.untilMs).toISOString()}: it can be deleted.`];
+    : [`The lock on ${key} expired at ${new Date(lock.untilMs).toISOString()}, so it can be deleted.`];
 }
 
 /** Compares the stored SHA-256 if there is one, then falls back to the MD5, and finally to downloading the object. */

@@ -139,7 +139,7 @@ export function buildReconciliation(
       .map(({ ok, detail }) => ({
         what: title,
         ok: ok === true,
-        expected: 'the queries of the check pass',
+        expected: 'all check queries pass',
         actual: detail,
       })),
   );

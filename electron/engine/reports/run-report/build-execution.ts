@@ -92,7 +92,7 @@ function executorOf(
       ? undefined
       : handovers.find(({ at }) => at > started_at)?.from;
   const name = facts.executors.get(id) ?? earlier ?? (isThere ? taken_over?.operator : operator?.name) ?? null;
-  return isThere ? `${name ?? 'nobody named'}, on ${there.device}` : name;
+  return isThere ? `${name ?? 'unknown operator'}, on ${there.device}` : name;
 }
 
 export function programBaseName(program: string): string {
@@ -133,10 +133,10 @@ function measureSeconds({ id, started_at, finished_at }: StepView, { readings }:
 function deviationOf({ state, reason: why, due, unjudged }: StepView): string | null {
   const reason = state === 'overridden' && why !== undefined ? `Overridden: ${why}` : why;
   const open =
-    unjudged === undefined ? undefined : `Not checked, because its program did not run: ${unjudged.join('; ')}`;
+    unjudged === undefined ? undefined : `Not checked because the command did not run: ${unjudged.join('; ')}`;
   const late =
     due?.met === false && due.by !== null
-      ? `Later than planned: it was due by ${formatUtcTime(due.by)} UTC`
+      ? `Missed deadline: due by ${formatUtcTime(due.by)} UTC`
       : undefined;
   const reasons = [reason, open, late].filter((part) => part !== undefined);
   return reasons.length === 0 ? null : reasons.join('. ');
@@ -146,7 +146,7 @@ export function listNotExecuted(view: RunView): Report['not_executed'] {
   const states: readonly string[] = ['skipped', 'deferred', 'not_executed', 'pending'];
   return view.steps
     .filter(({ state }) => states.includes(state))
-    .map(({ id, title, reason }) => ({ id, title, why: reason ?? 'the run ended before it' }));
+    .map(({ id, title, reason }) => ({ id, title, why: reason ?? 'the run ended before this step' }));
 }
 
 const LINE_STATES: Readonly<Record<LineStatus, ReportLine['state']>> = {

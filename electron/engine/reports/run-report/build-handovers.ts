@@ -6,9 +6,9 @@ import { verifyHandover } from '../../record/people/people.ts';
 import type { RunFacts } from './run-facts.ts';
 
 const MISSING: HandoverNotes = {
-  done: 'no longer in the record',
-  running: 'no longer in the record',
-  worries: 'no longer in the record',
+  done: 'missing from the audit log',
+  running: 'missing from the audit log',
+  worries: 'missing from the audit log',
 };
 
 /** @param readText Returns the text of a blob, or null if it is missing. */

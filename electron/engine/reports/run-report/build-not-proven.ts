@@ -19,11 +19,11 @@ const DEFAULT_PROOF: Readonly<Record<StepKind, string>> = {
   check: ON_A_COPY,
   wait: ON_A_COPY,
   call: 'Run the called runbook as written against a full copy of production, or in a live recovery.',
-  manual: 'Have a person do it for real in a drill.',
-  decide: 'Have the people in charge make this decision in a drill.',
-  approve: 'Have the real approvers approve it in a drill.',
-  secret: 'Get the real secret from its source and use it in a drill.',
-  notify: 'Send a test message over the real channel, and have its receipt confirmed.',
+  manual: 'Perform the step for real in an exercise.',
+  decide: 'Have the responsible people make this decision in an exercise.',
+  approve: 'Have the actual approvers approve the step in an exercise.',
+  secret: 'Retrieve the real secret from its source and use it in an exercise.',
+  notify: 'Send a test message over the real channel and confirm receipt.',
 };
 
 export function buildNotProven(view: RunView, blocks: StepBlocks): Pick<Report, 'not_proven' | 'not_taken'> {
@@ -49,7 +49,7 @@ export function buildNotProven(view: RunView, blocks: StepBlocks): Pick<Report, 
       .filter((step) => isOffPath(step) && !callersOf(step).some(isOffPath))
       .map((step) => ({
         ...nameOf(step),
-        why: (step.not_needed === true ? null : step.reason) ?? 'Another way was chosen',
+        why: (step.not_needed === true ? null : step.reason) ?? 'A different branch was taken',
       })),
   };
 }
@@ -68,23 +68,23 @@ function gapOf(step: StepView, block: StepBlock | undefined): Gap | null {
   const why = whyNotProven(step, rule);
   if (why === null) return null;
   const otherwise =
-    rule === 'run' ? 'Rehearse again until the step succeeds as written.' : DEFAULT_PROOF[block?.kind ?? 'run'];
+    rule === 'run' ? 'Repeat the rehearsal until the step succeeds as written.' : DEFAULT_PROOF[block?.kind ?? 'run'];
   return { why, proven_by: block?.proven_by ?? otherwise };
 }
 
 function whyNotProven(step: StepView, rule: NonNullable<StepBlock['modes']>['rehearsal']): string | null {
   const withReason = (what: string): string => (step.reason === undefined ? what : `${what}: ${step.reason}`);
-  if (step.simulated) return 'Only simulated';
+  if (step.simulated) return 'Simulated only';
   switch (step.state) {
     case 'succeeded':
-      if (step.by_hand === true) return 'Done by hand in place of its command';
-      return typeof rule === 'object' ? 'Another command ran in its place' : null;
+      if (step.by_hand === true) return 'Done manually instead of running the command';
+      return typeof rule === 'object' ? 'A substitute command was run' : null;
     case 'skipped':
-      return rule === 'skip' ? 'Left out of rehearsals' : withReason('Skipped');
+      return rule === 'skip' ? 'Skipped in rehearsals' : withReason('Skipped');
     case 'overridden':
       return withReason('Overridden');
     case 'deferred':
-      return withReason('Left for later');
+      return withReason('Deferred');
     case 'failed':
       return 'Failed';
     case 'unknown':

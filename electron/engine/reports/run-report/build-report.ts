@@ -185,8 +185,8 @@ function heldAs({ front }: Runbook): 'rehearsal' | 'restore test' {
 
 const ENVIRONMENT: Readonly<Record<RunView['mode'], string>> = {
   live: 'Production',
-  rehearsal: 'Scratch targets, separate from production',
-  tabletop: 'None: nothing ran',
+  rehearsal: 'Sandbox, separate from production',
+  tabletop: 'None: no commands were run',
 };
 
 function scope(
@@ -215,15 +215,15 @@ function scope(
 }
 
 function segregation(view: RunView, { scratch }: RunFacts): string {
-  if (view.mode === 'tabletop') return 'No system was changed.';
-  if (view.mode === 'live') return 'None: the run worked on production.';
+  if (view.mode === 'tabletop') return 'No systems were changed.';
+  if (view.mode === 'live') return 'None: the run targeted production.';
   const own = [...scratch].map(
     ([name, { kind, gone, checked }]) =>
-      `${name} (${kind}), ${gone ? (checked ? 'removed, and the removal was checked' : 'removed') : 'NOT removed'}`,
+      `${name} (${kind}), ${gone ? (checked ? 'removed, removal verified' : 'removed') : 'NOT removed'}`,
   );
   return own.length === 0
-    ? 'The runbook names other targets for rehearsals.'
-    : `Created only for this rehearsal: ${own.join('; ')}.`;
+    ? 'The runbook defines separate targets for rehearsals.'
+    : `Created for this rehearsal only: ${own.join('; ')}.`;
 }
 
 function objectives({ front }: Runbook, { facts }: ReportHistory): Report['objectives'] {
@@ -367,7 +367,7 @@ function escrowGroup({ escrow = [], view }: ReportSources, { keys }: RunFacts): 
       shares: [],
       destruction: null,
       witnesses: [],
-      result: `Given to this run as ${secret}`,
+      result: `Provided to this run as ${secret}`,
     })),
   ];
 }
@@ -376,7 +376,7 @@ function approval({ now, events, view }: ReportSources, runbook: Runbook, histor
   const { facts, revisions, corrections } = history;
   const over = events.find(({ type }) => type === 'run.finished')?.wall;
   return {
-    author: facts.author ?? 'Blackstart, from the record',
+    author: facts.author ?? 'Blackstart, generated from the audit log',
     reviewer: facts.reviewer ?? null,
     reviewed: runbook.front.reviewed,
     compliance: null,
@@ -412,8 +412,8 @@ function missedWindows({ steps }: RunView): Report['deviations'] {
           {
             at: finished_at,
             step: `${number} ${title}`,
-            what: `Later than planned: it was due by ${formatUtcTime(due.by)} UTC`,
-            who: 'the clock',
+            what: `Missed deadline: due by ${formatUtcTime(due.by)} UTC`,
+            who: 'Blackstart',
           },
         ]
       : [],

@@ -16,7 +16,7 @@ export function buildResults(
   const { tabletop, clocks } = view;
   if (tabletop !== undefined) {
     const { outcome } = tabletop;
-    const verdict_by = history.facts.verdict_by ?? 'Blackstart, from the ratings and points';
+    const verdict_by = history.facts.verdict_by ?? 'Blackstart, based on the ratings and points';
     return { rto, rpo, clocks, met: isPassed(outcome), verdict: describeResult(tabletop), verdict_by, outcome };
   }
   return {
@@ -25,7 +25,7 @@ export function buildResults(
     clocks,
     met: isMet(view, rto.met, rpo.met),
     verdict: verdict(view, facts, notProven),
-    verdict_by: history.facts.verdict_by ?? 'Blackstart, from the measured times',
+    verdict_by: history.facts.verdict_by ?? 'Blackstart, based on the measured times',
   };
 }
 
@@ -57,7 +57,7 @@ function notMeasured(view: RunView, facts: RunFacts, notProven: number): string 
     ({ id, kind, simulated }) =>
       (simulated || facts.skippedByMode.has(id)) && !['approve', 'decide', 'notify'].includes(kind),
   );
-  return ` ${pluralize(notProven, 'step is', 'steps are')} not proven by this rehearsal${isShorter ? ', and a live recovery takes longer' : ''}.`;
+  return ` ${pluralize(notProven, 'step was', 'steps were')} not verified by this rehearsal${isShorter ? ', so a live recovery will take longer' : ''}.`;
 }
 
 /** Lists the services that were left running, so that the reader can find and stop them. */
@@ -65,23 +65,23 @@ function stillRunning({ left_running = [] }: RunView): string {
   return left_running
     .map(
       ({ step, pids, command, stop }) =>
-        ` Still running from step ${step}: ${command} (process ${pids.join(', ')}); to stop it: ${stop.join(' ')}.`,
+        ` Still running from step ${step}: ${command} (PID ${pids.join(', ')}). To stop it, run: ${stop.join(' ')}.`,
     )
     .join('');
 }
 
 /** Returns the report's opening sentence, which states whether the objectives were met. */
 function verdict(view: RunView, facts: RunFacts, notProven: number): string {
-  if (view.state !== 'succeeded') return `The system was not recovered: the run is ${view.state}.`;
+  if (view.state !== 'succeeded') return `The system was not recovered (run status: ${view.state}).`;
   const open = view.steps.filter(
     ({ id, state, by_hand }) => NOT_AS_WRITTEN.has(state) || by_hand === true || facts.skippedByPeople.has(id),
   ).length;
-  const rest = `${stillRunning(view)}${open === 0 ? '' : ` ${pluralize(open, 'step was', 'steps were')} not done as the runbook says.`}${notMeasured(view, facts, notProven)}`;
+  const rest = `${stillRunning(view)}${open === 0 ? '' : ` ${pluralize(open, 'step', 'steps')} deviated from the runbook.`}${notMeasured(view, facts, notProven)}`;
   if (view.left_behind !== undefined)
-    return `The rehearsal did not remove everything, so it does not count: ${view.left_behind.join('; ')}.${rest}`;
+    return `The rehearsal does not count because cleanup was incomplete: ${view.left_behind.join('; ')}.${rest}`;
   if (view.rto.met === false)
-    return `Recovered, but ${formatDuration((view.rto.achieved_s ?? 0) - (view.rto.target_s ?? 0))} later than the target.${rest}`;
-  if (view.rpo.met === false) return `Recovered in time, but more data was lost than allowed.${rest}`;
-  if (view.rto.met === null) return `Recovered. The runbook has no target for the recovery time.${rest}`;
-  return `Recovered ${formatDuration((view.rto.target_s ?? 0) - (view.rto.achieved_s ?? 0))} faster than the target.${rest}`;
+    return `Recovered, but the recovery time exceeded the RTO by ${formatDuration((view.rto.achieved_s ?? 0) - (view.rto.target_s ?? 0))}.${rest}`;
+  if (view.rpo.met === false) return `Recovered, but the data loss exceeded the RPO.${rest}`;
+  if (view.rto.met === null) return `Recovered. The runbook does not define an RTO.${rest}`;
+  return `Recovered within the RTO, with ${formatDuration((view.rto.target_s ?? 0) - (view.rto.achieved_s ?? 0))} to spare.${rest}`;
 }

@@ -12,8 +12,8 @@ import type { ReportSignature } from '../../../contract/report-signature.ts';
 export function bytesToSign(report: unknown): Buffer {
   const approval = isRecord(report) ? report['approval'] : undefined;
   if (!isRecord(report) || !isRecord(approval))
-    throw new EngineError('refused', 'This is not a report: it has no approval group.', {
-      hint: 'Check that the file is a report of Blackstart.',
+    throw new EngineError('refused', 'The file is not a valid report: the approval section is missing.', {
+      hint: 'Check that the file is a Blackstart report.',
     });
   return Buffer.from(toCanonicalJson({ ...report, approval: { ...approval, signatures: [], compliance: null } }));
 }

@@ -14,8 +14,8 @@ import { shownSteps } from './shown-steps.ts';
 
 const SIGNATURE_WORDS = {
   valid: 'signature verified',
-  simulated: 'simulated and not signed',
-  'other-laptop': 'signature not verified here: its key is in the bundle of the other laptop',
+  simulated: 'simulated, not signed',
+  'other-laptop': 'signature not verified on this laptop: the key is in the other laptop’s bundle',
 };
 
 const VERDICT: Readonly<Record<ReportStep['verdict'], StatusMark>> = {
@@ -43,23 +43,23 @@ export function executionPart(report: Report): ReportBlock[] {
     { kind: 'title', text: 'Deviations' },
     {
       kind: 'table',
-      head: ['Time', 'Step', 'What', 'Who, why'],
+      head: ['Time', 'Step', 'Deviation', 'Person and reason'],
       rows: deviations.map(({ at, step, what, who }) => [
         formatReportTime(at),
         step === '' ? '–' : step,
         what,
         who === '' ? '–' : who,
       ]),
-      none: 'None: every step was done as the runbook says.',
+      none: 'None. All steps followed the runbook.',
     },
-    { kind: 'title', text: 'Steps that were not executed' },
+    { kind: 'title', text: 'Steps not executed' },
     notExecuted(shownSteps(execution), report),
-    { kind: 'title', text: 'Step by step' },
+    { kind: 'title', text: 'Step details' },
     ...shownSteps(execution).filter(hasDetail).flatMap(stepDetail),
     { kind: 'title', text: 'Notes' },
     {
       kind: 'table',
-      head: ['Time', 'Who', 'Note'],
+      head: ['Time', 'Author', 'Note'],
       rows: notes.map(({ at, by, text }) => [formatReportTime(at), by, text]),
       none: 'None.',
     },
@@ -68,7 +68,7 @@ export function executionPart(report: Report): ReportBlock[] {
 
 /** Builds the execution log table, which compares budgeted and measured times for each stage and its steps. */
 function logTable({ execution, lines = [] }: Report): ReportBlock {
-  const head = ['', 'Step', 'Result', 'Target', 'Measured', 'Planned', 'Actual', 'Waited', 'By', 'Deviation'];
+  const head = ['', 'Step', 'Result', 'Budget', 'Measured', 'Planned', 'Actual', 'Wait time', 'By', 'Deviation'];
   const shown = shownSteps(execution);
   const rows: ReportCell[][] = [];
   const groups: number[] = [];
@@ -128,9 +128,9 @@ function notExecuted(shown: readonly ReportStep[], { not_executed }: Report): Re
     .map(({ id, title, why }) => [shown.find((step) => step.id === id)?.title ?? title, why]);
   return {
     kind: 'table',
-    head: ['Step', 'Why'],
+    head: ['Step', 'Reason'],
     rows,
-    none: 'None: every step was executed.',
+    none: 'None. All steps were executed.',
   };
 }
 
@@ -165,10 +165,10 @@ function actionBlocks({ actions = [] }: ReportStep): ReportBlock[] {
 
 function stepDetail(step: ReportStep): ReportBlock[] {
   const facts: [string, ReportCell][] = [
-    ...(step.place === undefined ? [] : [['Place', step.place] satisfies [string, ReportCell]]),
+    ...(step.place === undefined ? [] : [['Target', step.place] satisfies [string, ReportCell]]),
     [
       'Time',
-      `programs ${formatDuration(step.tool_s)}, people ${formatDuration(step.human_s)}, ${pluralize(step.attempts, 'attempt', 'attempts')}`,
+      `automated ${formatDuration(step.tool_s)}, manual ${formatDuration(step.human_s)}, ${pluralize(step.attempts, 'attempt', 'attempts')}`,
     ],
     ...(step.exit_codes.length === 0 ? [] : [['Exit codes', step.exit_codes.join(' ')] satisfies [string, ReportCell]]),
     ...step.tools.map(({ program, version, sha256 }): [string, ReportCell] => [
@@ -207,7 +207,7 @@ function stepDetail(step: ReportStep): ReportBlock[] {
 function approvalCell(approver: ReportStep['approvers'][number]): ReportCell {
   const { name, role, at, verdict, unattended, reason, signature } = approver;
   const who = `${name} (${role}) at ${formatUtcTime(at)}`;
-  if (signature?.state === 'invalid') return statusMark('bad', `Not valid: no valid signature of ${who}`);
+  if (signature?.state === 'invalid') return statusMark('bad', `Invalid: no valid signature from ${who}`);
   const checked = signature === undefined ? '' : `, ${SIGNATURE_WORDS[signature.state]}`;
   return `${verdict} by ${who}${unattended ? ', unattended' : ''}${checked}${reason === undefined ? '' : `: “${reason}”`}`;
 }

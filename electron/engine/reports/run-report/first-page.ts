@@ -38,7 +38,7 @@ export function firstPage(report: Report): Element[] {
     identity.type === 'escrow verification'
       ? []
       : [
-          heading('What happened: the steps by number, times in UTC'),
+          heading('Timeline (step numbers, times in UTC)'),
           timelinePicture(report),
           legend(results.clocks, report.timeline.injects.length),
         ];
@@ -47,7 +47,7 @@ export function firstPage(report: Report): Element[] {
       ...(identity.type === 'live' ? [] : [h('p', { class: 'exercise' }, BANNERS[identity.type])]),
       sheetHeader(
         report.outage === undefined ? identity.title : `Annex: ${identity.title}`,
-        `${REPORT_TYPE_TITLES[identity.type]} of ${day}, severity ${identity.severity}. ${identity.scenario}`,
+        `${REPORT_TYPE_TITLES[identity.type]} on ${day}, severity ${identity.severity}. ${identity.scenario}`,
       ),
       verdictLine(headlineOf(report)),
       resultBoxes(report),
@@ -55,16 +55,16 @@ export function firstPage(report: Report): Element[] {
       h('div', { class: 'two' }, [activationBlock(report), peopleBlock(report)]),
       ...shortTable(
         'Deviations from the runbook',
-        ['Time', 'Step', 'What', 'Who, why'],
+        ['Time', 'Step', 'Deviation', 'Person and reason'],
         deviationRows(report),
-        'none; everything was done as the runbook says.',
+        'none. All steps followed the runbook.',
         'part 7',
       ),
       ...shortTable(
         'Action items',
         ['Action item', 'Severity', 'Owner', 'Due'],
         openFindings(report),
-        'none are open.',
+        'none open.',
         'part 11',
       ),
       seal(report),
@@ -87,13 +87,13 @@ function resultBoxes({ results, execution }: Report): Element {
   const box = (label: string, value: string, mark: StatusMark): Element =>
     h('div', [h('div', { class: 'label' }, label), h('div', { class: 'value' }, value), renderStatus(mark)]);
   const target = (seconds: number | null): string =>
-    seconds === null ? 'no target' : `target ${formatDuration(seconds)}`;
+    seconds === null ? 'not set' : formatDuration(seconds);
   return h('div', { class: 'results' }, [
-    box(`Recovery time, ${target(results.rto.target_s)}`, measured(results.rto), judged(results.rto)),
-    box(`Data loss, ${target(results.rpo.target_s)}`, measured(results.rpo), judged(results.rpo)),
+    box(`Recovery time (RTO ${target(results.rto.target_s)})`, measured(results.rto), judged(results.rto)),
+    box(`Data loss (RPO ${target(results.rpo.target_s)})`, measured(results.rpo), judged(results.rpo)),
     box(
-      'Results that were checked',
-      asserted.length === 0 ? '–' : `${held} of ${asserted.length} correct`,
+      'Result checks',
+      asserted.length === 0 ? '–' : `${held} of ${asserted.length} passed`,
       failed > 0
         ? statusMark(
             'bad',
@@ -103,17 +103,17 @@ function resultBoxes({ results, execution }: Report): Element {
           ? statusMark('good', 'All passed')
           : asserted.length === 0
             ? statusMark('quiet', '– none checked')
-            : statusMark('bad', 'Not all passed'),
+            : statusMark('bad', 'Some failed'),
     ),
   ]);
 }
 
 function judged({ target_s: target, achieved_s: achieved, met }: Report['results']['rto']): StatusMark {
-  if (met === null) return statusMark('quiet', achieved === null ? '– not measured' : '– no target');
+  if (met === null) return statusMark('quiet', achieved === null ? '– not measured' : '– no objective set');
   const gap =
     target === null || achieved === null
       ? ''
-      : `, ${formatDuration(target - achieved)} ${met ? 'under the target' : 'over the target'}`;
+      : `, ${formatDuration(target - achieved)} ${met ? 'under the objective' : 'over the objective'}`;
   return met ? statusMark('good', `Met${gap}`) : statusMark('bad', `Not met${gap}`);
 }
 
@@ -131,10 +131,10 @@ function legend(clocks: Report['results']['clocks'], injects: number): Element {
       label,
     ]);
   return h('p', { class: 'legend' }, [
-    swatch('tool', `programs ${formatDuration(clocks.tool_s)}`),
-    swatch('human', `people ${formatDuration(clocks.human_s)}`),
+    swatch('tool', `automated ${formatDuration(clocks.tool_s)}`),
+    swatch('human', `manual ${formatDuration(clocks.human_s)}`),
     swatch('blocked', `third party ${formatDuration(clocks.blocked_s)}`),
-    swatch('approval', 'waited for approval'),
+    swatch('approval', 'waiting for approval'),
     swatch('halted', 'failed, waiting for a decision'),
     h('span', `☑ notification${injects === 0 ? '' : ', ◆ inject'}`),
   ]);
@@ -157,17 +157,17 @@ function activationBlock({ activation, identity, approval, results }: Report): E
       ? null
       : `${brief(activation.declared_at) ?? ''}${activation.declared_by === null ? '' : `, ${activation.declared_by}`}`;
   return h('section', [
-    heading('Start and end'),
+    heading('Key dates'),
     renderPairs([
-      ['Outage', full(activation.outage_at)],
+      ['Incident start', full(activation.outage_at)],
       ...(activation.outage_corrections ?? [])
         .slice(0, 1)
         .map(({ was }): [string, string | null] => ['Before correction', full(was)]),
       ['Declared', declared],
-      ['Why declared', activation.criterion_met ?? activation.criterion],
+      ['Trigger', activation.criterion_met ?? activation.criterion],
       [
         'Service restored',
-        brief(activation.restored_at) ?? (results.rto.achieved_s === null ? null : 'counted at the end of the run'),
+        brief(activation.restored_at) ?? (results.rto.achieved_s === null ? null : 'assumed at the end of the run'),
       ],
       [
         'Ended',

@@ -11,17 +11,17 @@ export function headlineOf({ results, identity, outage }: Report): ReportSheet['
   if (met !== true || identity.type === 'escrow verification') return { met, sentence };
   const system = outage?.systems.find((one) => one.system === identity.system);
   if (system?.said === 'no')
-    return { met: false, sentence: 'The runbook came to its end, but the system does not work.' };
+    return { met: false, sentence: 'The runbook completed, but the system is not operational.' };
   if (system?.state === 'restored')
-    return { met: null, sentence: 'The runbook came to its end. Nobody has said whether the system works.' };
+    return { met: null, sentence: 'The runbook completed. The system has not been confirmed as operational.' };
   const judged = system === undefined ? [rto.met, rpo.met] : [metRto(system), metRpo(system)];
-  if (judged.includes(false)) return { met: false, sentence: 'The system worked again later than the target.' };
+  if (judged.includes(false)) return { met: false, sentence: 'The system was recovered, but the incident exceeded its RTO or RPO.' };
   if (!judged.includes(null)) return { met, sentence };
   const open =
     rpo.met !== null
       ? ''
       : rpo.target_s === null
-        ? ' The data loss has no target.'
-        : ' The data loss was not measured.';
-  return { met: null, answer: 'Partly judged', sentence: `${sentence}${open}` };
+        ? ' No RPO is defined.'
+        : ' Data loss was not measured.';
+  return { met: null, answer: 'Partly assessed', sentence: `${sentence}${open}` };
 }

@@ -16,7 +16,7 @@ export function outagePage(report: Report, outage: OutageSummary): Element {
   const { headline, figures, sections } = describeOutage(outage);
   return h('div', { class: 'sheet outage' }, [
     h('header', [
-      h('p', { class: 'sub' }, `Outage report, ${formatUtcDateTime(outage.since).slice(0, 10)}`),
+      h('p', { class: 'sub' }, `Incident report, ${formatUtcDateTime(outage.since).slice(0, 10)}`),
       h('p', { class: 'brand' }, 'Blackstart'),
     ]),
     h('h1', headline),
@@ -48,7 +48,7 @@ export function outagePage(report: Report, outage: OutageSummary): Element {
     h(
       'p',
       { class: 'foot quiet' },
-      `${signedBy(report)} All times are UTC. Every attempt, command and message is in the annex, which follows.`,
+      `${signedBy(report)} All times are UTC. The following annex lists every attempt, command and notification.`,
     ),
   ]);
 }

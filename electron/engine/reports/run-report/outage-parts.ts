@@ -21,9 +21,9 @@ export function outageParts({ outage, identity }: Report): ReportPart[] {
     title,
     formatReportDateTime(begun_at),
     formatReportTime(finished_at),
-    aborted === null ? state : `stopped: ${aborted}`,
+    aborted === null ? state : `aborted: ${aborted}`,
     operators.join(', '),
-    run === identity.run ? `${run}, told in parts 1 to 14` : run,
+    run === identity.run ? `${run} (see parts 1 to 14)` : run,
   ]);
   const table: ReportBlock = {
     kind: 'table',
@@ -35,15 +35,15 @@ export function outageParts({ outage, identity }: Report): ReportPart[] {
     unplannedBlocks(attempt, attempts.length > 1 ? `, attempt ${index + 1}` : ''),
   );
   return [
-    { id: 'attempts', title: 'All attempts of this outage', blocks: [table] },
-    ...(unplanned.length === 0 ? [] : [{ id: 'unplanned', title: 'Beyond the runbook', blocks: unplanned }]),
+    { id: 'attempts', title: 'Recovery attempts', blocks: [table] },
+    ...(unplanned.length === 0 ? [] : [{ id: 'unplanned', title: 'Actions outside the runbook', blocks: unplanned }]),
   ];
 }
 
 function unplannedBlocks({ changed_values: changes, commands }: Attempt, where: string): ReportBlock[] {
   const changed: ReportBlock = {
     kind: 'table',
-    head: ['Time', 'Value', 'Was', 'Became', 'Who, why'],
+    head: ['Time', 'Parameter', 'Old value', 'New value', 'Person and reason'],
     rows: changes.map(({ at, name, was, now, by, reason }) => [
       formatReportTime(at),
       name,
@@ -54,7 +54,7 @@ function unplannedBlocks({ changed_values: changes, commands }: Attempt, where: 
     none: '',
   };
   return [
-    ...(changes.length === 0 ? [] : [{ kind: 'title', text: `Changed values${where}` } as const, changed]),
+    ...(changes.length === 0 ? [] : [{ kind: 'title', text: `Changed parameters${where}` } as const, changed]),
     ...commands.flatMap((command) => commandBlocks(command, where)),
   ];
 }
@@ -63,30 +63,30 @@ function commandBlocks(command: Attempt['commands'][number], where: string): Rep
   const { number, text, target, by, at, end, kept, open_approvals: open } = command;
   const isTerminal = command.terminal === true;
   const endedWell = isTerminal
-    ? 'closed; what was done in it was not judged'
-    : statusMark('good', 'ended without error');
+    ? 'closed; session activity was not assessed'
+    : statusMark('good', 'completed without error');
   const result =
     end === null
-      ? statusMark('care', 'not known: Blackstart was stopped', '?')
+      ? statusMark('care', 'unknown: Blackstart was stopped', '?')
       : end.problem === null
         ? endedWell
         : toSentence(end.problem);
   return [
-    { kind: 'title', text: `Unplanned ${isTerminal ? 'terminal' : 'command'} ${number}${where}` },
-    ...(isTerminal ? [] : [{ kind: 'code', text, label: 'The command' } as const]),
+    { kind: 'title', text: `Ad-hoc ${isTerminal ? 'terminal' : 'command'} ${number}${where}` },
+    ...(isTerminal ? [] : [{ kind: 'code', text, label: 'Command' } as const]),
     pairs([
       ['Run by', `${by}, at ${formatReportTime(at)} UTC`],
-      ['On', target.title],
-      ...(isTerminal ? [['Keys', 'not recorded'] as const] : []),
+      ['Target', target.title],
+      ...(isTerminal ? [['Keystrokes', 'not recorded'] as const] : []),
       ...(open.length === 0
         ? []
-        : [['Approval', statusMark('bad', `it ran while the approval of ${open.join(', ')} was open`)] as const]),
+        : [['Approval', statusMark('bad', `ran while approval of ${open.join(', ')} was pending`)] as const]),
       ['Result', result],
       [
         'Output',
         end === null
           ? null
-          : `${formatBytes(end.output_bytes)}, SHA-256 ${end.output_sha256}; ${kept === null ? 'not kept' : 'kept in the record'}`,
+          : `${formatBytes(end.output_bytes)}, SHA-256 ${end.output_sha256}; ${kept === null ? 'not stored' : 'stored in the audit log'}`,
       ],
     ]),
   ];

@@ -47,7 +47,7 @@ export function reportParts(report: Report): ReportPart[] {
       : [
           {
             id: 'taken-over',
-            title: 'Taken over from another laptop',
+            title: 'Takeover from another laptop',
             blocks: takenOverPart(report, report.taken_over),
           },
         ]),
@@ -88,9 +88,9 @@ function identity({ identity: i, said }: Report): ReportBlock[] {
       ],
       ['Blackstart', blackstart.version],
       [
-        'Program bundle',
+        'Blackstart package',
         blackstart.bundle_sha256 ??
-          (blackstart.version === null ? null : 'none: Blackstart did not run from a signed package'),
+          (blackstart.version === null ? null : 'none: Blackstart was not run from a signed package'),
       ],
     ]),
   ];
@@ -107,12 +107,12 @@ function scope({ scope: s, identity: { system }, said }: Report): ReportBlock[] 
       ['Separation from production', withAttribution(s.segregation, said['scope.segregation'])],
       ['Requirements', formatList(s.compliance)],
     ]),
-    { kind: 'title', text: 'Not in scope' },
+    { kind: 'title', text: 'Out of scope' },
     {
       kind: 'table',
-      head: ['What', 'Why'],
+      head: ['Item', 'Reason'],
       rows: s.exclusions.map(({ what, reason }) => [what, reason]),
-      none: 'Nothing was excluded.',
+      none: 'No exclusions.',
     },
     { kind: 'title', text: 'Parameters' },
     { kind: 'table', head: ['Name', 'Value'], rows: Object.entries(s.params), none: 'None.' },
@@ -120,12 +120,12 @@ function scope({ scope: s, identity: { system }, said }: Report): ReportBlock[] 
 }
 
 function objectives({ objectives: o, said }: Report): ReportBlock[] {
-  const target = (seconds: number | null): string => formatSpan(seconds) ?? 'none set';
+  const target = (seconds: number | null): string => formatSpan(seconds) ?? 'not set';
   return [
     pairs([
-      ['Recovery time (RTO)', `${target(o.rto_s)}${o.recommended ? ', as recommended' : ''}`],
-      ['Data loss (RPO)', `${target(o.rpo_s)}${o.recommended ? ', as recommended' : ''}`],
-      ['Success criteria', o.success.length === 0 ? 'none in the runbook' : o.success.join('; ')],
+      ['RTO (recovery time objective)', `${target(o.rto_s)}${o.recommended ? ', recommended value' : ''}`],
+      ['RPO (recovery point objective)', `${target(o.rpo_s)}${o.recommended ? ', recommended value' : ''}`],
+      ['Success criteria', o.success.length === 0 ? 'not defined in the runbook' : o.success.join('; ')],
       ['Assumptions', withAttribution(formatList(o.assumptions), said['objectives.assumptions'])],
     ]),
     ...(o.classes.length === 0
@@ -144,11 +144,11 @@ function objectives({ objectives: o, said }: Report): ReportBlock[] {
 function activation({ activation: a, said }: Report): ReportBlock[] {
   return [
     pairs([
-      ['Outage began', formatReportDateTime(a.outage_at)],
+      ['Incident start', formatReportDateTime(a.outage_at)],
       ...outageCorrectionRows(a.outage_corrections),
       ['Disaster declared', formatReportDateTime(a.declared_at)],
       ['Declared by', withAttribution(a.declared_by, said['activation.declared_by'])],
-      ['Criterion for starting', a.criterion ?? 'none in the runbook'],
+      ['Activation criterion', a.criterion ?? 'not defined in the runbook'],
       ['Criterion met', withAttribution(a.criterion_met, said['activation.criterion_met'])],
       ['Service restored', formatReportDateTime(a.restored_at)],
       ['Ended', withAttribution(formatReportDateTime(a.deactivated_at), said['activation.deactivated_at'])],
@@ -174,12 +174,12 @@ function readiness({ readiness: { state, at, checks } }: Report): ReportBlock[] 
       text:
         state === null
           ? 'Readiness was not checked.'
-          : `Readiness when the run began${at === null ? '' : `, ${formatReportDateTime(at) ?? ''}`}: ${state.toLowerCase().replaceAll('_', ' ')}.`,
+          : `Readiness at the start of the run${at === null ? '' : `, ${formatReportDateTime(at) ?? ''}`}: ${state.toLowerCase().replaceAll('_', ' ')}.`,
     },
     {
       kind: 'table',
       head: ['Check', 'Outcome', 'Evidence', 'Age', 'Overridden by'],
-      none: checks.length === 0 ? 'The runbook has no checks.' : 'No check ran before this run.',
+      none: checks.length === 0 ? 'The runbook has no checks.' : 'No checks were run before this run.',
       rows: ran.map((check) => [
         check.title,
         OUTCOME[check.outcome],
@@ -202,48 +202,48 @@ function readiness({ readiness: { state, at, checks } }: Report): ReportBlock[] 
 function data({ data: d, said, outage }: Report): ReportBlock[] {
   const size = (value: number | null): string | null => (value === null ? null : formatBytes(value));
   return [
-    ...(d.backups.length === 0 ? [{ kind: 'text' as const, text: 'No backup was checked.' }] : []),
+    ...(d.backups.length === 0 ? [{ kind: 'text' as const, text: 'No backups were checked.' }] : []),
     ...d.backups.flatMap((b): ReportBlock[] => [
       { kind: 'title', text: `Backup ${b.id}` },
       pairs([
         ...(b.restored_by === undefined
           ? outage === undefined
             ? []
-            : [['Restored', 'the record does not say that this copy was restored; it was only checked'] as const]
+            : [['Restored', 'no restore recorded in the audit log; this backup was only checked'] as const]
           : [['Restored', `by step ${b.restored_by}`] as const]),
-        ['Taken at', formatReportDateTime(b.taken_at)],
+        ['Created', formatReportDateTime(b.taken_at)],
         ['Location', b.location],
         ['Size', size(b.size)],
         ['Checksum', b.sha256 === null ? null : `SHA-256 ${b.sha256}`],
-        ['Proof level', b.level],
+        ['Verification level', b.level],
         [
           'Checked',
           b.checked_at === null && b.restored_by !== undefined
-            ? 'nobody had proven this copy before'
-            : `${formatReportDateTime(b.checked_at) ?? 'at a time that is not recorded'}, by ${b.check}`,
+            ? 'not verified before this restore'
+            : `${formatReportDateTime(b.checked_at) ?? 'time not recorded'}, by ${b.check}`,
         ],
       ]),
     ]),
-    pairs([['Newest recovered record', formatReportDateTime(d.newest_row)]]),
+    pairs([['Latest recovered row', formatReportDateTime(d.newest_row)]]),
     {
       kind: 'title',
       text: `Reconciliation${said['data.reconciliation'] === undefined ? '' : `, completed by ${said['data.reconciliation'].by}`}`,
     },
     {
       kind: 'table',
-      head: ['', 'What', 'Expected', 'Found'],
+      head: ['', 'Item', 'Expected', 'Actual'],
       rows: d.reconciliation.map((r) => [
         r.ok ? statusMark('good', '') : statusMark('bad', ''),
         r.what,
         r.expected,
         r.actual,
       ]),
-      none: 'Nothing was compared.',
+      none: 'No reconciliation was performed.',
     },
     { kind: 'title', text: 'Keys and secrets used' },
     {
       kind: 'table',
-      head: ['Name', 'From', 'Bytes', 'Fingerprint'],
+      head: ['Name', 'Source', 'Bytes', 'Fingerprint'],
       rows: d.keys.map((key) => [key.secret, key.source, key.length, key.fingerprint]),
       none: 'None.',
     },
@@ -254,7 +254,7 @@ export function messageBlocks({ communications: { messages, tried = [] } }: Repo
   return [
     {
       kind: 'table',
-      head: ['Audience', 'Channel', 'Due', 'Sent', 'Text', 'Reached'],
+      head: ['Audience', 'Channel', 'Due', 'Sent', 'Message', 'Reached'],
       rows: messages.map((m) => [
         m.audience,
         [m.channel ?? '–', ...(m.passed_over ?? [])].join('; '),
@@ -263,15 +263,15 @@ export function messageBlocks({ communications: { messages, tried = [] } }: Repo
         m.text.trim() === '' ? '–' : m.text.trim(),
         m.reached === '' ? '–' : m.reached,
       ]),
-      none: 'No notification was due.',
+      none: 'No notifications were due.',
     },
     ...(tried.length === 0
       ? []
       : [
-          { kind: 'title' as const, text: 'Attempts without an answer' },
+          { kind: 'title' as const, text: 'Unanswered contact attempts' },
           {
             kind: 'table' as const,
-            head: ['Audience', 'Channel', 'Whom', 'At', 'By'],
+            head: ['Audience', 'Channel', 'Contact', 'Time', 'By'],
             rows: tried.map((t) => [t.audience, t.channel, t.whom === '' ? '–' : t.whom, formatReportTime(t.at), t.by]),
             none: '',
           },
@@ -345,39 +345,39 @@ function findings({ findings: all, hot_wash: wash }: Report): ReportBlock[] {
 function escrow({ escrow: keys, data: d }: Report): ReportBlock[] {
   if (keys.length === 0) {
     const others =
-      d.keys.length === 0 ? '' : ` ${pluralize(d.keys.length, 'secret', 'secrets')} came from elsewhere: see part 8.`;
-    return [{ kind: 'text', text: `No escrowed key was used.${others}` }];
+      d.keys.length === 0 ? '' : ` ${pluralize(d.keys.length, 'secret', 'secrets')} came from other sources; see part 8.`;
+    return [{ kind: 'text', text: `No escrowed keys were used.${others}` }];
   }
   return keys.flatMap((key): ReportBlock[] => [
     { kind: 'title', text: `${key.key}${key.version === null ? '' : `, version ${key.version}`}` },
     pairs([
-      ['At', formatReportDateTime(key.at)],
+      ['Time', formatReportDateTime(key.at)],
       ['Purpose', key.purpose],
-      ['Level', key.level],
-      ['Strength of the proof', key.strength],
+      ['Verification level', key.level],
+      ['Verification strength', key.strength],
       [
-        'Commitment',
+        'Public hash',
         key.commitment === null
           ? null
           : key.commitment === 'match'
             ? statusMark('good', 'match')
-            : statusMark('bad', 'no match'),
+            : statusMark('bad', 'mismatch'),
       ],
       [
         'Quorum',
         key.quorum === null
           ? null
-          : `${key.quorum.present} present, ${key.quorum.needed} needed${key.quorum.verified === null ? '' : `, ${key.quorum.verified} verified`}`,
+          : `${key.quorum.present} present, ${key.quorum.needed} required${key.quorum.verified === null ? '' : `, ${key.quorum.verified} verified`}`,
       ],
-      ['Temporary material', key.destruction],
+      ['Temporary key material', key.destruction],
       ['Witnesses', formatList(key.witnesses)],
       ['Result', key.result],
     ]),
     {
       kind: 'table',
-      head: ['Share', 'Custodian', 'Commitment', 'Seal before', 'Seal after'],
+      head: ['Share', 'Custodian', 'Public hash', 'Seal before', 'Seal after'],
       rows: key.shares.map((s) => [s.index, s.custodian, s.commitment, s.seal_before, s.seal_after]),
-      none: 'No share was opened.',
+      none: 'No shares were opened.',
     },
   ]);
 }

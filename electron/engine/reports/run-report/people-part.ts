@@ -6,13 +6,13 @@ function handoverBlocks(handovers: NonNullable<Report['handovers']>): ReportBloc
   return handovers.flatMap((one): ReportBlock[] => [
     { kind: 'title', text: `Handover from ${one.from} to ${one.to}` },
     pairs([
-      ['At', formatReportDateTime(one.at)],
-      ['Done', one.done],
-      ['Running', one.running],
+      ['Time', formatReportDateTime(one.at)],
+      ['Completed', one.done],
+      ['In progress', one.running],
       ['Concerns', one.worries],
       [
-        'Signed by both',
-        one.signed ? statusMark('good', 'both signatures are valid') : statusMark('bad', 'a signature is not valid'),
+        'Signatures',
+        one.signed ? statusMark('good', 'both signatures are valid') : statusMark('bad', 'a signature is invalid'),
       ],
     ]),
   ]);
@@ -23,7 +23,7 @@ export function people({ people: all, handovers, said }: Report): ReportBlock[] 
   return [
     {
       kind: 'table',
-      head: ['Took part as', 'Name', 'Role', 'Organisation', 'Present from', 'To'],
+      head: ['Participation', 'Name', 'Role', 'Organisation', 'Present from', 'Present until'],
       rows: all.map((person) => [
         person.part,
         person.name,
@@ -32,13 +32,13 @@ export function people({ people: all, handovers, said }: Report): ReportBlock[] 
         present(person.from),
         present(person.to),
       ]),
-      none: 'Nobody signed in.',
+      none: 'No participants recorded.',
     },
     ...handoverBlocks(handovers ?? []),
     {
       kind: 'text',
       quiet: true,
-      text: `The times are the first and the last entry of a person in the record${said['people'] === undefined ? '.' : `, or what ${said['people'].by} entered.`} ${independence(all)}`,
+      text: `Times are taken from each person’s first and last audit log entry${said['people'] === undefined ? '.' : `, or were entered by ${said['people'].by}.`} ${independence(all)}`,
     },
   ];
 }
@@ -50,5 +50,5 @@ function independence(all: Report['people']): string {
   const both = witnesses.filter(({ name }) => operators.has(name));
   return both.length === 0
     ? 'The witnesses are independent of the operators.'
-    : `${both.map(({ name }) => name).join(', ')} was operator and witness at the same time, and so does not count as a witness.`;
+    : `${both.map(({ name }) => name).join(', ')} acted as both operator and witness and therefore does not count as a witness.`;
 }

@@ -80,17 +80,17 @@ export function readReport(record: ReportRecord, view: RunView, revision?: numbe
       ? revisions.findLast(({ current }) => current)
       : revisions.find(({ number }) => number === revision);
   if (revision !== undefined && wanted === undefined)
-    throw new EngineError('not-found', `The report of ${view.id} has no revision ${revision}.`, {
-      hint: revisions.length === 0 ? 'No revision was signed yet.' : `Choose a revision from 1 to ${revisions.length}.`,
+    throw new EngineError('not-found', `The report for ${view.id} has no revision ${revision}.`, {
+      hint: revisions.length === 0 ? 'No revision has been signed yet.' : `Choose a revision from 1 to ${revisions.length}.`,
     });
   const frozen = wanted === undefined ? undefined : readFrozen(record.reader, wanted.sha256);
   if (wanted !== undefined && frozen !== undefined) return withSignatures(frozen, wanted.signatures);
   if (revision !== undefined)
     throw new EngineError(
       'refused',
-      `Revision ${revision} cannot be read: its frozen text is missing, or another version of Blackstart wrote it.`,
+      `Revision ${revision} cannot be read: its stored data is missing or was written by a different version of Blackstart.`,
       {
-        hint: 'To see what is missing, run: blackstart record verify. The evidence bundle has the text under outputs/.',
+        hint: 'To see what is missing, run: blackstart record verify. The evidence bundle contains the data under outputs/.',
       },
     );
   return draftReport(record, run);
@@ -174,7 +174,7 @@ function createdOf(run: string, events: readonly JournalEvent[]): Created {
     const event = stored.type === 'run.created' ? readRunEvent(stored) : null;
     if (event?.type === 'run.created') return event;
   }
-  throw new EngineError('not-found', `There is no run ${run}.`, { hint: 'To see all runs, run: blackstart runs' });
+  throw new EngineError('not-found', `Run ${run} not found.`, { hint: 'To list all runs, run: blackstart runs' });
 }
 
 /** Returns each step's planned start and end, as forecast at the start of the run. */

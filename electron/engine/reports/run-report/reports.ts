@@ -170,8 +170,8 @@ function refuseSameWitness({ people = [] }: ReportFacts, { events }: ReportedRun
         people.some((other) => other.part === 'operator' && nameKey(other.name) === nameKey(name))),
   );
   if (both !== undefined)
-    throw new EngineError('refused', `${both.name} was the operator of this run and cannot be its witness.`, {
-      hint: 'Name somebody who watched the run.',
+    throw new EngineError('refused', `${both.name} was the operator of this run and cannot also be a witness.`, {
+      hint: 'Specify a person who observed the run.',
     });
 }
 
@@ -181,24 +181,24 @@ function signRefusal(run: ReportedRun, person: EnrolledPerson | null, role: stri
   const roles = rolesOf(run);
   if (view.finished_at === null) return notEndedRefusal(view);
   if (!roles.includes(role))
-    return new EngineError('refused', `The role ${role} cannot sign this report.`, {
-      hint: `These roles can sign it: ${roles.join(', ')}.`,
+    return new EngineError('refused', `Role ${role} cannot sign this report.`, {
+      hint: `Valid roles: ${roles.join(', ')}.`,
     });
   if (person === null)
-    return new EngineError('not-found', 'Nobody is enrolled under that id.', {
-      hint: 'To see who is enrolled, run: blackstart people list',
+    return new EngineError('not-found', 'No person is enrolled with that ID.', {
+      hint: 'To list enrolled people, run: blackstart people list',
     });
   const revoked = revokedRefusal(person);
   if (revoked !== null) return revoked;
   const signatures = history.revisions.findLast(({ current }) => current)?.signatures ?? [];
   const before = signatures.find((signature) => signature.person === person.id);
   if (before !== undefined)
-    return new EngineError('refused', `${person.name} has already signed this revision, as ${before.role}.`, {
-      hint: 'Another person has to sign too.',
+    return new EngineError('refused', `${person.name} has already signed this revision as ${before.role}.`, {
+      hint: 'Ask another person to sign.',
     });
   if (signatures.some((signature) => signature.role === role))
     return new EngineError('refused', `Another ${role} has already signed this revision.`, {
-      hint: 'Sign in another role.',
+      hint: 'Sign in a different role.',
     });
   return roleRefusal(run, person, role);
 }
@@ -213,8 +213,8 @@ function roleRefusal(
   if (role === 'operator' && operators.length === 0)
     return roles.includes('operator')
       ? null
-      : new EngineError('refused', `${name} is not enrolled as operator, and the record names no operator.`, {
-          hint: 'Enrol the operator, who then has to sign.',
+      : new EngineError('refused', `${name} is not enrolled as an operator, and the audit log does not name one.`, {
+          hint: 'Enroll the operator, then have them sign.',
         });
   if (role === 'operator')
     return operators.includes(id)
@@ -227,8 +227,8 @@ function roleRefusal(
       hint: 'Ask another person to sign.',
     });
   if (roles.includes(role) || (ALSO[role] ?? []).some((other) => roles.includes(other))) return null;
-  return new EngineError('refused', `${name} is not enrolled as ${role}, but as ${roles.join(', ')}.`, {
-    hint: `Ask somebody who is enrolled as ${role}, or enrol a new person with that role.`,
+  return new EngineError('refused', `${name} is enrolled as ${roles.join(', ')}, not as ${role}.`, {
+    hint: `Ask a person who is enrolled as ${role}, or enroll a new person with that role.`,
   });
 }
 

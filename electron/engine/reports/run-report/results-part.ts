@@ -11,7 +11,7 @@ import {
 
 export function targetMark(met: boolean | null): StatusMark {
   return met === null
-    ? statusMark('quiet', '– not judged')
+    ? statusMark('quiet', '– not assessed')
     : met
       ? statusMark('good', 'met')
       : statusMark('bad', 'not met');
@@ -20,14 +20,14 @@ export function targetMark(met: boolean | null): StatusMark {
 export function results({ results: r, said }: Report): ReportBlock[] {
   const row = (label: string, { target_s, achieved_s, met }: Report['results']['rto']) => [
     label,
-    target_s === null ? 'none set' : formatSpan(target_s),
+    target_s === null ? 'not set' : formatSpan(target_s),
     achieved_s === null ? 'not measured' : formatSpan(achieved_s),
     targetMark(met),
   ];
   return [
     {
       kind: 'table',
-      head: ['', 'Target', 'Achieved', 'Judged'],
+      head: ['', 'Objective', 'Actual', 'Result'],
       rows: [row('Recovery time (RTO)', r.rto), row('Data loss (RPO)', r.rpo)],
       none: '',
     },
@@ -35,8 +35,8 @@ export function results({ results: r, said }: Report): ReportBlock[] {
       ['Verdict', r.verdict],
       ['Verdict by', withAttribution(r.verdict_by, said['results.verdict_by'])],
       [
-        'Where the time went',
-        `programs ${formatSpan(r.clocks.tool_s) ?? ''}, people ${formatSpan(r.clocks.human_s) ?? ''}, third parties ${formatSpan(r.clocks.blocked_s) ?? ''}`,
+        'Time breakdown',
+        `automated ${formatSpan(r.clocks.tool_s) ?? ''}, manual ${formatSpan(r.clocks.human_s) ?? ''}, third parties ${formatSpan(r.clocks.blocked_s) ?? ''}`,
       ],
     ]),
   ];

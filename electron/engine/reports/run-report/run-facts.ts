@@ -218,14 +218,14 @@ function addStartDeviations(facts: RunFacts, { data, wall }: RunEvent & { type: 
   const add = (what: string, reason: string) =>
     facts.deviations.push({ at: wall, step: '', what, who: `${by}“${reason}”` });
   if (data.acknowledged_unsigned !== null)
-    add('Started with a runbook that no trusted person has signed', data.acknowledged_unsigned);
+    add('Started with a runbook that has no trusted signature', data.acknowledged_unsigned);
   for (const { role, wanted, enrolled } of data.short_of ?? [])
     add(
-      `Started with ${enrolled} of the ${wanted} people that the runbook needs as ${role}`,
+      `Started with ${enrolled} of the ${wanted} people required for the role ${role}`,
       data.proceeded_not_ready ?? '',
     );
   if (data.proceeded_not_ready !== null && data.readiness?.startsWith('READY') !== true)
-    add(`Started although the readiness checks had not passed (${state})`, data.proceeded_not_ready);
+    add(`Started without passing the readiness checks (${state})`, data.proceeded_not_ready);
 }
 
 /** A takeover does not replace the details recorded at the original start of the run. */
@@ -236,8 +236,8 @@ function addTakeover(
 ): void {
   const why = [
     `“${reason}”`,
-    ...(acknowledged === null ? [] : [`with the runbook of the bundle: “${acknowledged}”`]),
-    ...(stranger === null ? [] : [`from a laptop whose key is not known here: “${stranger}”`]),
+    ...(acknowledged === null ? [] : [`using the bundled runbook: “${acknowledged}”`]),
+    ...(stranger === null ? [] : [`from a laptop with an untrusted key: “${stranger}”`]),
   ];
   facts.created = { ...facts.created, vouched: data.vouched ?? null, blackstart: data.blackstart ?? null };
   facts.deviations.push({
@@ -271,11 +271,11 @@ function nameOf(facts: RunFacts, actor: string): string {
 }
 
 const BY_A_PERSON: Readonly<Partial<Record<RunEvent['type'], string>>> = {
-  'step.done': 'Done by hand',
+  'step.done': 'Done manually',
   'step.deferred': 'Deferred',
   'step.overridden': 'Overridden',
-  'step.retried': 'Tried again',
-  'step.repeated': 'Done again',
+  'step.retried': 'Retried',
+  'step.repeated': 'Repeated',
   'step.undone': 'Undone',
   'step.stopped': 'Stopped',
 };
@@ -304,21 +304,21 @@ function deviationWords(event: RunEvent): string | null {
       ? null
       : event.data.purpose === 'work'
         ? 'Failed'
-        : 'Check after the step failed';
+        : 'Post-step check failed';
   if (event.type === 'step.skipped') return event.data.rule === 'person' ? 'Skipped' : null;
   if (event.type === 'value.changed')
     return `Changed ${event.data.name} from “${event.data.was}” to “${event.data.now}”`;
   if (event.type === 'command.started')
-    return `Unplanned ${event.data.terminal === true ? 'terminal' : 'command'} ${event.data.number} on ${event.data.target.title}${event.data.open_approvals.length === 0 ? '' : ', while an approval was open'}`;
+    return `Ad-hoc ${event.data.terminal === true ? 'terminal' : 'command'} ${event.data.number} on ${event.data.target.title}${event.data.open_approvals.length === 0 ? '' : ' while an approval was pending'}`;
   if (event.type === 'step.done' && event.data.by_itself === true)
-    return 'It had come to its end by itself, and its checks passed';
+    return 'Completed despite the interruption, and its checks passed';
   if (event.type === 'step.goto') return `Continued at step ${event.data.to}`;
   if (event.type === 'step.unknown') return 'Interrupted, outcome unknown';
   if (event.type === 'run.aborted') return 'Aborted';
   if (event.type === 'run.edited')
     return event.data.snapshot === null
-      ? 'The runbook was edited; the old text was used'
-      : 'The runbook was edited; steps that had failed or not run follow the new text';
+      ? 'Runbook edited; the previous version was used'
+      : 'Runbook edited; failed and pending steps use the new version';
   if (event.type === 'run.resumed') return 'Resumed after an interruption';
   return BY_A_PERSON[event.type] ?? null;
 }

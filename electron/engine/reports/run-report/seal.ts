@@ -39,10 +39,10 @@ export function seal({
   const status =
     approval.revision.issued_at === null
       ? `Draft of revision ${approval.revision.number}`
-      : `Revision ${approval.revision.number} of ${formatUtcDateTime(approval.revision.issued_at)}`;
+      : `Revision ${approval.revision.number}, issued ${formatUtcDateTime(approval.revision.issued_at)}`;
   return h('div', { class: 'foot' }, [
     h('div', { class: 'seal' }, [
-      ...(checkpoint === null ? [] : [qrPicture(checkpoint.note, 'The signed checkpoint of the record as a QR code')]),
+      ...(checkpoint === null ? [] : [qrPicture(checkpoint.note, 'QR code of the signed audit log checkpoint')]),
       h('div', { class: 'grow' }, [
         h('div', { class: 'signatures' }, roles.map(line)),
         ...(checkpoint === null
@@ -52,7 +52,7 @@ export function seal({
                 h(
                   'span',
                   { class: 'quiet' },
-                  `Checkpoint of ${checkpoint.size} entries${exercise == null ? '' : ', to detect later changes (also as QR code)'}: `,
+                  `Checkpoint of ${checkpoint.size} entries${exercise == null ? '' : ', for detecting later changes (also in the QR code)'}: `,
                 ),
                 h('span', { class: 'words' }, `${checkpoint.size} ${checkpoint.words}`),
               ]),
@@ -62,7 +62,7 @@ export function seal({
     h(
       'p',
       { class: 'small quiet' },
-      `${source}, SHA-256 ${identity.runbook.sha256.slice(0, 16)}…  ·  ${status}  ·  Blackstart ${generated_with}, written ${formatUtcDateTime(generated_at)}`,
+      `${source}, SHA-256 ${identity.runbook.sha256.slice(0, 16)}…  ·  ${status}  ·  Blackstart ${generated_with}, generated ${formatUtcDateTime(generated_at)}`,
     ),
   ]);
 }

@@ -7,27 +7,27 @@ export function takenOverPart({ execution, integrity, identity }: Report, taken:
   return [
     {
       kind: 'text',
-      text: `This run began on the laptop ${taken.device}. ${taken.by} took it over on ${integrity.device}: “${taken.reason}”`,
+      text: `This run started on laptop ${taken.device}. ${taken.by} took it over on ${integrity.device}: “${taken.reason}”`,
     },
     pairs([
-      ['There', `${taken.device}, run ${taken.run}${taken.operator === null ? '' : `, led by ${taken.operator}`}`],
-      ['Here', `${integrity.device}, run ${identity.run}`],
-      ['Last entry there', formatReportDateTime(taken.at)],
-      ['Its record', `${taken.head.size} entries, root ${taken.head.hash}`],
-      ['Its bundle, SHA-256', taken.bundle],
-      ['Its key', `${taken.vkey}${taken.known ? '' : `, not known here; accepted because: “${taken.stranger ?? ''}”`}`],
+      ['Original laptop', `${taken.device}, run ${taken.run}${taken.operator === null ? '' : `, operator ${taken.operator}`}`],
+      ['New laptop', `${integrity.device}, run ${identity.run}`],
+      ['Last entry before takeover', formatReportDateTime(taken.at)],
+      ['Original audit log', `${taken.head.size} entries, root ${taken.head.hash}`],
+      ['Bundle SHA-256', taken.bundle],
+      ['Original device key', `${taken.vkey}${taken.known ? '' : `, untrusted; accepted with reason: “${taken.stranger ?? ''}”`}`],
       [
         'Runbook',
         taken.runbook === 'same'
-          ? 'the same digest on both laptops'
-          : `from the bundle; accepted because: “${taken.acknowledged ?? ''}”`,
+          ? 'same digest on both laptops'
+          : `from the bundle; accepted with reason: “${taken.acknowledged ?? ''}”`,
       ],
-      ['New values', taken.params.length === 0 ? 'none' : taken.params.join(', ')],
+      ['Changed parameters', taken.params.length === 0 ? 'none' : taken.params.join(', ')],
     ]),
-    { kind: 'title', text: 'State of the steps there' },
+    { kind: 'title', text: 'Step status at takeover' },
     {
       kind: 'table',
-      head: ['Step', 'There', 'Now'],
+      head: ['Step', 'At takeover', 'Current'],
       rows: execution.flatMap(({ number, title, there, state }) =>
         there === undefined
           ? []
@@ -35,11 +35,11 @@ export function takenOverPart({ execution, integrity, identity }: Report, taken:
               [
                 `${number} ${title}`,
                 there.state === 'running' ? 'running, outcome unknown' : there.state,
-                there.state === state ? 'as there' : state,
+                there.state === state ? 'unchanged' : state,
               ],
             ],
       ),
-      none: 'No step had begun.',
+      none: 'No steps had started.',
     },
   ];
 }

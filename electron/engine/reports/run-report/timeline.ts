@@ -43,7 +43,7 @@ export function timelinePicture(report: Report): Element {
     {
       viewBox: `0 0 ${WIDTH} ${bottom + 24}`,
       role: 'img',
-      'aria-label': 'Timeline of the run, UTC',
+      'aria-label': 'Run timeline, UTC',
       class: 'timeline',
     },
     [
@@ -83,7 +83,7 @@ function layOut(report: Report): { axis: Axis; marks: Mark[]; domain: [number, n
 function lineMarks(report: Report): Mark[] {
   const { activation, results, execution } = report;
   const marks: Mark[] = [];
-  if (activation.outage_at !== null) marks.push({ at: activation.outage_at, label: 'Outage', kind: 'outage' });
+  if (activation.outage_at !== null) marks.push({ at: activation.outage_at, label: 'Incident', kind: 'outage' });
   for (const step of execution) {
     if (step.point_of_no_return && step.started_at !== null)
       marks.push({ at: step.started_at, label: `Point of no return (step ${step.number})`, kind: 'no-return' });
@@ -95,7 +95,7 @@ function lineMarks(report: Report): Mark[] {
   const target = targetAt(report);
   const { target_s: wanted, achieved_s: achieved } = results.rto;
   if (target !== null && wanted !== null && (achieved === null || wanted <= achieved * 3))
-    marks.push({ at: target, label: 'Target', kind: 'target' });
+    marks.push({ at: target, label: 'RTO', kind: 'target' });
   return marks.sort((a, b) => compareCodeUnits(a.at, b.at));
 }
 
@@ -120,7 +120,7 @@ function beyond(report: Report, y: number): Element[] {
     s(
       'text',
       { x: WIDTH - 14, y, 'text-anchor': 'end', class: 'beyond' },
-      `Target ${formatUtcTime(target).slice(0, 5)} →`,
+      `RTO ${formatUtcTime(target).slice(0, 5)} →`,
     ),
   ];
 }

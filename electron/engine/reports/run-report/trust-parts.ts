@@ -33,7 +33,7 @@ function signatureRow(
     name,
     formatReportDateTime(at),
     late
-      ? `${vkey} (enrolled ${formatReportDateTime(enrolled_at) ?? ''}, after the ${type === 'tabletop' ? 'exercise' : 'outage'} began)`
+      ? `${vkey} (enrolled ${formatReportDateTime(enrolled_at) ?? ''}, after the ${type === 'tabletop' ? 'exercise' : 'incident'} started)`
       : vkey,
   ];
 }
@@ -48,9 +48,9 @@ export function approvalPart(report: Report): ReportBlock[] {
       ['Author', withAttribution(a.author, said['approval.author'])],
       ['Reviewer', withAttribution(a.reviewer, said['approval.reviewer'])],
       [
-        'Sign-off by compliance',
+        'Compliance sign-off',
         a.compliance === null
-          ? statusMark('care', 'not given')
+          ? statusMark('care', 'not signed')
           : `${a.compliance.name}, ${formatReportDateTime(a.compliance.at) ?? ''}`,
       ],
       ...(exercise?.plan.scenario === undefined ? [['Runbook reviewed', a.reviewed] as const] : []),
@@ -60,18 +60,18 @@ export function approvalPart(report: Report): ReportBlock[] {
         'Revision',
         issued_at === null
           ? `draft of revision ${number}, not signed yet`
-          : `${number} of ${formatReportDateTime(issued_at) ?? ''}`,
+          : `${number}, issued ${formatReportDateTime(issued_at) ?? ''}`,
       ],
     ]),
-    { kind: 'title', text: 'Signatures of this revision' },
+    { kind: 'title', text: 'Signatures on this revision' },
     {
       kind: 'table',
-      head: ['Role', 'Name', 'At', 'Key'],
+      head: ['Role', 'Name', 'Time', 'Key'],
       rows: rows(a.signatures),
-      none: 'Nobody has signed this revision.',
+      none: 'This revision has not been signed.',
     },
     ...a.earlier.flatMap((revision): ReportBlock[] => [
-      { kind: 'title', text: `Signatures of revision ${revision.number}, which this revision replaces` },
+      { kind: 'title', text: `Signatures on revision ${revision.number} (superseded)` },
       {
         kind: 'text',
         quiet: true,
@@ -79,17 +79,17 @@ export function approvalPart(report: Report): ReportBlock[] {
       },
       {
         kind: 'table',
-        head: ['Role', 'Name', 'At', 'Key'],
+        head: ['Role', 'Name', 'Time', 'Key'],
         rows: rows(revision.signatures),
-        none: 'Nobody signed it.',
+        none: 'No signatures.',
       },
     ]),
     { kind: 'title', text: 'Corrections' },
     {
       kind: 'table',
-      head: ['At', 'By', 'Field', 'Before', 'Now', 'Reason'],
+      head: ['Time', 'By', 'Field', 'Old value', 'New value', 'Reason'],
       rows: a.corrections.map((c) => [formatReportDateTime(c.at), c.by, c.field, c.was, c.now, c.reason ?? '–']),
-      none: 'Nothing was corrected.',
+      none: 'No corrections.',
     },
   ];
 }
@@ -100,40 +100,40 @@ export function integrityPart({ integrity: i }: Report): ReportBlock[] {
   const drift =
     clock.wall_ms === null || clock.monotonic_ms === null
       ? null
-      : `wall clock ${ms(clock.wall_ms) ?? ''}, time since boot ${ms(clock.monotonic_ms) ?? ''}, difference ${ms(clock.wall_ms - clock.monotonic_ms) ?? ''}`;
+      : `wall clock ${ms(clock.wall_ms) ?? ''}, monotonic clock ${ms(clock.monotonic_ms) ?? ''}, difference ${ms(clock.wall_ms - clock.monotonic_ms) ?? ''}`;
   return [
     pairs([
-      ['Clock compared with', clock.source],
+      ['Reference clock', clock.source],
       ['Clock offset', clock.offset_s === null ? null : `${clock.offset_s} s`],
-      ['Duration by two clocks', drift],
+      ['Duration cross-check', drift],
       ['Chain head', `${i.head.size} entries, ${i.head.hash}`],
       [
         'Verified',
         i.verified === null
-          ? 'not by this report; verify it with the evidence bundle'
+          ? 'not by this report; use the evidence bundle to verify'
           : i.verified
-            ? statusMark('good', 'every entry')
-            : statusMark('bad', 'no; for details, run: blackstart record verify'),
+            ? statusMark('good', 'all entries')
+            : statusMark('bad', 'failed; for details, run: blackstart record verify'),
       ],
       ...(i.device_key === undefined
         ? []
-        : [['Protection of this laptop’s key', i.device_key] satisfies [string, string]]),
-      ['Hidden secrets', formatList(i.masked)],
+        : [['Device key protection', i.device_key] satisfies [string, string]]),
+      ['Masked secrets', formatList(i.masked)],
     ]),
     ...(checkpoint === null
-      ? [{ kind: 'text' as const, text: 'No checkpoint was signed yet.' }]
+      ? [{ kind: 'text' as const, text: 'No checkpoint has been signed yet.' }]
       : checkpointBlocks(checkpoint)),
-    { kind: 'title', text: 'Witnesses of the record' },
+    { kind: 'title', text: 'Audit log witnesses' },
     {
       kind: 'table',
-      head: ['Witness', 'Entries', 'At'],
+      head: ['Witness', 'Entries', 'Time'],
       rows: i.witnessed.map(({ name, size, at }) => [name, size, formatReportDateTime(at)]),
-      none: 'None: no other laptop or person has signed a checkpoint.',
+      none: 'None. No other laptop or person has signed a checkpoint.',
     },
     { kind: 'title', text: 'Checkpoints in this run' },
     {
       kind: 'table',
-      head: ['Entry', 'At', 'Reason'],
+      head: ['Entry', 'Time', 'Reason'],
       rows: i.checkpoints.map(({ seq, at, reason }) => [
         seq,
         formatReportDateTime(at),
@@ -141,17 +141,17 @@ export function integrityPart({ integrity: i }: Report): ReportBlock[] {
       ]),
       none: 'None.',
     },
-    { kind: 'title', text: 'Keys that sign this record' },
+    { kind: 'title', text: 'Audit log signing keys' },
     {
       kind: 'table',
-      head: ['Whose', 'Verifier key'],
+      head: ['Owner', 'Verifier key'],
       rows: i.signatures.map(({ what, key }) => [what, key]),
       none: 'None.',
     },
     { kind: 'title', text: 'Clock changes' },
     {
       kind: 'table',
-      head: ['Time', 'What'],
+      head: ['Time', 'Change'],
       rows: clock.events.map(({ at, what }) => [formatReportDateTime(at), what]),
       none: 'None.',
     },
@@ -176,15 +176,15 @@ function describeCheckpointReason(reason: string): string {
 function checkpointBlocks({ size, hash, words, note }: NonNullable<Report['integrity']['checkpoint']>): ReportBlock[] {
   return [
     { kind: 'title', text: `Checkpoint of ${size} entries` },
-    { kind: 'qr', text: note, label: 'The signed checkpoint as a QR code', words: `${size} ${words}` },
+    { kind: 'qr', text: note, label: 'QR code of the signed checkpoint', words: `${size} ${words}` },
     pairs([
-      ['Root', hash],
-      ['In words', `${size} ${words}`],
+      ['Root hash', hash],
+      ['Checkpoint words', `${size} ${words}`],
     ]),
     {
       kind: 'text',
       quiet: true,
-      text: 'Keep this page outside of this laptop. Later, it shows whether the record is still unchanged: type the number and the words, or use a picture of the code, in the window under This laptop or with "blackstart record match".',
+      text: 'Store this page separately from this laptop. To verify later that the audit log has not been altered, enter the number and words, or provide an image of the QR code, under Settings or with "blackstart record match".',
     },
   ];
 }

@@ -68,8 +68,8 @@ function decode(bytes: Uint8Array): string {
   try {
     return new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
   } catch (cause) {
-    throw new EngineError('refused', 'The file is not a report: it is not text.', {
-      hint: 'A PDF cannot be checked. Check the HTML or JSON file of the report.',
+    throw new EngineError('refused', 'The file is not a report: it is not a text file.', {
+      hint: 'PDF files cannot be verified. Verify the HTML or JSON report instead.',
       cause,
     });
   }
@@ -115,7 +115,7 @@ function ofOtherFormat(text: string, known: LocalKnowledge): ReportVerification 
   const isCsv = text.startsWith('number,id,title,phase,kind,state,verdict,');
   if (!isMarkdown && !isCsv)
     throw new EngineError('refused', 'The file is not a Blackstart report.', {
-      hint: 'Give the HTML or JSON file of a report.',
+      hint: 'Specify an HTML or JSON report file.',
     });
   for (const report of known.reports()) {
     for (const genuine of drawAsReleased(report, isMarkdown ? 'md' : 'csv'))
@@ -124,7 +124,7 @@ function ofOtherFormat(text: string, known: LocalKnowledge): ReportVerification 
   const what = isMarkdown ? 'Markdown' : 'CSV';
   return broken(
     null,
-    `This ${what} does not match any signed report of this record: it was changed, or it belongs to another record or a draft. Check the HTML or JSON report, which contain their signatures.`,
+    `This ${what} file does not match any signed report in this audit log. It was modified, is a draft, or belongs to a different audit log. Verify the HTML or JSON report instead; those formats include their signatures.`,
   );
 }
 
@@ -160,18 +160,18 @@ function judge(report: Report, embedded: EmbeddedData | null, known: LocalKnowle
 /** @param device The device key named in the report data. The personal signatures cover it, so it cannot be swapped. */
 function findFileProblems(report: Report, { format, text, value }: EmbeddedData, device: Verifier | null): Problem[] {
   const problem = (kind: string, what: string): Problem[] => [{ kind, message: `${what} ${ASK_FOR_ORIGINAL}` }];
-  const changed = problem('file.changed', 'The file was changed after it was signed.');
+  const changed = problem('file.changed', 'The file was modified after it was signed.');
   const split = splitSignedFile(format, text);
   const signed = split === null ? null : readByteSignature(split.note);
   if (split === null || signed === null) {
     if (report.integrity.files_signed)
-      return problem('file.unsigned', 'The signature over the bytes of the file is missing or damaged.');
+      return problem('file.unsigned', 'The file signature is missing or corrupt.');
     return [...drawAsReleased(value, format)].includes(text) ? [] : changed;
   }
   if (signed.key.vkey !== device?.vkey)
     return problem(
       'file.other-key',
-      'The file is signed with another key than that of the laptop that made the report.',
+      'The file was not signed with the key of the laptop that created the report.',
     );
   return signed.sha256 === hash('sha256', split.content) ? [] : changed;
 }
@@ -220,14 +220,14 @@ function judgeSignatures(
     const before = signatures[index - 1]?.note ?? null;
     const wanted = formatStatement({ ...signature, run: report.identity.run, revision: number, sha256, before });
     const fault = signatureFault(signature, wanted, device);
-    const who = `${signature.name} as ${signature.role}${number === report.approval.revision.number ? '' : `, under revision ${number}`}`;
+    const who = `${signature.name} as ${signature.role}${number === report.approval.revision.number ? '' : ` on revision ${number}`}`;
     if (fault !== null)
-      problems.push({ kind: fault.kind, message: `The signature of ${who} is not valid: ${fault.why}.` });
+      problems.push({ kind: fault.kind, message: `The signature of ${who} is invalid: ${fault.why}.` });
     const enrolled = known.people.get(signature.person) ?? [];
     if (enrolled.length > 0 && !enrolled.includes(signature.vkey))
       problems.push({
         kind: 'signature.other-key',
-        message: `${who} is signed with a key that was never enrolled here under ${signature.person}.`,
+        message: `The signature of ${who} uses a key that was never enrolled on this laptop for ${signature.person}.`,
       });
     return {
       name: signature.name,
@@ -246,15 +246,15 @@ function signatureFault(
 ): { kind: string; why: string } | null {
   const signer = nullIfRefused(() => parseVerifier(vkey));
   if (signer === null || signer.name !== `person/${person}`)
-    return { kind: 'signature.key', why: 'its key cannot be read, or is another person’s' };
+    return { kind: 'signature.key', why: 'the key is unreadable or belongs to a different person' };
   try {
     const { text } = splitNote(note);
     if (text !== wanted)
       return {
         kind: 'signature.other',
         why: text.includes(`\nsha256 ${/^sha256 (\S+)$/mu.exec(wanted)?.[1] ?? ''}\n`)
-          ? 'it does not say the same as the report'
-          : 'another text was signed, not this report',
+          ? 'the signed statement does not match the report'
+          : 'it was made for different content',
       };
     openNote(note, [signer]);
     if (device !== null) openNote(note, [device]);
@@ -276,13 +276,13 @@ function judgeApproval(
   if (signatures.length === 0)
     problems.push({
       kind: 'report.unsigned',
-      message: `Nobody has signed this ${revision.issued_at === null ? 'draft' : 'revision'}, so nobody can tell whether it was changed.`,
+      message: `This ${revision.issued_at === null ? 'draft' : 'revision'} is not signed, so its integrity cannot be verified.`,
     });
   const last = signatures.findLast(({ role }) => role === 'compliance-officer') ?? null;
   if (JSON.stringify(last) !== JSON.stringify(compliance))
     problems.push({
       kind: 'report.compliance',
-      message: 'The compliance sign-off is not the compliance officer’s signature.',
+      message: 'The compliance sign-off does not match the compliance officer’s signature.',
     });
   const operators = new Set(people.filter(({ part }) => part === 'operator').map(({ id }) => id));
   for (const { person, name, role } of signatures) {
@@ -293,11 +293,11 @@ function judgeApproval(
       });
   }
   if (new Set(signatures.map(({ person }) => person)).size !== signatures.length)
-    problems.push({ kind: 'signature.twice', message: 'One person signed twice.' });
+    problems.push({ kind: 'signature.twice', message: 'The same person signed twice.' });
   const issued = known.issued(identity.run, revision.number);
   if (issued !== null && issued !== sha256)
     problems.push({
       kind: 'report.other',
-      message: `The record on this laptop has another digest for revision ${revision.number}: ${issued}, not ${sha256}.`,
+      message: `Digest mismatch for revision ${revision.number}: the local audit log has ${issued}, but the report has ${sha256}.`,
     });
 }

@@ -16,7 +16,7 @@ export function writeReport(file: string, content: string): void {
   try {
     if (!tryReplace(file, content)) writeFileSync(file, content, { flush: isFile(file) });
   } catch (cause) {
-    throw new EngineError('disk', `The file could not be written to ${file}.`, {
+    throw new EngineError('disk', `Failed to write ${file}.`, {
       hint: hintForWriting(cause),
       cause,
     });

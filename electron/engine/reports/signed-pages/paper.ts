@@ -30,15 +30,15 @@ export interface Paper {
 
 /** @throws EngineError `waiting` if the device key is locked. */
 export function signPaper(journal: Journal, { title, body, css = '', appendix = [] }: Paper): string {
-  const { note, size, words } = journal.checkpoint('a signed page');
+  const { note, size, words } = journal.checkpoint('signed report');
   const foot = h('div.foot', [
     h('div.seal', [
-      qrPicture(note, 'The signed checkpoint of the record as a QR code'),
-      h('div.grow', [h('p.quiet', `Checkpoint of the record, ${size} entries`), h('p.words', `${size} ${words}`)]),
+      qrPicture(note, 'QR code of the signed audit log checkpoint'),
+      h('div.grow', [h('p.quiet', `Audit log checkpoint, ${size} entries`), h('p.words', `${size} ${words}`)]),
       h('div.by-hand', [h('div.sig'), h('p.quiet', 'Name, date, signature')]),
     ]),
-    h('p.small.quiet', `Signed by the laptop with the key ${journal.device.vkey}`),
-    h('p.small.quiet', `To check the HTML file: blackstart report verify FILE · Blackstart ${VERSION}`),
+    h('p.small.quiet', `Signed with device key ${journal.device.vkey}`),
+    h('p.small.quiet', `To verify the HTML file: blackstart report verify FILE · Blackstart ${VERSION}`),
   ]);
   const meta = [VIEWPORT, h('meta', { name: SIGNED_PAGE_META, content: '1' })];
   const main = h('main', [h('div.sheet', [...body, foot]), ...(appendix.length > 0 ? [h('div.page', appendix)] : [])]);

@@ -72,8 +72,8 @@ export function signProofPage({ journal, library }: PageSources, proof: BackupPr
 
 function headline({ backup, outcome, level, checks, evidence }: BackupProof): string {
   const subject = `The ${shorten(backup.name, 30)} backup`;
-  if (outcome === 'fail' || checks.some(({ ok }) => !ok)) return `${subject} failed its test`;
-  if (outcome === 'unknown' || !isRestoredLevel(level)) return `${subject} is not proven`;
+  if (outcome === 'fail' || checks.some(({ ok }) => !ok)) return `${subject} failed its restore test`;
+  if (outcome === 'unknown' || !isRestoredLevel(level)) return `${subject} is not verified`;
   if (factsOf(evidence).streamed === true)
     return `${subject} was read in full${outcome === 'warn' ? ', with a warning' : ''}`;
   return outcome === 'warn' ? `${subject} was restored, with a warning` : `${subject} can be restored`;
@@ -95,24 +95,24 @@ function timesOf({ evidence, level }: BackupProof): { measured: number; full: nu
 
 function timeResult(proof: BackupProof, target: number | null): Element {
   const times = timesOf(proof);
-  const label = 'Time to restore';
+  const label = 'Restore time';
   if (times === null) return result(label, '–', statusMark('quiet', 'Not measured'));
   const value = formatElapsed(times.measured * 1000);
-  if (target === null) return result(label, value, statusMark('quiet', 'No target is set'));
-  const named = `the ${formatDuration(target)} target${times.fullSize === null ? '' : ' at full size'}`;
+  if (target === null) return result(label, value, statusMark('quiet', 'No RTO set'));
+  const named = `the ${formatDuration(target)} RTO${times.fullSize === null ? '' : ' at full size'}`;
   return result(
     label,
     value,
-    times.full > target ? statusMark('bad', `Over ${named}`) : statusMark('good', `Within ${named}`),
+    times.full > target ? statusMark('bad', `Exceeds ${named}`) : statusMark('good', `Within ${named}`),
   );
 }
 
 function newestResult(proof: BackupProof): Element {
   const { copy, tables } = proof;
-  const label = 'Newest date in the data (UTC)';
+  const label = 'Latest data timestamp (UTC)';
   const newest = findNewestEntry(proof)?.at;
   if (newest === undefined)
-    return result(label, '–', statusMark('quiet', tables.length === 0 ? 'No data was examined' : 'None was found'));
+    return result(label, '–', statusMark('quiet', tables.length === 0 ? 'No data examined' : 'None found'));
   const gap = (Date.parse(copy.made_at) - Date.parse(newest)) / 1000;
   const text = `${formatDuration(gap)} ${gap < 0 ? 'after' : 'before'} the backup`;
   return result(label, formatMinute(newest), statusMark('quiet', text));
@@ -120,9 +120,9 @@ function newestResult(proof: BackupProof): Element {
 
 function checksResult(proof: BackupProof): Element {
   const checks = proof.checks.filter(({ is_sample }) => is_sample !== true);
-  if (checks.length === 0) return result('Checks', 'None', statusMark('quiet', 'No query was asked'));
+  if (checks.length === 0) return result('Checks', 'None', statusMark('quiet', 'No queries run'));
   const failed = checks.filter(({ ok }) => !ok).length;
-  const mark = failed === 0 ? statusMark('good', 'Counted and compared') : statusMark('bad', `${failed} failed`);
+  const mark = failed === 0 ? statusMark('good', 'All passed') : statusMark('bad', `${failed} failed`);
   return result('Checks', `${checks.length - failed} of ${checks.length}`, mark);
 }
 
@@ -138,8 +138,8 @@ function checksSection(proof: BackupProof): Element[] {
       ok ? statusMark('good', 'Passed') : statusMark('bad', 'Failed'),
     ]);
   return [
-    section('Counted against expected', [
-      renderTable(['Expected', 'Found', 'Result'], rows, 'counts'),
+    section('Check results', [
+      renderTable(['Expected', 'Actual', 'Result'], rows, 'counts'),
       ...more(checks.length - rows.length),
     ]),
   ];
@@ -162,7 +162,7 @@ function treeSection({ tree }: BackupProof): Element[] {
       statusMark(NODE_TONES[node.outcome], describeNodeOutcome(node)),
     ]);
   return [
-    section('What is inside', [renderTable(['Part', 'Found', 'Result'], rows), ...more(nodes.length - rows.length)]),
+    section('Contents', [renderTable(['Part', 'Details', 'Result'], rows), ...more(nodes.length - rows.length)]),
   ];
 }
 
@@ -172,12 +172,12 @@ function comparisonSection({ comparison }: BackupProof): Element[] {
   const rows = counts.slice(0, MOST_COMPARED).map((count) => [shorten(count.title, 48), ...formatCompared(count)]);
   const found =
     changes.length === 0
-      ? 'no large loss'
+      ? 'no significant loss'
       : `${pluralize(changes.length, 'change', 'changes')}${isAccepted ? ', accepted' : ''}`;
-  const title = `Compared with the copy of ${formatMinute(before.made_at)} UTC: ${found}`;
+  const title = `Comparison with the backup of ${formatMinute(before.made_at)} UTC: ${found}`;
   const leftOut = describeLeftOut(comparison.left_out);
   const notes = leftOut === null ? [] : [h('p.quiet', shorten(leftOut, 240))];
-  return [section(title, [renderTable(['Counted', 'Before', 'Now', 'Change'], rows), ...notes])];
+  return [section(title, [renderTable(['Item', 'Previous', 'Current', 'Change'], rows), ...notes])];
 }
 
 /** Lists the tables of the main content, which is the largest database if there is one. */
@@ -203,27 +203,27 @@ function tablesSection(proof: BackupProof): Element[] {
     ]);
   const total = tables.reduce((sum, one) => sum + one.rows, 0);
   const empty = tables.filter((one) => one.rows === 0).length;
-  const title = `What came back${part === null ? '' : ` from ${shorten(part, 30)}`}: ${formatCount(total)} ${unit}${total === 1 ? '' : 's'} in ${pluralize(tables.length, group, `${group}s`)}${empty === 0 ? '' : `, ${empty} of them empty`}`;
+  const title = `Data${part === null ? '' : ` in ${shorten(part, 30)}`}: ${formatCount(total)} ${unit}${total === 1 ? '' : 's'} in ${pluralize(tables.length, group, `${group}s`)}${empty === 0 ? '' : ` (${empty} empty)`}`;
   return [
-    section(unit === 'file' ? `${title} (hidden files are not counted)` : title, [
-      renderTable(['Name', `Number of ${unit}s`, 'Newest date'], rows, 'counts'),
+    section(unit === 'file' ? `${title}, excluding hidden files` : title, [
+      renderTable(['Name', `Number of ${unit}s`, 'Latest timestamp'], rows, 'counts'),
       ...more(tables.length - rows.length),
     ]),
   ];
 }
 
 function more(count: number): Element[] {
-  return count === 0 ? [] : [h('p.quiet', `${formatCount(count)} more in the record.`)];
+  return count === 0 ? [] : [h('p.quiet', `${formatCount(count)} more in the audit log.`)];
 }
 
 function timeSection(proof: BackupProof, target: number | null): Element[] {
   const times = timesOf(proof);
   if (factsOf(proof.evidence).streamed === true)
     return [
-      section('What this means for a recovery', [
+      section('Recovery time', [
         h(
           'p',
-          'Every file was read and counted, but the files were not restored. The time of a restore was not measured.',
+          'All files were read and counted, but not extracted. Restore time was not measured.',
         ),
       ]),
     ];
@@ -231,22 +231,22 @@ function timeSection(proof: BackupProof, target: number | null): Element[] {
   const projected =
     times.fullSize === null
       ? ''
-      : ` At that speed, the full ${formatBytes(times.fullSize)} would take ${formatElapsed(times.full * 1000)}.`;
+      : ` At that rate, restoring the full ${formatBytes(times.fullSize)} would take ${formatElapsed(times.full * 1000)}.`;
   const measured = `The restore took ${formatElapsed(times.measured * 1000)} on this laptop.${projected}`;
   if (target === null)
     return [
-      section('What this means for a recovery', [
-        h('p', `${measured} The time for server, network and people was not measured.`),
+      section('Recovery time', [
+        h('p', `${measured} Server, network and manual work were not measured.`),
       ]),
     ];
   const left = formatDuration(target - times.full);
   const rest =
     times.full > target
-      ? `That is ${left} over the target.`
-      : `That leaves ${left} for server, network and people, which were not measured.`;
+      ? `That exceeds the RTO by ${left}.`
+      : `That leaves ${left} for server, network and manual work, which were not measured.`;
   const bar = h('div.target', [h('i', { style: `width:${Math.min(100, (100 * times.full) / target).toFixed(1)}%` })]);
   return [
-    section(`What this means for the recovery target, ${formatDuration(target)}`, [bar, h('p', `${measured} ${rest}`)]),
+    section(`RTO (recovery time objective): ${formatDuration(target)}`, [bar, h('p', `${measured} ${rest}`)]),
   ];
 }
 
@@ -261,19 +261,19 @@ function backupSection({ id, backup, copy, choice, evidence, level, runbook, che
     ...backup.layers,
   ];
   const rows: [string, string | undefined][] = [
-    ['Copy', `${shorten(copy.name, 80)}, ${formatBytes(copy.size)}, made ${formatUtcDateTime(copy.made_at)}`],
-    ['From', shorten(backup.source.at, 90)],
+    ['Restore point', `${shorten(copy.name, 80)}, ${formatBytes(copy.size)}, created ${formatUtcDateTime(copy.made_at)}`],
+    ['Source', shorten(backup.source.at, 90)],
     ['SHA-256', typeof sha256 === 'string' ? sha256 : undefined],
     ['Format', format.join(', ')],
-    ['Chosen', describeChoice(choice)],
+    ['Selection', describeChoice(choice)],
     ['Auditor’s words', choice.words === undefined ? undefined : `“${choice.words}”`],
-    ['Picked rows', picked.length === 0 ? undefined : picked.join('\n')],
+    ['Sampled rows', picked.length === 0 ? undefined : picked.join('\n')],
     [
-      'Proof',
-      `${id}; level reached: ${level === null ? 'none' : PROOF_LEVEL_NAMES[level].toLowerCase()}${runbook === null ? '' : `; checks of the runbook ${runbook}`}`,
+      'Restore test',
+      `${id}; level reached: ${level === null ? 'none' : PROOF_LEVEL_NAMES[level].toLowerCase()}${runbook === null ? '' : `; checks from runbook ${runbook}`}`,
     ],
   ];
-  return section('The copy that was tested', [
+  return section('Tested backup', [
     renderPairs(rows.flatMap(([label, text]) => (text === undefined ? [] : [[label, text] as const]))),
   ]);
 }
@@ -282,15 +282,15 @@ function describeChoice({ by, among, draw }: BackupProof['choice']): string {
   const copies = pluralize(among, 'copy', 'copies');
   switch (by) {
     case 'newest':
-      return among === 1 ? 'There was only this copy' : `The newest of ${copies}`;
+      return among === 1 ? 'Only restore point available' : `Latest of ${copies}`;
     case 'person':
-      return `By the tester, from ${copies}`;
+      return `Selected by the tester from ${copies}`;
     case 'chance':
-      return `At random, from ${copies}`;
+      return `Selected at random from ${copies}`;
     case 'search':
-      return `By the search for the first broken copy, from ${copies}`;
+      return `Selected from ${copies} by the search for the first bad backup`;
     case 'auditor':
-      return `Drawn by lot from ${copies}, with words that the auditor gave before the restore.${draw === undefined ? '' : ` This is draw number ${draw.attempt} for this backup on this laptop. It picked copy ${draw.position}, counted from the oldest. To check that: the first 12 hex digits of the SHA-256 of the words, modulo ${among}, plus 1.`}`;
+      return `Drawn at random from ${copies}, using the words that the auditor provided before the restore as the seed.${draw === undefined ? '' : ` This is draw ${draw.attempt} for this backup on this laptop. It selected number ${draw.position}, counting from the oldest. To verify: take the first 12 hex digits of the SHA-256 of the words, modulo ${among}, plus 1.`}`;
   }
 }
 

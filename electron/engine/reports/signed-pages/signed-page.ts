@@ -13,7 +13,7 @@ export const SIGNED_PAGE_META = 'blackstart-page';
 
 const OPENING = '<!-- blackstart-signature ';
 const STATEMENT = /^blackstart\/page\/v1\ntitle (.+)\nsha256 ([0-9a-f]{64})\nat (\S+)\nkey (\S+)\n$/u;
-export const ASK_FOR_ORIGINAL = 'Ask for the original file: saving it from a browser or an editor changes it.';
+export const ASK_FOR_ORIGINAL = 'Request the original file. Saving a report from a browser or an editor modifies it.';
 
 /** The statement that the device key signs for a file's contents. */
 interface ByteStatement {
@@ -80,20 +80,20 @@ export function verifyPage(bytes: Uint8Array, trusted: readonly string[]): Repor
   const signed = split === null ? null : readByteSignature(split.note);
   const common = { run: '', revision: 0, sha256, signatures: [] };
   if (signed === null) {
-    const message = `The signature at the end of the page is missing or damaged. ${ASK_FOR_ORIGINAL}`;
+    const message = `The signature at the end of the file is missing or corrupt. ${ASK_FOR_ORIGINAL}`;
     return { ...common, ok: false, page: null, device: null, problems: [{ kind: 'signature.wrong', message }] };
   }
   const { title, at, key } = signed;
   const known = trusted.some((vkey) => vkey.trim() === key.vkey);
   const problems: ReportVerification['problems'] = [];
   if (signed.sha256 !== sha256)
-    problems.push({ kind: 'file.changed', message: `The page was changed after it was signed. ${ASK_FOR_ORIGINAL}` });
+    problems.push({ kind: 'file.changed', message: `The file was modified after it was signed. ${ASK_FOR_ORIGINAL}` });
   // Anyone can modify a page and sign it again with a new key of the same name.
   else if (!known)
     problems.push({
       kind: 'signature.unknown-key',
       message:
-        'The page matches its signature, but the key is not known here. Ask the owner of that laptop for the file keys/device.vkey of its data folder, then add --trust device.vkey.',
+        'The file matches its signature, but the key is not trusted on this laptop. Ask the owner of the signing laptop for keys/device.vkey from its data folder, then add --trust device.vkey.',
     });
   return { ...common, ok: problems.length === 0, page: { title, at }, device: { name: key.name, known }, problems };
 }

@@ -70,7 +70,7 @@ const hasValue = (value: unknown): boolean =>
  */
 export function requireTabletopAnswers({ exercise, ...others }: Answers, path: string): void {
   if (!hasValue(exercise) && Object.keys(others).length === 0)
-    throw new EngineError('refused', `The answers file ${path} is empty, so no tabletop was recorded.`, {
+    throw new EngineError('refused', `The answers file ${path} is empty. No tabletop exercise was recorded.`, {
       hint: 'Enter the participants and ratings under "exercise:", save the file, and run the command again.',
     });
 }
@@ -148,12 +148,12 @@ export function checkAnswers(given: Answers, plan: RunPlan): Answers {
   for (const [id, option] of Object.entries(answers.decisions ?? {})) {
     const block = plan.byPath.get(id)?.block;
     if (block?.kind !== 'decide')
-      throw new EngineError('refused', `answers: decisions.${id}: that step is not a decision.`, {
-        hint: 'Move the answer to the right section of the answers file.',
+      throw new EngineError('refused', `answers: decisions.${id}: this step is not a decision.`, {
+        hint: 'Move the answer to the correct section of the answers file.',
       });
     if (!Object.hasOwn(block.options, option))
-      throw new EngineError('refused', `answers: decisions.${id}: "${option}" is not an option.`, {
-        hint: `Options: ${Object.keys(block.options).join(', ')}.`,
+      throw new EngineError('refused', `answers: decisions.${id}: "${option}" is not a valid option.`, {
+        hint: `Valid options: ${Object.keys(block.options).join(', ')}.`,
       });
   }
   return answers;

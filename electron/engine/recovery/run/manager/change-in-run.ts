@@ -35,21 +35,21 @@ export async function decideChange(live: LiveRun, command: Change, actor: Actor)
 
 function findValue({ runState }: LiveRun, name: string): RunValue {
   if (runState.mode === 'tabletop' || runState.aborted !== null)
-    throw new EngineError('refused', 'The values of this run cannot be changed.', { hint: 'Start a new run.' });
+    throw new EngineError('refused', 'The parameters of this run cannot be changed.', { hint: 'Start a new run.' });
   const all = listRunValues(runState);
   const found = all.find(({ path }) => path === name);
   if (found !== undefined) return found;
   const names = all.map(({ path }) => path);
   const meant = closestWord(name, names);
-  throw new EngineError('usage', `No step of this run uses a value ${name}.`, {
-    hint: meant === null ? `Its values are: ${names.join(', ') || 'none'}.` : `Did you mean ${meant}?`,
+  throw new EngineError('usage', `No step in this run uses parameter ${name}.`, {
+    hint: meant === null ? `Available parameters: ${names.join(', ') || 'none'}.` : `Did you mean ${meant}?`,
   });
 }
 
 function checkValue(live: LiveRun, { scope, name, param }: RunValue, text: string): string {
   if (live.redactor().text(text) !== text)
-    throw new EngineError('usage', 'This value contains a secret, and the record would show it.', {
-      hint: 'Leave the secret out.',
+    throw new EngineError('usage', 'This value contains a secret, which would be exposed in the audit log.', {
+      hint: 'Remove the secret from the value.',
     });
   const { runbook, folder } = findFrozenRunbook(live.runState, scope);
   const alone = { path: runbook.path, front: { ...runbook.front, params: { [name]: param } } };
@@ -59,8 +59,8 @@ function checkValue(live: LiveRun, { scope, name, param }: RunValue, text: strin
     now: live.clock.now(),
   }).questions;
   if (question?.problem == null) return question?.value ?? '';
-  throw new EngineError('usage', `The value of ${name} is invalid: ${question.problem}.`, {
-    hint: 'Give another one.',
+  throw new EngineError('usage', `Invalid value for ${name}: ${question.problem}.`, {
+    hint: 'Enter a different value.',
   });
 }
 
@@ -69,7 +69,7 @@ async function findCopy(live: LiveRun, { path: name }: RunValue, now: string): P
   const chosen = slot === undefined ? null : asChosen(slot);
   if (chosen !== null || (!live.runState.chosenCopies.has(name) && slot?.obstacle !== 'too-late')) return chosen;
   // Otherwise the audit log would still name the previous restore point.
-  throw new EngineError('usage', slot?.problem ?? `There is no copy ${now}.`, {
-    hint: 'Choose one of the copies in the list.',
+  throw new EngineError('usage', slot?.problem ?? `Restore point ${now} not found.`, {
+    hint: 'Select a restore point from the list.',
   });
 }

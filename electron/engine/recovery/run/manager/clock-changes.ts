@@ -14,10 +14,10 @@ export function describeClockEvent({ type, wall, data }: Pick<JournalEvent, 'typ
   switch (type) {
     case 'clock.jump': {
       const moved = number('wall_ms') - number('up_ms');
-      return `The clock of this laptop was set ${moved < 0 ? 'back' : 'forward'} by ${formatDuration(moved / 1000)}; from ${formatUtcDateTime(wall)} on, times follow the new clock`;
+      return `The system clock was set ${moved < 0 ? 'back' : 'forward'} by ${formatDuration(moved / 1000)}; timestamps from ${formatUtcDateTime(wall)} onwards use the new time`;
     }
     case 'clock.rollback':
-      return `This laptop started again with its clock ${formatDuration(number('behind_ms') / 1000)} behind what it was; from ${formatUtcDateTime(wall)} on, times follow that clock`;
+      return `This laptop restarted with its clock ${formatDuration(number('behind_ms') / 1000)} behind; timestamps from ${formatUtcDateTime(wall)} onwards use the new time`;
     default:
       return null;
   }

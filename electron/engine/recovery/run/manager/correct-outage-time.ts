@@ -18,12 +18,12 @@ export function judgeOutageCorrection(
   now: number,
 ): { change: OutageTimeChange; actor: string } {
   if (mode === 'tabletop')
-    throw new EngineError('refused', 'A tabletop counts on its exercise clock, not from an outage time.', {
-      hint: 'There is nothing to correct. While a tabletop runs, its clock is set in the window.',
+    throw new EngineError('refused', 'A tabletop exercise uses the exercise clock and has no incident start.', {
+      hint: 'No correction is needed. You can set the exercise clock in the window during the exercise.',
     });
   if ([by, reason].some((text) => text.trim() === '' || text.length > LONGEST_TEXT))
-    throw new EngineError('usage', 'A correction needs your name and a reason.', {
-      hint: `Give both, each in at most ${LONGEST_TEXT} characters.`,
+    throw new EngineError('usage', 'A correction requires your name and a reason.', {
+      hint: `Enter both, with at most ${LONGEST_TEXT} characters each.`,
     });
   const person = people.findNamed(by);
   const refusal = revokedRefusal(person);
@@ -32,16 +32,16 @@ export function judgeOutageCorrection(
   const was = created.outage_at ?? begun;
   const time = parseIncidentTime('--outage-at', outage_at, now) ?? was;
   if (Date.parse(time) === Date.parse(was))
-    throw new EngineError('refused', `The outage time is already ${formatUtcDateTime(was)}.`, {
-      hint: 'Give another time.',
+    throw new EngineError('refused', `The incident start is already ${formatUtcDateTime(was)}.`, {
+      hint: 'Enter a different time.',
     });
   // A later time would exclude actual recovery work from the recovery time.
   const declared = created.declared_at ?? begun;
   if (Date.parse(time) > Date.parse(declared))
     throw new EngineError(
       'refused',
-      `The outage cannot begin after it was declared, at ${formatUtcDateTime(declared)}.`,
-      { hint: 'Give an earlier time.' },
+      `The incident start cannot be later than its declaration at ${formatUtcDateTime(declared)}.`,
+      { hint: 'Enter an earlier time.' },
     );
   return {
     change: { was, now: time, by: person?.name ?? toNoteLine(by), reason: toNoteLine(reason) },

@@ -24,7 +24,7 @@ export class DiskRetry {
   get problem(): string | null {
     return this.#said === null
       ? null
-      : `${this.#said} Nothing that was acknowledged is lost; the run waits, and goes on by itself once the disk takes its record again.`;
+      : `${this.#said} No acknowledged data was lost. The run is paused and will resume automatically when the disk is writable again.`;
   }
 
   /** Tracks a disk error. Returns false for any other error, which is not reported here. */
@@ -41,7 +41,7 @@ export class DiskRetry {
   /** Returns the audit log message for a disk error that has cleared, or null if there was none. */
   describeRecovery(): string | null {
     if (this.#since === null) return null;
-    return `The disk refused the record for ${Math.max(1, Math.round((this.#clock.uptime() - this.#since) / 1000))} s: ${this.#said ?? ''} Nothing that was acknowledged is lost.`;
+    return `Writes to the audit log failed for ${Math.max(1, Math.round((this.#clock.uptime() - this.#since) / 1000))} s: ${this.#said ?? ''} No acknowledged data was lost.`;
   }
 
   reset(): void {

@@ -107,8 +107,8 @@ function freezeNewText(sources: StartContext, runState: RunState): NewText {
   const found = findAgain(sources, snapshot.root.runbook);
   if (found instanceof EngineError) throw found;
   if (found === null)
-    throw new EngineError('not-found', `The runbook ${path} no longer exists.`, {
-      hint: 'Restore the file, or continue with the old text.',
+    throw new EngineError('not-found', `Runbook ${path} no longer exists.`, {
+      hint: 'Restore the file, or continue with the previous version.',
     });
   return {
     snapshot: { format: 1, root: freeze('', found.runbook, [front.id]), calls, measured: snapshot.measured },

@@ -58,7 +58,7 @@ export async function executeCommand(
   const decision = await decide(live, people, command, actor, options);
   if (!decision.ok)
     throw new EngineError('refused', decision.reason, {
-      hint: decision.hint ?? 'Look at the present state of the run, then try again.',
+      hint: decision.hint ?? 'Check the current state of the run, then try again.',
     });
   if (command.do === 'retry' && command.ask_again === true) forgetTyped(live, stepFor(live, command.step));
   live.append(decision.events, actor.id === 'engine' || actor.id === 'unattended' ? actor.id : `person/${actor.id}`);
@@ -109,7 +109,7 @@ function requireAllowedAttester(live: LiveRun, people: People, path: string, act
   const refusal = attestationRefusal(wanted, who, people.all(), isOperator ? ['operator', actor.name] : []);
   if (refusal !== null)
     throw new EngineError('refused', `Step ${path}: ${toSentence(refusal)}`, {
-      hint: 'One of these people has to confirm it. Or override the step with a reason.',
+      hint: 'One of these people must confirm it. Alternatively, override the step with a reason.',
     });
 }
 
@@ -118,9 +118,9 @@ function sendInput(live: LiveRun, step: string, text: string, actor: Actor): voi
   if (!live.type(step, text))
     throw new EngineError(
       'refused',
-      `${live.runState.steps.has(step) ? `Step ${step}` : 'This terminal'} does not accept input now.`,
+      `${live.runState.steps.has(step) ? `Step ${step}` : 'This terminal'} is not accepting input.`,
       {
-        hint: 'Look at its state again.',
+        hint: 'Check its current state.',
       },
     );
 }
@@ -128,8 +128,8 @@ function sendInput(live: LiveRun, step: string, text: string, actor: Actor): voi
 function stepFor(live: LiveRun, path: string): StepState {
   const step = live.runState.steps.get(path);
   if (step === undefined)
-    throw new EngineError('not-found', `This run has no step "${path}".`, {
-      hint: 'To see the steps, run: blackstart status RUN --steps',
+    throw new EngineError('not-found', `Step "${path}" not found in this run.`, {
+      hint: 'To list the steps, run: blackstart status RUN --steps',
     });
   return step;
 }
@@ -239,9 +239,9 @@ async function proveApprover(
   if (isLate && someoneEnrolledBefore(enrolled, outage_at)) {
     throw new EngineError(
       'refused',
-      `${person.name} was enrolled after the outage began, so they cannot approve yet.`,
+      `${person.name} was enrolled after the incident start and cannot approve yet.`,
       {
-        hint: `Somebody who was enrolled earlier must confirm their identity, under People or with: blackstart people endorse ${id} --by THEIR-ID`,
+        hint: `A person who was enrolled earlier must confirm their identity, under People or with: blackstart people endorse ${id} --by THEIR-ID`,
       },
     );
   }
@@ -275,8 +275,8 @@ function giveSecret(live: LiveRun, path: string, value: string | Uint8Array, sou
 function askedSecret(live: LiveRun, path: string): { step: StepState; name: string } {
   const step = stepFor(live, path);
   if (step.waitingFor !== 'secret')
-    throw new EngineError('refused', `Step ${path} does not ask for a secret.`, {
-      hint: 'Choose the step that asks for it.',
+    throw new EngineError('refused', `Step ${path} is not waiting for a secret.`, {
+      hint: 'Select the step that requires the secret.',
     });
   return { step, name: step.waitingDetail ?? (step.plan.block.kind === 'secret' ? step.plan.block.secret : '') };
 }
@@ -298,12 +298,12 @@ function storeFile(live: LiveRun, path: string): BlobReference {
   const state = statSync(path, { throwIfNoEntry: false });
   if (state === undefined || !state.isFile())
     throw new EngineError('not-found', `${path} cannot be attached: it is not a regular file.`, {
-      hint: 'Choose a file.',
+      hint: 'Select a regular file.',
     });
   if (state.size > SIZE_LIMITS.attachment)
     throw new EngineError(
       'refused',
-      `${path} cannot be attached: it is larger than ${formatSizeLimit(SIZE_LIMITS.attachment)}. Keep it elsewhere and note its SHA-256.`,
+      `${path} cannot be attached: it is larger than ${formatSizeLimit(SIZE_LIMITS.attachment)}. Store it elsewhere and add its SHA-256 as a note.`,
     );
   return live.journal.blobs.put(readNamedFile(path, SIZE_LIMITS.attachment));
 }

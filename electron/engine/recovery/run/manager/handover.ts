@@ -23,7 +23,7 @@ export async function createSignedHandover(live: LiveRun, people: People, comman
   const refusal = handoverRefusal(live.runState, from, to);
   if (refusal !== null)
     throw new EngineError('refused', refusal.reason, {
-      hint: refusal.hint ?? 'Look at the present state of the run, then try again.',
+      hint: refusal.hint ?? 'Check the current state of the run, then try again.',
     });
   const signers: [Signer, Signer] = [
     await people.unlock(from.id, command.outgoing.passphrase),
@@ -43,15 +43,15 @@ function wordsOf(live: LiveRun, { done, running, worries }: Handover): HandoverN
   const masked = (text: string): string => live.redactor().text(text).trim();
   const words = { done: masked(done), running: masked(running), worries: masked(worries) };
   const empty = Object.entries({
-    'what is done': words.done,
-    'what is running': words.running,
-    'what to watch': words.worries,
+    'completed work': words.done,
+    'work in progress': words.running,
+    'concerns': words.worries,
   }).find(([, text]) => text === '');
   if (empty !== undefined)
     throw new EngineError(
       'refused',
-      `The handover note is incomplete: write ${empty[0]}. The next operator needs it.`,
-      { hint: 'If there is nothing to say, write "nothing".' },
+      `The handover note is incomplete. Describe the ${empty[0]} for the next operator.`,
+      { hint: 'If there is nothing to report, enter "nothing".' },
     );
   return words;
 }
@@ -59,8 +59,8 @@ function wordsOf(live: LiveRun, { done, running, worries }: Handover): HandoverN
 function whoIs(people: People, named: string): { id: string; name: string } {
   const person = people.findNamed(named);
   if (person === null)
-    throw new EngineError('not-found', `Nobody is enrolled as "${named}".`, {
-      hint: 'To see who is enrolled, run: blackstart people list',
+    throw new EngineError('not-found', `"${named}" is not enrolled.`, {
+      hint: 'To list enrolled people, run: blackstart people list',
     });
   return { id: person.id, name: person.name };
 }

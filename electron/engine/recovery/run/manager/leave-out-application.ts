@@ -41,7 +41,7 @@ async function judgeRunbook(
   const { runbook } = frozen;
   if (!runbook.steps.some(isOfApplication)) return frozen;
   const steps: Step[] = [];
-  let lacking: string | null = 'A rehearsal of the whole runbook, whose start step starts the application.';
+  let lacking: string | null = 'A rehearsal of the full runbook, including the step that starts the application.';
   for (const step of runbook.steps) {
     const { block } = step;
     if (block.kind === 'run' && block.at?.does === STARTS_APPLICATION)
@@ -77,7 +77,7 @@ function findUnfilled(step: Step, before: readonly Step[]): string | null {
     .replaceAll('_', '-');
   return empty === undefined
     ? null
-    : `An earlier step that restores the place ${empty}. If the application does not need it, list what it needs in application.data.`;
+    : `An earlier step that restores target ${empty}. If the application does not need this target, list the ones it needs in application.data.`;
 }
 
 /** Returns the missing prerequisite on this laptop, or null if there is none. */
@@ -87,7 +87,7 @@ async function askLaptop(
   laptop: Laptop,
 ): Promise<string | null> {
   if (process.platform !== 'linux')
-    return 'A laptop with Linux. Only there an application can be cut off from the network.';
+    return 'A Linux laptop. Network isolation of an application is only supported on Linux.';
   const { dataDir, blackstart, processEnv } = laptop;
   const values = { ...frozen.params, blackstart, data_dir: dataDir, runbook_dir: frozen.folder };
   const names = { values, captures: new Set<string>() };

@@ -400,8 +400,8 @@ export class LiveRun implements StepExecutorContext {
     // A parked run has no active effects. If a step's result could not be journaled, treat the run as interrupted
     // instead.
     if (this.runState.order.some(({ effect }) => effect !== null))
-      throw new EngineError('disk', this.diskProblem ?? 'The run could not be recorded, so it stopped.', {
-        hint: 'Repair or free the disk, then resume the run.',
+      throw new EngineError('disk', this.diskProblem ?? 'The run stopped because the audit log could not be written.', {
+        hint: 'Free up space or repair the disk, then resume the run.',
       });
     this.append([{ type: 'run.parked', data: { why, reason } }]);
     this.signCheckpoint('run.parked');

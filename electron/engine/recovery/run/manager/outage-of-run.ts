@@ -54,6 +54,6 @@ export function closeOwnOutage(
   if (created.incident === undefined || created.pace !== 'auto' || pace !== 'auto') return [];
   const incident = findIncident(journal, created.incident.id);
   if (incident.run !== id || incident.closed !== null || incident.members.length > 1) return [];
-  const reason = finished?.state === 'succeeded' ? undefined : 'Its run was aborted.';
+  const reason = finished?.state === 'succeeded' ? undefined : 'The run was aborted.';
   return closeIncident(journal, incident.id, { by: 'Blackstart', reason, unattended: true }, runs());
 }

@@ -38,34 +38,34 @@ function needOf(view: RunView, step: StepView, answering: AnsweringPerson): Pend
     words: `Step ${id} ${words}`,
     answers,
   });
-  const retry: Answers = { failures: { [id]: [{ do: 'retry', reason: 'The cause is gone', by: answering.by }] } };
+  const retry: Answers = { failures: { [id]: [{ do: 'retry', reason: 'The cause was fixed', by: answering.by }] } };
   switch (step.waiting_for) {
     case 'answer':
       return step.state === 'failed'
         ? need(`failed: ${toSentence(step.reason ?? 'no reason given')}`, retry)
-        : need(`was deferred${step.reason === undefined ? '' : ` (${step.reason})`} and is due now.`, retry);
+        : need(`was deferred${step.reason === undefined ? '' : ` (${step.reason})`} and is now due.`, retry);
     case 'outcome':
       return need(
-        'was interrupted, and its outcome is unknown. Check the target system. Then try the step again, or mark it as done.',
+        'was interrupted, and its outcome is unknown. Check the target system, then retry the step or mark it as done.',
         retry,
       );
     case 'confirmation':
       return need(
-        `needs a confirmation: ${toSentence(step.asks?.kind === 'manual' ? step.asks.confirm : step.title)}`,
+        `requires confirmation: ${toSentence(step.asks?.kind === 'manual' ? step.asks.confirm : step.title)}`,
         {
           confirmations: { [id]: confirmation(step) },
         },
       );
     case 'message':
       return need(
-        `needs somebody to notify ${step.asks?.kind === 'notify' ? step.asks.audience : 'the audience'}, and to record who was contacted.`,
+        `requires you to notify ${step.asks?.kind === 'notify' ? step.asks.audience : 'the audience'} and record who was contacted.`,
         { confirmations: { [id]: { note: 'WHO WAS REACHED' } } },
       );
     case 'decision': {
       const { question = step.title, options = [] } = step.asks?.kind === 'decide' ? step.asks : {};
       return {
         ...need(
-          `needs a decision: ${question} ${options.map(({ id: option, label }) => `${option} (${label})`).join(' or ')}.`,
+          `requires a decision: ${question} ${options.map(({ id: option, label }) => `${option} (${label})`).join(' or ')}.`,
           { decisions: { [id]: 'choose-one' } },
         ),
         before: [{ words: `Replace choose-one with ${options.map(({ id: option }) => option).join(' or ')}.` }],
@@ -78,7 +78,7 @@ function needOf(view: RunView, step: StepView, answering: AnsweringPerson): Pend
       const variable = secret.toUpperCase();
       return {
         ...need(
-          `needs the secret "${prompt}"${tried.length === 0 ? '' : `; it was not found in: ${tried.join(', ')}`}.`,
+          `requires the secret "${prompt}"${tried.length === 0 ? '' : `, which was not found in: ${tried.join(', ')}`}.`,
           { secrets: { [secret]: { env: variable } } },
         ),
         before: [typeHidden(`the secret "${prompt}"`, variable)],
@@ -86,20 +86,20 @@ function needOf(view: RunView, step: StepView, answering: AnsweringPerson): Pend
     }
     case 'attestation':
       return need(
-        `needs somebody to confirm: ${toSentence(step.asks?.kind === 'attest' ? step.asks.statement : step.title)}`,
+        `requires confirmation: ${toSentence(step.asks?.kind === 'attest' ? step.asks.statement : step.title)}`,
         { attestations: { [id]: { by: answering.by, note: 'WHAT YOU SAW' } } },
       );
     case 'host-key':
       return hostKeyNeed(step, answering, need);
     case 'point-of-no-return':
-      return need(`cannot be undone. To start it, type its id: ${id}.`, {
+      return need(`cannot be undone. To start it, type its ID: ${id}.`, {
         point_of_no_return: { [id]: id },
       });
     case 'approval':
       return approvalNeed(view, step, answering, need);
     case 'third-party':
-      return need(`is blocked: ${toSentence(step.reason ?? 'it waits for a third party')}`, {
-        failures: { [id]: [{ do: 'skip', reason: 'It goes without it', by: answering.by }] },
+      return need(`is blocked: ${toSentence(step.reason ?? 'waiting for a third party')}`, {
+        failures: { [id]: [{ do: 'skip', reason: 'The recovery can continue without this step', by: answering.by }] },
       });
     case 'start':
     case null:
@@ -112,9 +112,9 @@ function hostKeyNeed(
   { by }: AnsweringPerson,
   need: (words: string, answers: Answers | null) => PendingInput,
 ): PendingInput {
-  if (asks?.kind !== 'host-key') return need('needs somebody to accept a host key.', null);
+  if (asks?.kind !== 'host-key') return need('is waiting for a host key to be accepted.', null);
   return {
-    ...need(`needs somebody to accept a host key. ${describeHostKey(asks)}`, {
+    ...need(`is waiting for a host key to be accepted. ${describeHostKey(asks)}`, {
       host_keys: { [asks.host]: { fingerprint: asks.fingerprint, by } },
     }),
     before: [{ words: hostKeyAdvice(asks) }],
@@ -131,15 +131,15 @@ function approvalNeed(
   const roles = (gate?.by ?? []).join(' or ');
   const missing = Math.max(1, missingApprovals(step));
   const able = eligibleApprovers(people, step, operator?.id ?? null);
-  const words = `needs ${missing === 1 ? 'an approval' : `${missing} approvals`} from people enrolled as ${roles}`;
+  const words = `requires ${missing === 1 ? 'an approval' : `${missing} approvals`} from people enrolled as ${roles}`;
   if (able.length < missing)
     return need(
-      `${words}; ${able.length === 0 ? 'nobody is enrolled who may approve' : `only ${able.length} may approve`}. Enrol them first: blackstart people enroll "NAME" --role ${gate?.by[0] ?? 'approver'}.`,
+      `${words}, but ${able.length === 0 ? 'no enrolled person can approve' : `only ${able.length} can approve`}. To enroll an approver, run: blackstart people enroll "NAME" --role ${gate?.by[0] ?? 'approver'}.`,
       null,
     );
   if (mode === 'live' && gate?.not_self === true)
     return need(
-      `${words}. In a live run they type their passphrase: run the command below in a terminal, or use the window.`,
+      `${words}. In a live run, approvers must enter their passphrase. Run the command below in a terminal, or use the window.`,
       null,
     );
   const asked = able
@@ -155,7 +155,7 @@ function approvalNeed(
 
 function typeHidden(what: string, variable: string): { words: string; command: string } {
   return {
-    words: `First type ${what} (hidden while you type):`,
+    words: `First enter ${what} (input is hidden):`,
     command: `read -rs ${variable} && export ${variable}`,
   };
 }

@@ -29,7 +29,7 @@ export interface ResumeRequest {
   abort?: { reason: string; by: string } | undefined;
 }
 
-const CANNOT_SEE = 'Blackstart cannot see on Windows whether its programs are still running: look in Task Manager';
+const CANNOT_SEE = 'On Windows, Blackstart cannot detect whether its processes are still running: check Task Manager';
 
 /** Returns the step's processes that are still running. Recorded PIDs are only valid within the same boot. */
 export function findStepSurvivors(context: RunContext, step: StepState): Survivor[] {
@@ -55,7 +55,7 @@ export function createInterruptionEvents(context: RunContext): RunEventBody[] {
           attempt: step.effect?.attempt ?? 0,
           survivors: survivors
             .slice(0, 100)
-            .map(({ pid }) => ({ pid, what: programNameOfProcess(pid) ?? 'started by it' })),
+            .map(({ pid }) => ({ pid, what: programNameOfProcess(pid) ?? 'started by the step' })),
           reason: `Blackstart stopped during this step${HAS_PROCESS_TABLE ? surviving : `. ${CANNOT_SEE}`}`,
         },
       };
@@ -66,14 +66,14 @@ export function createInterruptionEvents(context: RunContext): RunEventBody[] {
 export function adoptServices(context: RunContext, before: readonly StepState[]): RunEventBody[] {
   return before.map((step): RunEventBody => {
     const service = adoptService(context, step.plan.path);
-    const gone = HAS_PROCESS_TABLE ? 'It ended with the process that carried the run' : CANNOT_SEE;
+    const gone = HAS_PROCESS_TABLE ? 'The service exited with the previous Blackstart process' : CANNOT_SEE;
     if (service !== null) context.registerService(step.plan.path, service);
     return {
       type: 'step.service',
       data: {
         step: step.plan.path,
         state: service === null ? 'died' : 'running',
-        detail: service === null ? gone : 'It outlived the process that carried the run and goes on',
+        detail: service === null ? gone : 'The service outlived the previous Blackstart process and is still running',
       },
     };
   });

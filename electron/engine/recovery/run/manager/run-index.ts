@@ -85,8 +85,8 @@ export class RunIndex {
     this.#catchUp();
     const indexed = this.#runs.get(run);
     if (indexed === undefined)
-      throw new EngineError('not-found', `There is no run "${run}".`, {
-        hint: 'To see all runs, run: blackstart runs',
+      throw new EngineError('not-found', `Run "${run}" not found.`, {
+        hint: 'To list all runs, run: blackstart runs',
       });
     if (indexed.fault !== null) throw indexed.fault;
     return indexed.runState ?? this.#readAgain(run, this.#seen);
@@ -260,7 +260,7 @@ export class RunIndex {
 
   #readAgain(run: string, until: number): RunState {
     const runState = replayRun(run, this.#reader.events({ run, until }), this.#reader);
-    if (runState === null) throw new Error(`the journal does not begin the run ${run} where it did`);
+    if (runState === null) throw new Error(`the first event of run ${run} is no longer in the journal`);
     return runState;
   }
 }
@@ -322,8 +322,8 @@ function unreadable(run: string, cause: unknown): EngineError {
       hint: 'To see what is missing, run: blackstart record verify',
       cause,
     });
-  return new EngineError('refused', `Run ${run} cannot be loaded: it was recorded by another version of Blackstart.`, {
-    hint: 'Open it with that version, or export its evidence bundle. The record itself is intact.',
+  return new EngineError('refused', `Run ${run} cannot be loaded: it was recorded by a different version of Blackstart.`, {
+    hint: 'Open it with that version, or export its evidence bundle. The audit log is intact.',
     cause,
   });
 }
@@ -332,17 +332,17 @@ function resolveId(ids: readonly string[], name: string): string {
   const last = ids.at(-1);
   if (name === 'last' && last !== undefined) return last;
   if (name === 'last')
-    throw new EngineError('not-found', 'There is no run in this data folder yet.', {
-      hint: 'Start a run, or name another data folder with --data-dir.',
+    throw new EngineError('not-found', 'No runs found in this data folder.', {
+      hint: 'Start a run, or specify a different data folder with --data-dir.',
     });
   if (ids.includes(name)) return name;
   const matching = name === '' ? [] : ids.filter((id) => id.startsWith(name));
   if (matching.length > 1)
-    throw new EngineError('usage', `${matching.length} runs have an id that begins with "${name}".`, {
-      hint: `Type more of the id: ${matching.slice(0, 4).join(', ')}.`,
+    throw new EngineError('usage', `The ID prefix "${name}" matches ${matching.length} runs.`, {
+      hint: `Use a longer prefix. Matches include: ${matching.slice(0, 4).join(', ')}.`,
     });
   const [only] = matching;
   if (only === undefined)
-    throw new EngineError('not-found', `There is no run "${name}".`, { hint: 'To see all runs, run: blackstart runs' });
+    throw new EngineError('not-found', `Run "${name}" not found.`, { hint: 'To list all runs, run: blackstart runs' });
   return only;
 }

@@ -292,8 +292,8 @@ export class RunManager {
 
   #takeNewText(live: LiveRun): void {
     if (live.runState.order.some(isAtWork)) {
-      throw new EngineError('refused', 'The edited runbook cannot be used yet, because a step is running.', {
-        hint: 'Wait until the step has ended, or stop it.',
+      throw new EngineError('refused', 'The edited runbook cannot be applied while a step is running.', {
+        hint: 'Wait for the step to finish, or stop it.',
       });
     }
     this.#edits.record(live, requireUsableEdit(live.id, this.#edits.find(live.runState)), 'new');
@@ -326,7 +326,7 @@ export class RunManager {
         await live.record(() => [
           {
             type: 'run.aborted',
-            data: { reason: `The scratch resources could not be started: ${describeError(thrown)}`.slice(0, 4000) },
+            data: { reason: `The sandbox resources failed to start: ${describeError(thrown)}`.slice(0, 4000) },
           },
         ]);
       }
@@ -589,6 +589,6 @@ export class RunManager {
 
 function endedError(run: string, { state }: { state: string }): EngineError {
   return new EngineError('refused', `Run ${run} has ended (${state}) and cannot be changed.`, {
-    hint: 'If you meant another run, name it. To see all runs, run: blackstart runs',
+    hint: 'If you meant a different run, specify its ID. To list all runs, run: blackstart runs',
   });
 }

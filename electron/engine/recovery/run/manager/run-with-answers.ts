@@ -58,7 +58,7 @@ export async function runWithAnswers(live: LiveRun, given: Answers, options: Ans
     exercise = unattendedExerciseOf(live, answers);
     exercise?.begin();
   } catch (thrown) {
-    await live.park('waiting', 'Its answers file does not fit');
+    await live.park('waiting', 'The answers file does not match the runbook');
     throw thrown;
   }
   const remaining = new RemainingAnswers(
@@ -72,7 +72,7 @@ export async function runWithAnswers(live: LiveRun, given: Answers, options: Ans
     const change = live.nextChange();
     if (options.signal?.aborted === true) {
       await live.stopSteps();
-      return leave(live, options, 'It was interrupted', refusals);
+      return leave(live, options, 'The run was interrupted', refusals);
     }
     if (exercise?.fireInjectAfterStep() === true || (await answerOne(live, remaining, options, { refusals, exercise })))
       continue;
@@ -80,7 +80,7 @@ export async function runWithAnswers(live: LiveRun, given: Answers, options: Ans
     if (options.askOperator !== undefined && needsOperator(live)) {
       if (await options.askOperator(live)) continue;
       await live.stopSteps();
-      return leave(live, options, 'It was left', refusals);
+      return leave(live, options, 'The operator left the run', refusals);
     }
     if (!live.isBusy && exercise?.finish() === true) continue;
     if (!live.isBusy) return leave(live, options, null, refusals);
@@ -92,10 +92,10 @@ export async function runWithAnswers(live: LiveRun, given: Answers, options: Ans
 function howItEnded(live: LiveRun): RunOutcome {
   const state = live.state();
   const left = live.view().left_behind;
-  if (state !== 'succeeded') return { state, exit: EXIT.bad, why: `It was aborted: ${live.runState.aborted ?? ''}` };
+  if (state !== 'succeeded') return { state, exit: EXIT.bad, why: `The run was aborted: ${live.runState.aborted ?? ''}` };
   return left === undefined
-    ? { state, exit: EXIT.good, why: 'It succeeded' }
-    : { state, exit: EXIT.bad, why: `It came to its end, but left something behind: ${left.join('; ')}` };
+    ? { state, exit: EXIT.good, why: 'The run succeeded' }
+    : { state, exit: EXIT.bad, why: `The run finished, but cleanup was incomplete: ${left.join('; ')}` };
 }
 
 function isFailedOrUnknown({ state, abandonedByGoto }: StepState): boolean {
@@ -134,7 +134,7 @@ async function leave(
 
 function firstNeed(live: LiveRun, { people }: AnsweringOptions): string {
   const [need] = listPendingInputs(live.view(), { by: 'unattended', people: people.list() });
-  return need === undefined ? 'Nothing can go on' : need.words.replace(/\.$/u, '');
+  return need === undefined ? 'No step can continue' : need.words.replace(/\.$/u, '');
 }
 
 function unattendedExerciseOf(live: LiveRun, { exercise = {} }: Answers): UnattendedExercise | null {
@@ -290,7 +290,7 @@ class RemainingAnswers {
       do: 'sent',
       step: path,
       channel,
-      reached: given.note ?? 'said so in the answers file',
+      reached: given.note ?? 'confirmed in the answers file',
       text: asks?.kind === 'notify' ? asks.draft : '',
     });
   }
@@ -341,7 +341,7 @@ class RemainingAnswers {
     const { retry } = this.#options;
     return retry === undefined || !this.#failedBefore.includes(path)
       ? null
-      : this.#once(`retry ${path}`, { do: 'retry', step: path, reason: 'The run was resumed to try again' }, retry);
+      : this.#once(`retry ${path}`, { do: 'retry', step: path, reason: 'The run was resumed to retry the step' }, retry);
   }
 
   /** Returns the next unused failure answer for the step. A check override counts as one. */

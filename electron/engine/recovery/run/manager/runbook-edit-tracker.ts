@@ -45,7 +45,7 @@ export class RunbookEditTracker {
     if (problem !== null)
       return host.append([
         faultEvent(
-          `The runbook was edited after the run began and cannot be used as it is now, so the run goes on with the old text: ${problem}`,
+          `The runbook was edited after the run started and the new version cannot be used, so the run continues with the previous version: ${problem}`,
         ),
       ]);
     const stored =
@@ -71,14 +71,14 @@ export class RunbookEditTracker {
 /** @throws EngineError `refused` if the runbook was not edited or the edit cannot be used. */
 export function requireUsableEdit(run: string, edited: RunbookEdit | null): RunbookEdit {
   if (edited === null)
-    throw new EngineError('refused', `The runbook of run ${run} was not edited.`, {
-      hint: 'Continue the run as it is.',
+    throw new EngineError('refused', `The runbook for run ${run} has not been edited.`, {
+      hint: 'Resume the run with the existing runbook.',
     });
   if (edited.taken === null)
     throw new EngineError(
       'refused',
       `The edited runbook cannot be used: ${toSentence(edited.view.problem ?? 'no reason given')}`,
-      { hint: 'Correct the file, or continue with the old text.' },
+      { hint: 'Fix the file, or continue with the previous version.' },
     );
   return edited;
 }

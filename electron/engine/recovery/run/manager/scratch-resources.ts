@@ -96,7 +96,7 @@ async function stopOne(context: RunContext, name: string, resource: Resource): P
   }
   const left = resource.left() ?? problem;
   await context.record(() => [
-    { type: 'scratch.gone', data: { name, checked: left === null, detail: left ?? 'looked for and not found' } },
+    { type: 'scratch.gone', data: { name, checked: left === null, detail: left ?? 'removal verified' } },
   ]);
 }
 
@@ -110,7 +110,7 @@ function scratchFolder(context: RunContext, name: string): Resource {
       rmSync(path, { recursive: true, force: true, maxRetries: 3 });
       rmSync(parent, { recursive: true, force: true, maxRetries: 3 });
     },
-    left: () => (existsSync(path) ? `the folder ${path} is still there` : null),
+    left: () => (existsSync(path) ? `folder ${path} still exists` : null),
   };
 }
 
@@ -120,7 +120,7 @@ function temporaryFolder(parent: string): Resource {
   return {
     values: { path },
     stop: () => removeRestoredFolder(path),
-    left: () => (existsSync(path) ? `the folder ${path} is still there` : null),
+    left: () => (existsSync(path) ? `folder ${path} still exists` : null),
   };
 }
 
@@ -150,7 +150,7 @@ async function startOne(context: RunContext, name: string, spec: ScratchSpec): P
 }
 
 const serverLeft = (folder: string) => () =>
-  existsSync(folder) ? `the server's folder ${folder} is still there` : null;
+  existsSync(folder) ? `server folder ${folder} still exists` : null;
 
 /** MariaDB accounts are restricted whether or not a sandbox is available. */
 async function startMariaDb(host: ScratchHost, parent: string): Promise<Resource> {

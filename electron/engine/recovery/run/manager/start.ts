@@ -181,8 +181,8 @@ export function runbookFolder(runbook: Runbook): string {
 export function notEnrolled(named: string, revoked: Person | null): EngineError {
   return new EngineError(
     'refused',
-    `${named} is ${revoked === null ? 'not' : 'no longer'} enrolled on this laptop. A live run needs an enrolled operator.`,
-    { hint: 'Enrol them with "blackstart people enroll", or name another operator.' },
+    `${named} is ${revoked === null ? 'not' : 'no longer'} enrolled on this laptop. A live run requires an enrolled operator.`,
+    { hint: 'Enroll them with "blackstart people enroll", or specify a different operator.' },
   );
 }
 
@@ -244,18 +244,18 @@ function requireCopiesOfCalled(given: StartRequest['params'], run: RunToRestore)
     const copies = listCopyUses(run, () => ({})).map(({ chooser }) => chooser.path);
     if (!copies.includes(path))
       throw new EngineError('usage', `The runbook has no parameter ${path}.`, {
-        hint: `The values that choose a copy in this run are: ${[...new Set(copies)].join(', ') || 'none'}.`,
+        hint: `Restore point parameters in this run: ${[...new Set(copies)].join(', ') || 'none'}.`,
       });
     const slash = path.lastIndexOf('/');
     if (run.calls[path.slice(0, slash)]?.params[path.slice(slash + 1)] === undefined)
-      throw new EngineError('usage', `There is no copy ${value} for ${path}.`, { hint: 'Name another copy.' });
+      throw new EngineError('usage', `Restore point ${value} not found for ${path}.`, { hint: 'Specify a different restore point.' });
   }
 }
 
 /** @param chain Runbook IDs from the root runbook to `caller`. */
 export function refuseCircularCall(chain: readonly string[], caller: Runbook, { front: { id } }: Runbook): void {
   if (chain.includes(id))
-    throw new EngineError('refused', `These runbooks call each other in a circle: ${[...chain, id].join(' → ')}.`, {
+    throw new EngineError('refused', `These runbooks have a circular call: ${[...chain, id].join(' → ')}.`, {
       hint: 'Remove one of these calls.',
       at: { file: caller.path },
     });
@@ -279,8 +279,8 @@ export function freezeRunbook(sources: StartContext, written: Runbook, options: 
     const [first] = bad;
     throw new EngineError(
       'usage',
-      `The value of the parameter ${first?.name ?? '?'} is invalid: ${first?.problem ?? 'no reason given'}${bad.length > 1 ? ` (and ${bad.length - 1} more)` : ''}.`,
-      { hint: `Give it with --param ${first?.name ?? 'NAME'}=VALUE.` },
+      `Invalid value for parameter ${first?.name ?? '?'}: ${first?.problem ?? 'no reason given'}${bad.length > 1 ? ` (and ${bad.length - 1} more)` : ''}.`,
+      { hint: `Set it with --param ${first?.name ?? 'NAME'}=VALUE.` },
     );
   }
   const params =

@@ -79,11 +79,11 @@ export function prepareTakeOver(
   place: TakeOverTarget,
 ): PreparedTakeOver {
   if (request.reason.trim() === '')
-    throw new EngineError('usage', 'The reason for the takeover is missing.', {
-      hint: 'Add --reason TEXT. The record keeps it.',
+    throw new EngineError('usage', 'A reason is required for the takeover.', {
+      hint: 'Add --reason TEXT. The reason is recorded in the audit log.',
     });
   if (request.operator.trim() === '')
-    throw new EngineError('usage', 'The new operator is missing.', { hint: 'Add --operator NAME.' });
+    throw new EngineError('usage', 'An operator is required for the takeover.', { hint: 'Add --operator NAME.' });
   const before = place.known.find(
     ({ created: { taken_over } }) =>
       taken_over !== undefined && taken_over.run === source.run && taken_over.vkey === source.vkey,
@@ -91,14 +91,14 @@ export function prepareTakeOver(
   if (before !== undefined)
     throw new EngineError(
       'refused',
-      `This laptop has already taken over run ${source.run} of ${source.device}, as run ${before.id}.`,
-      { hint: `To continue it, run: blackstart resume ${before.id}` },
+      `This laptop has already taken over run ${source.run} from ${source.device} as run ${before.id}.`,
+      { hint: `To resume it, run: blackstart resume ${before.id}` },
     );
   const there = readStateThere(source);
   if (there.finished !== null)
     throw new EngineError(
       'refused',
-      `Run ${source.run} cannot be taken over: it has ended on ${source.device} (${there.finished.state}).`,
+      `Run ${source.run} cannot be taken over: it already ended on ${source.device} (${there.finished.state}).`,
       { hint: 'Start a new run instead.' },
     );
   if (there.mode === 'tabletop')
@@ -106,8 +106,8 @@ export function prepareTakeOver(
       hint: 'Start the exercise again on this laptop.',
     });
   if (!source.known && (request.accept_unknown_laptop ?? '').trim() === '') {
-    throw new EngineError('waiting', `The key of ${source.device} is not known here, so the bundle could be forged.`, {
-      hint: 'Compare the key with a copy from another source and put it into the trust folder. To continue anyway, add --accept-unknown-laptop REASON. The record keeps the reason.',
+    throw new EngineError('waiting', `The key of ${source.device} is not trusted on this laptop, so the bundle could be forged.`, {
+      hint: 'Verify the key against a copy from another source and add it to the trust folder. To continue anyway, add --accept-unknown-laptop REASON. The reason is recorded in the audit log.',
     });
   }
   return { ...freezeHere(sources, there, request, place), there };
@@ -116,7 +116,7 @@ export function prepareTakeOver(
 function readStateThere({ run, reader }: TakeOverSource): RunState {
   const runState = replayRun(run, reader.events({ run }), reader);
   if (runState === null)
-    throw new EngineError('refused', `The beginning of run ${run} is missing from the bundle.`, {
+    throw new EngineError('refused', `The start of run ${run} is missing from the bundle.`, {
       hint: 'Export the bundle again on the other laptop.',
     });
   return runState;
@@ -140,13 +140,13 @@ function freezeHere(
     return { runbook: { ...frozen.runbook, path }, signature: { state: 'unsigned', signers: [] } };
   };
   const [main, ...called] = [root, ...Object.values(calls)].map((frozen) => ({ frozen, ...here(frozen) }));
-  if (main === undefined) throw new Error('a snapshot has a runbook');
+  if (main === undefined) throw new Error('the snapshot has no root runbook');
   if (missing.length > 0 && (request.use_bundle_runbook ?? '').trim() === '') {
     throw new EngineError(
       'waiting',
-      `This laptop does not have the version of runbook ${[...new Set(missing)].join(', ')} that was running.`,
+      `This laptop does not have the version of runbook ${[...new Set(missing)].join(', ')} that the run was using.`,
       {
-        hint: 'Import the same kit here. Or use the runbook from the bundle with --use-bundle-runbook REASON. The record keeps the reason. Files that this runbook needs are then searched in the folder of the run.',
+        hint: 'Import the same recovery kit on this laptop, or use the bundled runbook with --use-bundle-runbook REASON. The reason is recorded in the audit log. The bundled runbook looks for its files in the run folder.',
       },
     );
   }

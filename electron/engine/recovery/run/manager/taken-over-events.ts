@@ -16,7 +16,7 @@ export function readTakenOverEvents(reader: Pick<JournalReader, 'blobs'>, { sha2
     .filter((line) => line !== '')
     .map((line) => {
       const entry = parseEntry(Buffer.from(line));
-      if (entry === null) throw new Error(`the entries ${sha256} that were taken over do not read`);
+      if (entry === null) throw new Error(`the taken-over entries in blob ${sha256} cannot be parsed`);
       return entry;
     });
 }

@@ -22,9 +22,9 @@ import type { CopyOffer } from '../../copies/offer-copies.ts';
 export const WHY_NOT_READY: Readonly<Record<ReadinessState, string>> = {
   READY: '',
   READY_WITH_OVERRIDES: '',
-  NOT_READY: 'A readiness check of this runbook fails.',
+  NOT_READY: 'A readiness check for this runbook failed.',
   NEEDS_VERIFICATION:
-    'Readiness is not known: a check has not run, has expired or waits for a person, or the runbook has no required check.',
+    'Readiness is unknown: a check has not run, has expired or needs manual confirmation, or the runbook has no required checks.',
 };
 
 /**
@@ -69,10 +69,10 @@ export function validateStart(
 const isGiven = (reason: string | undefined): boolean => (reason ?? '').trim() !== '';
 
 function noOperator(enrolled: readonly Person[]): EngineError {
-  return new EngineError('usage', 'A live run needs an operator who is enrolled on this laptop.', {
+  return new EngineError('usage', 'A live run requires an operator who is enrolled on this laptop.', {
     hint: enrolled.some(({ revoked_at }) => revoked_at === null)
       ? 'Add --operator NAME.'
-      : 'Enrol yourself with "blackstart people enroll", then add --operator NAME.',
+      : 'Enroll with "blackstart people enroll", then add --operator NAME.',
   });
 }
 
@@ -80,8 +80,8 @@ function unsigned({ state, reason }: SignatureState): EngineError | null {
   if (state === 'signed') return null;
   return new EngineError(
     'waiting',
-    `No trusted person has signed this runbook (${state}${reason === undefined ? '' : `: ${reason}`}).`,
-    { hint: 'To start without a signature, add --acknowledge-unsigned REASON; the record keeps the reason.' },
+    `This runbook has no trusted signature (${state}${reason === undefined ? '' : `: ${reason}`}).`,
+    { hint: 'To start without a signature, add --acknowledge-unsigned REASON. The reason is recorded in the audit log.' },
   );
 }
 
@@ -90,7 +90,7 @@ function lateCopy(offers: readonly CopyOffer[]): EngineError | null {
   const late = offers.find(({ obstacle }) => obstacle === 'too-late');
   if (late === undefined) return null;
   return new EngineError('usage', late.problem ?? '', {
-    hint: `Name an earlier copy as ${late.name}, or leave that value out.`,
+    hint: `Set ${late.name} to an earlier restore point, or omit the parameter.`,
   });
 }
 
@@ -100,9 +100,9 @@ function unprovenCopy(readiness: ReadinessState, offers: readonly CopySlot[]): E
     if (slot.chosen === null || slot.chosen.standing === 'proven' || better?.standing !== 'proven') continue;
     return new EngineError(
       'waiting',
-      `The copy ${slot.chosen.name} is not proven. The newest proven one is ${better.name}.`,
+      `Backup ${slot.chosen.name} is not verified. The latest verified backup is ${better.name}.`,
       {
-        hint: `To take that one, add --param ${slot.name}=${better.value}. To keep this one, add --proceed-not-ready REASON.`,
+        hint: `To use the verified backup, add --param ${slot.name}=${better.value}. To keep the current selection, add --proceed-not-ready REASON.`,
       },
     );
   }
@@ -112,19 +112,19 @@ function unprovenCopy(readiness: ReadinessState, offers: readonly CopySlot[]): E
 function notReady(readiness: ReadinessState, id: string): EngineError | null {
   if (isReadyToRun(readiness)) return null;
   return new EngineError('waiting', WHY_NOT_READY[readiness], {
-    hint: `To see each check, run "blackstart ready ${id}". To start all the same, add --proceed-not-ready REASON.`,
+    hint: `To list the checks, run "blackstart ready ${id}". To start anyway, add --proceed-not-ready REASON.`,
   });
 }
 
 function understaffed(tooFew: UnderstaffedRole | undefined): EngineError | null {
   if (tooFew === undefined) return null;
   const { role, wanted, enrolled } = tooFew;
-  const there = enrolled === 0 ? 'is nobody' : enrolled === 1 ? 'is one' : `are ${enrolled}`;
+  const there = enrolled === 0 ? 'none are' : enrolled === 1 ? 'only one is' : `only ${enrolled} are`;
   return new EngineError(
     'waiting',
-    `The runbook needs at least ${pluralize(wanted, 'person', 'people')} enrolled as ${role}, and there ${there}.`,
+    `The runbook requires at least ${pluralize(wanted, 'person', 'people')} with the role ${role}, but ${there} enrolled.`,
     {
-      hint: 'Enrol more people with "blackstart people enroll", or add --proceed-not-ready REASON to start with fewer.',
+      hint: 'Enroll more people with "blackstart people enroll", or add --proceed-not-ready REASON to start with fewer.',
     },
   );
 }

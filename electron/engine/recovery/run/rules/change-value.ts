@@ -28,10 +28,10 @@ export function changeValue(
 ): CommandDecision {
   const refusal = whyUnchangeable(runState, value);
   if (refusal !== null) return reject(`${value.path} cannot be changed. ${refusal}`);
-  if (reason.trim() === '') return reject('A change of a value needs a reason. The record keeps it.');
+  if (reason.trim() === '') return reject('A reason is required to change a parameter. It is recorded in the audit log.');
   const was = presentValue(runState, value.scope, value.name);
   if (was === now)
-    return reject(`${value.path} has this value already.`, 'Give another one, or try the step again as it is.');
+    return reject(`${value.path} already has this value.`, 'Enter a different value, or retry the step unchanged.');
   const users = runState.order.filter(({ plan }) => value.users.includes(plan.path));
   const repeated = users.filter(({ plan, state }) => repeat.includes(plan.path) && state === 'succeeded');
   const stranger = repeat.find((path) => !repeated.some(({ plan }) => plan.path === path));
@@ -45,10 +45,10 @@ export function changeValue(
   const decided = users.find((one) => isSettled(one) && wouldGoOtherWay(runState, one, changed.get(one.plan.scope)));
   if (decided !== undefined)
     return reject(
-      `${value.path} cannot be changed so. It has decided whether step ${decided.plan.number} runs, and that step is over.`,
-      'Abort this run and start another one with that value. It belongs to the same outage.',
+      `${value.path} cannot be changed to this value. It determined whether step ${decided.plan.number} runs, and the run is already past that step.`,
+      'Abort this run and start a new one with that value. The new run joins the same incident.',
     );
-  const again = `Done again, because ${value.path} was changed`;
+  const again = `Repeated because ${value.path} was changed`;
   const redone = value.isCopy ? withRestart(runState, repeated) : repeated;
   return accept(
     ...changes.map(({ value: one, ...change }): RunEventBody => ({

@@ -65,8 +65,8 @@ export function decideCommand(runState: RunState, command: ResolvedCommand, acto
       return hasLines(runState)
         ? accept({ type: 'run.paced', data: { pace: command.pace, by: actor.name } })
         : reject(
-            'This run goes step by step.',
-            'Only a live run or a rehearsal of a runbook with "pace: lines" goes stage by stage.',
+            'This run advances one step at a time.',
+            'Stages are only available in a live run or rehearsal of a runbook with "pace: lines".',
           );
     case 'tell':
       return recordNotification(runState, command, actor.name);
@@ -80,16 +80,16 @@ export function decideCommand(runState: RunState, command: ResolvedCommand, acto
       return applyExerciseAct(runState, command.act, actor, command.now);
     default: {
       const step = runState.steps.get(command.step);
-      if (step === undefined) return reject(`This run has no step "${command.step}".`);
+      if (step === undefined) return reject(`Step "${command.step}" not found in this run.`);
       if (runState.aborted !== null && step.plan.block.teardown !== true)
-        return reject('The run was aborted. Only its cleanup steps still run.');
+        return reject('The run was aborted. Only cleanup steps can still run.');
       return decideStepCommand(runState, step, command, actor);
     }
   }
 }
 
 export function ifStepExists(runState: RunState, path: string | null, then: () => CommandDecision): CommandDecision {
-  return path === null || runState.steps.has(path) ? then() : reject(`This run has no step "${path}".`);
+  return path === null || runState.steps.has(path) ? then() : reject(`Step "${path}" not found in this run.`);
 }
 
 type StepCommand = Exclude<
@@ -175,7 +175,7 @@ function start(step: StepState, typed: string | undefined): CommandDecision {
   const { path, block } = step.plan;
   if (step.waitingFor === 'point-of-no-return') {
     if (typed !== path && typed !== block.id)
-      return reject(`Step ${path} cannot be undone. To start it, type its id.`, `Type ${block.id}.`);
+      return reject(`Step ${path} cannot be undone. To start it, type its ID.`, `Type ${block.id}.`);
     return accept({ type: 'step.released', data: { step: path, typed_id: true } });
   }
   return step.waitingFor === 'start'
@@ -188,8 +188,8 @@ function acceptHostKey(step: StepState, fingerprint: string, { id, name }: Actor
   if (step.waitingFor !== 'host-key' || hostKey === undefined) return notAsked(step, 'a host key');
   if (hostKey.fingerprint !== fingerprint)
     return reject(
-      `${hostKey.host} shows the key ${hostKey.fingerprint}, not ${fingerprint}.`,
-      'Find out which one is right before you accept it.',
+      `${hostKey.host} presented key ${hostKey.fingerprint}, not ${fingerprint}.`,
+      'Verify which key is correct before you accept it.',
     );
   return accept({ type: 'host.accepted', data: { ...hostKey, by: name, unattended: id === 'unattended' } });
 }
@@ -209,17 +209,17 @@ function confirm(step: StepState, command: Extract<ResolvedCommand, { do: 'confi
   const checklist = command.checklist ?? [];
   if (wanted > 0 && (checklist.length !== wanted || checklist.includes(false)))
     return reject(
-      `Step ${path} has a checklist of ${wanted}; all items must be ticked.`,
-      'Tick the items that are done, or defer the step.',
+      `Step ${path} requires all checklist items to be ticked (${wanted} in total).`,
+      'Tick the completed items, or defer the step.',
     );
   if (block.kind === 'manual' && block.evidence === 'note' && (command.note ?? '').trim() === '')
-    return reject(`Step ${path} asks for a note as evidence.`);
+    return reject(`Step ${path} requires a note as evidence.`);
   if (
     block.kind === 'manual' &&
     (block.evidence === 'file' || block.evidence === 'photo') &&
     command.evidence.length === 0
   )
-    return reject(`Step ${path} asks for a ${block.evidence} as evidence.`);
+    return reject(`Step ${path} requires a ${block.evidence} as evidence.`);
   return acceptConfirmation({
     step: path,
     note: command.note ?? null,
@@ -247,7 +247,7 @@ function chooseOption(runState: RunState, step: StepState, option: string, by: s
   if (step.waitingFor !== 'decision' || block.kind !== 'decide') return notAsked(step, 'a decision');
   const chosen = Object.hasOwn(block.options, option) ? block.options[option] : undefined;
   if (chosen === undefined)
-    return reject(`"${option}" is not an option of ${path}.`, `Options: ${Object.keys(block.options).join(', ')}.`);
+    return reject(`"${option}" is not a valid option for ${path}.`, `Valid options: ${Object.keys(block.options).join(', ')}.`);
   const target = chosen.goto === undefined ? null : siblingPath(step.plan, chosen.goto);
   const problem = target === null ? null : jumpProblem(runState, step, target);
   return problem === null
@@ -261,17 +261,17 @@ function approve(runState: RunState, step: StepState, proof: ApprovalProof): Com
   if (wanted === null || step.waitingFor !== 'approval') return notAsked(step, 'an approval');
   const role = wanted.by.find((name) => proof.roles.includes(name));
   if (role === undefined)
-    return reject(`${proof.name} may not approve ${path}. Needed role: ${wanted.by.join(' or ')}.`);
+    return reject(`${proof.name} is not authorised to approve ${path}. Required role: ${wanted.by.join(' or ')}.`);
   if (wanted.not_self && proof.id === runState.operator?.id)
     return reject(
       `${proof.name} is the operator of this run and cannot also approve ${path}.`,
       'Ask another person to approve.',
     );
   if (approvers(step).includes(proof.id))
-    return reject(`${proof.name} has already approved ${path}. Another person has to approve too.`);
+    return reject(`${proof.name} has already approved ${path}. Approval from another person is required.`);
   if (proof.unattended && wanted.not_self && runState.mode === 'live')
     return reject(
-      `In a live run, a second person has to approve step ${path} in person. An answers file cannot do that.`,
+      `In a live run, step ${path} must be approved in person by a second person. Approvals from an answers file are not accepted.`,
     );
   const { id, name, unattended, isLate, statement, signature } = proof;
   return accept({
@@ -294,7 +294,7 @@ function refuse(step: StepState, proof: ApprovalProof, reason: string): CommandD
   if (wanted === null || step.waitingFor !== 'approval') return notAsked(step, 'an approval');
   const role = wanted.by.find((name) => proof.roles.includes(name));
   if (role === undefined)
-    return reject(`${proof.name} may not refuse ${step.plan.path}. Needed role: ${wanted.by.join(' or ')}.`);
+    return reject(`${proof.name} is not authorised to refuse ${step.plan.path}. Required role: ${wanted.by.join(' or ')}.`);
   return accept({ type: 'step.refused', data: { step: step.plan.path, by: proof.id, name: proof.name, role, reason } });
 }
 
@@ -321,19 +321,19 @@ function isOpenQuestion({ state, abandonedByGoto, waitingFor }: StepState): bool
 
 /** If Blackstart found that a retry is safe, its findings become the reason. Otherwise the reason is empty. */
 function defaultRetryReason({ state, looked }: StepState): string {
-  return state === 'unknown' && looked?.is_safe_to_retry === true ? `Blackstart looked: ${looked.words}` : '';
+  return state === 'unknown' && looked?.is_safe_to_retry === true ? `Automatic check: ${looked.words}` : '';
 }
 
 function retry(runState: RunState, step: StepState, reason: string, by: string): CommandDecision {
   const { path } = step.plan;
-  if (!isOpenQuestion(step)) return reject(`Step ${path} cannot be tried again: it is ${describeState(step)}.`);
+  if (!isOpenQuestion(step)) return reject(`Step ${path} cannot be retried: it is ${describeState(step)}.`);
   if (step.survivors.length > 0)
     return reject(
-      `Step ${path} cannot start again: programs of the first attempt are still running (pid ${step.survivors.map(({ pid }) => pid).join(', ')}).`,
-      'Stop them, or wait until they have ended.',
+      `Step ${path} cannot be retried: processes from the previous attempt are still running (PID ${step.survivors.map(({ pid }) => pid).join(', ')}).`,
+      'Stop them, or wait for them to exit.',
     );
   if (runState.teardown && step.plan.block.teardown !== true)
-    return reject('The run is already cleaning up, so this step cannot run any more.');
+    return reject('This step can no longer run because cleanup has started.');
   return accept({ type: 'step.retried', data: { step: path, by, reason } });
 }
 
@@ -345,29 +345,29 @@ function markByHand(
 ): CommandDecision {
   const { path, block } = step.plan;
   const { do: how, reason } = command;
-  if (reason.trim() === '') return reject(`Step ${path} needs a reason. The record keeps it.`);
+  if (reason.trim() === '') return reject(`A reason is required for step ${path}. It is recorded in the audit log.`);
   if (!isOpenQuestion(step) && step.state !== 'waiting')
-    return reject(`Step ${path} cannot be marked by hand: it is ${describeState(step)}.`);
+    return reject(`Step ${path} cannot be marked manually: it is ${describeState(step)}.`);
   if (block.kind === 'approve' && how !== 'defer')
     return reject(
-      `Step ${path} is an approval, so it cannot be skipped or marked as done.`,
+      `Step ${path} is an approval and cannot be skipped or marked as done.`,
       'Get the approval, refuse or defer it, continue at another step, or abort the run.',
     );
   if ((how === 'done' || how === 'override') && !canBeDoneByHand(block.kind))
     return reject(
-      `Step ${path} is a decision, and the next steps depend on it.`,
-      'Choose an option, or skip the step.',
+      `Step ${path} is a decision that later steps depend on.`,
+      'Select an option, or skip the step.',
     );
   if (command.do === 'done' && command.pasted !== undefined && rowsOf(block).length > 0)
     return reject(
-      `Step ${path} has several rows, and one output cannot prove them all.`,
+      `Step ${path} has several rows, which cannot be verified from a single output.`,
       'Mark it as done without pasting output.',
     );
   const wanted = approvalRequirement(step);
   if (how === 'done' && wanted !== null && approvers(step).length < wanted.quorum)
-    return reject(`Step ${path} needs an approval before it can be marked as done.`);
+    return reject(`Step ${path} requires approval before it can be marked as done.`);
   if (how === 'defer' && (step.state === 'deferred' || step.reoffered))
-    return reject(`Step ${path} was already deferred once. Do it now, skip it or override it.`);
+    return reject(`Step ${path} has already been deferred once. Complete, skip or override it.`);
   const data = { step: path, by, reason };
   switch (command.do) {
     case 'done':
@@ -395,11 +395,11 @@ function doneByHand(
       type: 'step.done',
       data: { ...data, ...(block.verify !== undefined && mayVerify(runState, step) ? { verify: true } : {}) },
     });
-  if (block.kind !== 'run') return reject(`Step ${path} runs no program, so it has no output to paste.`);
+  if (block.kind !== 'run') return reject(`Step ${path} does not run a command, so there is no output to paste.`);
   if (!mayVerify(runState, step))
     return reject(
       `Step ${path} does not run in this ${runState.mode}, so its output cannot be checked.`,
-      'Mark it as done, without output.',
+      'Mark it as done without pasting output.',
     );
   return accept({ type: 'step.done', data: { ...data, verify: true, pasted } });
 }
@@ -422,7 +422,7 @@ function mayVerify(runState: RunState, step: StepState): boolean {
 function goTo(runState: RunState, step: StepState, to: string, reason: string, by: string): CommandDecision {
   const { path } = step.plan;
   if (step.abandonedByGoto || (step.state !== 'failed' && step.state !== 'unknown'))
-    return reject(`You can only continue at another step after a failure, and ${path} is ${describeState(step)}.`);
+    return reject(`Continuing at another step is only possible after a failure, but ${path} is ${describeState(step)}.`);
   const target = runState.steps.has(to) ? to : siblingPath(step.plan, to);
   const problem = jumpProblem(runState, step, target);
   return problem === null
@@ -433,9 +433,9 @@ function goTo(runState: RunState, step: StepState, to: string, reason: string, b
 /** Returns the reason why the run cannot jump to `target`, or null if it can. */
 function jumpProblem(runState: RunState, from: StepState, target: string): string | null {
   const to = runState.steps.get(target);
-  if (to === undefined) return `This run has no step "${target}".`;
-  if (to.plan.index <= from.plan.index) return `Step ${target} is before ${from.plan.path}. A run only goes forward.`;
-  if (to.plan.scope !== from.plan.scope) return `Step ${target} belongs to another runbook than ${from.plan.path}.`;
+  if (to === undefined) return `Step "${target}" not found in this run.`;
+  if (to.plan.index <= from.plan.index) return `Step ${target} comes before ${from.plan.path}. A run can only move forward.`;
+  if (to.plan.scope !== from.plan.scope) return `Steps ${target} and ${from.plan.path} belong to different runbooks.`;
   return to.state === 'pending' || to.state === 'waiting' || to.state === 'deferred'
     ? null
     : `The run cannot continue at step ${target}: it is ${describeState(to)}.`;
@@ -443,13 +443,13 @@ function jumpProblem(runState: RunState, from: StepState, target: string): strin
 
 function undo(step: StepState, reason: string, by: string): CommandDecision {
   const { path, block } = step.plan;
-  if (block.undo === undefined) return reject(`Step ${path} has no undo.`);
+  if (block.undo === undefined) return reject(`Step ${path} has no undo command.`);
   if (step.abandonedByGoto || (step.state !== 'succeeded' && step.state !== 'failed' && step.state !== 'unknown'))
     return reject(`Step ${path} cannot be undone: it is ${describeState(step)}.`);
   if (step.survivors.length > 0)
     return reject(
-      `Step ${path} cannot be undone yet: its programs are still running.`,
-      'Stop them, or wait until they have ended.',
+      `Step ${path} cannot be undone yet: its processes are still running.`,
+      'Stop them, or wait for them to exit.',
     );
   return accept({ type: 'step.undone', data: { step: path, by, reason } });
 }

@@ -12,20 +12,20 @@ export function handoverRefusal(
   if (operator === null)
     return {
       reason: 'This run has no named operator, so it cannot be handed over.',
-      hint: 'Resume the run and name the operator.',
+      hint: 'Resume the run and specify an operator.',
     };
   if (from.id === to.id)
-    return { reason: `${from.name} cannot hand the run over to themselves. A handover needs two people.` };
+    return { reason: `${from.name} cannot hand the run over to themselves. A handover requires two people.` };
   if (from.id !== operator.id)
     return {
-      reason: `${from.name} cannot hand this run over, because ${operator.name} is the operator.`,
-      hint: `${operator.name} has to sign. If they cannot, resume the run with the new operator; the record then shows that there was no handover.`,
+      reason: `${from.name} cannot hand over this run because ${operator.name} is the operator.`,
+      hint: `${operator.name} must sign the handover. If they are unavailable, resume the run with the new operator. The audit log will show that no handover took place.`,
     };
   const approved = runState.order.find((step) => !isFinalStepStatus(step.state) && approvers(step).includes(to.id));
   return approved === undefined
     ? null
     : {
-        reason: `${to.name} cannot take the run now: they approved step ${approved.plan.path}, which has not finished.`,
-        hint: 'Wait until that step has finished, or choose somebody else.',
+        reason: `${to.name} cannot take over yet: they approved step ${approved.plan.path}, which has not finished.`,
+        hint: 'Wait for that step to finish, or select a different person.',
       };
 }

@@ -54,7 +54,7 @@ export function refuseMetaCommandsInStdin(
 function refusal(program: string, written: string): EngineError {
   return new EngineError(
     'refused',
-    `The value in "${written}" contains a ${program} command that could start any program.`,
-    { hint: 'Nothing was started. Correct the value.' },
+    `The value in "${written}" contains a ${program} meta-command that could run arbitrary programs.`,
+    { hint: 'No command was run. Correct the value.' },
   );
 }

@@ -55,7 +55,7 @@ export function unblocksDependents(step: StepState): boolean {
 export function findNextActions(runState: RunState, rules: StepEvaluator): NextActions {
   if (runState.finished !== null) return NOTHING;
   if (runState.aborted !== null && !runState.teardown) return afterAbort(runState);
-  if (runState.exercise?.ended != null) return markRestUnreached(runState, 'The exercise was ended before');
+  if (runState.exercise?.ended != null) return markRestUnreached(runState, 'The exercise ended before this step');
   const inject = injectAfterStep(runState);
   if (inject.length > 0) return emit(...inject);
   const mine = runState.teardown ? [] : runState.order.filter((step) => !isTeardownStep(runState, step));
@@ -141,10 +141,10 @@ function unmadeCall(runState: RunState, { plan }: StepState): string | null {
   const call = plan.parent === null ? null : requireStep(runState, plan.parent);
   if (call === null || call.called !== null || !isStepOver(call)) return null;
   if (call.state === 'skipped' || call.state === 'overridden')
-    return `The call ${call.plan.path} was ${call.state}: ${call.reason ?? ''}`;
+    return `Call ${call.plan.path} was ${call.state}: ${call.reason ?? ''}`;
   return call.state === 'succeeded'
-    ? `The call ${call.plan.path} was done by hand`
-    : (call.reason ?? `The call ${call.plan.path} was not made`);
+    ? `Call ${call.plan.path} was done manually`
+    : (call.reason ?? `Call ${call.plan.path} did not run`);
 }
 
 function launch(step: StepState, purpose: StepLaunch['purpose'], delayMs = 0): NextActions {
@@ -205,10 +205,10 @@ function startOrSkip(runState: RunState, step: StepState, rules: StepEvaluator):
     const condition = rules.condition(step);
     // If the decision was never made, its branch created nothing to clean up.
     if ('problem' in condition && runState.teardown && condition.undecided)
-      return skipStep(step, 'when', `Not needed: nobody decided on ${step.plan.block.when}`);
+      return skipStep(step, 'when', `Not needed: no decision was made for ${step.plan.block.when}`);
     if ('problem' in condition)
       return emit({ type: 'step.halted', data: { step: step.plan.path, reason: condition.problem } });
-    if (!condition.value) return skipStep(step, 'when', `Not needed: the condition ${step.plan.block.when} is not met`);
+    if (!condition.value) return skipStep(step, 'when', `Not needed: condition ${step.plan.block.when} is false`);
   }
   const down = findDownRequirements(runState, step);
   if (down.length > 0)
@@ -217,7 +217,7 @@ function startOrSkip(runState: RunState, step: StepState, rules: StepEvaluator):
       data: {
         step: step.plan.path,
         for: 'third-party',
-        detail: `It needs ${down.join(' and ')}, which ${down.length === 1 ? 'is' : 'are'} down`,
+        detail: `Requires ${down.join(' and ')}, which ${down.length === 1 ? 'is' : 'are'} down`,
         lacks: [...down],
       },
     });
@@ -234,16 +234,16 @@ function whySkipped(
   const { block } = step.plan;
   const rule = modeRule(runState, step);
   if (block.teardown === true && runState.mode === 'live' && block.modes?.live !== 'run')
-    return { rule: 'teardown', reason: 'It only cleans up after a rehearsal' };
+    return { rule: 'teardown', reason: 'Cleanup step for rehearsals only' };
   if (rule.do === 'skip') return { rule: 'mode', reason: `Not part of a ${runState.mode} run` };
   if (isUnneededFallback(runState, step))
     return {
       rule: 'alternate',
-      reason: `Not needed: ${step.plan.standsInFor ?? 'the other step'} can be done as usual`,
+      reason: `Not needed: ${step.plan.standsInFor ?? 'the primary step'} can run normally`,
     };
   const down = downWithAlternate(runState, step);
   if (block.alternate?.step === undefined || down.length === 0) return null;
-  return { rule: 'alternate', reason: `${down.join(', ')} is down: step ${block.alternate.step} does it instead` };
+  return { rule: 'alternate', reason: `${down.join(', ')} is down: step ${block.alternate.step} runs instead` };
 }
 
 function simulate(runState: RunState, step: StepState): NextActions {
@@ -356,12 +356,12 @@ function closeRemainingSteps(runState: RunState): NextActions {
         data: { step: step.plan.path, reason: whyUnreached(runState, step) },
       })),
     );
-  return tearDownOrFinish(runState, 'The steps are over');
+  return tearDownOrFinish(runState, 'All steps have ended');
 }
 
 function whyUnreached(runState: RunState, { plan }: StepState): string {
   const missing = plan.needs.map((need) => requireStep(runState, need)).filter((need) => !unblocksDependents(need));
   return missing.length === 0
-    ? 'It was not reached'
-    : `It needs ${missing.map((need) => need.plan.path).join(', ')}, which did not succeed`;
+    ? 'Not reached'
+    : `Depends on ${missing.map((need) => need.plan.path).join(', ')}, which did not succeed`;
 }

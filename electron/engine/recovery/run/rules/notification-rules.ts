@@ -47,8 +47,8 @@ export function recordNotification(
   { audience, channel, reached, text, unattended }: Extract<ResolvedCommand, { do: 'tell' }>,
   by: string,
 ): CommandDecision {
-  if (audienceOf(runState, audience) === undefined) return reject(`This run has no audience "${audience}".`);
-  if (reached.trim() === '') return reject('Write who was contacted. If nobody answered, try the next channel.');
+  if (audienceOf(runState, audience) === undefined) return reject(`Audience "${audience}" not found in this run.`);
+  if (reached.trim() === '') return reject('Enter who was contacted. If there was no answer, try the next channel.');
   return accept({
     type: 'comms.told',
     data: { audience, channel, reached, text, by, unattended, ...skippedChannelsField(runState, audience, channel) },
@@ -72,8 +72,8 @@ export function recordFailedContact(
   by: string,
 ): CommandDecision {
   const known = audienceOf(runState, audience);
-  if (known === undefined) return reject(`This run has no audience "${audience}".`);
+  if (known === undefined) return reject(`Audience "${audience}" not found in this run.`);
   if (!viewChannels(runState, known).some(({ name }) => name === channel))
-    return reject(`The audience "${audience}" has no channel ${channel}.`);
+    return reject(`Audience "${audience}" has no channel ${channel}.`);
   return accept({ type: 'comms.tried', data: { audience, channel, whom, by } });
 }

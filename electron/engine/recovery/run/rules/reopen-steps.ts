@@ -16,7 +16,7 @@ export function reopenSteps(runState: RunState, steps: readonly StepState[]): Ru
   return [
     ...[...calls].map(({ plan: { path } }): RunEventBody => ({
       type: 'step.repeated',
-      data: { step: path, reason: 'Done again: some steps of the called runbook have to be done' },
+      data: { step: path, reason: 'Repeated: the called runbook has pending steps' },
     })),
     ...early.map(({ plan: { path } }): RunEventBody => ({
       type: 'step.unblocked',

@@ -18,11 +18,11 @@ export function repeatLostSteps(runState: RunState, renewed: readonly string[]):
   const titles = lost.map(({ plan: { path } }) => path).join(', ');
   return [
     faultEvent(
-      `The scratch resource ${what} is new and empty since the run was resumed, so this is done again: ${titles}`,
+      `Sandbox resource ${what} was recreated empty when the run resumed, so these steps are repeated: ${titles}`,
     ),
     ...lost.map(({ plan: { path } }): RunEventBody => ({
       type: 'step.repeated',
-      data: { step: path, reason: `Done again: the scratch resource ${what} was gone after the run was left` },
+      data: { step: path, reason: `Repeated: sandbox resource ${what} was lost when the run was suspended` },
     })),
   ];
 }
@@ -41,11 +41,11 @@ export function repeatTornDownSteps(runState: RunState): RunEventBody[] {
   const names = took.map(({ plan: { path } }) => path).join(', ');
   return [
     faultEvent(
-      `The teardown (${names}) has run since, so the steps before it are done again: ${done.map(({ plan: { path } }) => path).join(', ')}`,
+      `The teardown (${names}) has already run, so the steps before it are repeated: ${done.map(({ plan: { path } }) => path).join(', ')}`,
     ),
     ...done.map(({ plan: { path } }): RunEventBody => ({
       type: 'step.repeated',
-      data: { step: path, reason: `Done again: the teardown (${names}) has run since` },
+      data: { step: path, reason: `Repeated: the teardown (${names}) ran after this step` },
     })),
   ];
 }

@@ -63,5 +63,5 @@ export function describeState({ state, waitingFor }: StepState): string {
 }
 
 export function notAsked(step: StepState, what: string): CommandDecision {
-  return reject(`Step ${step.plan.path} does not ask for ${what}: it is ${describeState(step)}.`);
+  return reject(`Step ${step.plan.path} is not waiting for ${what}: it is ${describeState(step)}.`);
 }

@@ -87,7 +87,7 @@ function findRunValues(runState: RunState): RunValue[] {
 /** Returns the reason why the parameter cannot be changed now, or null if it can. */
 export function whyUnchangeable(runState: RunState, { param, reach, users }: RunValue): string | null {
   const { mode } = runState;
-  if (mode !== 'live' && param[mode] !== undefined) return `The runbook sets this value for a ${mode}.`;
+  if (mode !== 'live' && param[mode] !== undefined) return `The runbook sets this parameter for a ${mode}.`;
   const decidesOn = ({ plan }: StepState): boolean =>
     wordsIn(plan.block.when).some((word) => reach.get(plan.scope)?.has(word));
   const gate = runState.order.find(
@@ -95,11 +95,11 @@ export function whyUnchangeable(runState: RunState, { param, reach, users }: Run
       approvalRequirement(step) !== null && step.askedAgain === null && stepAndCallers(runState, step).some(decidesOn),
   );
   if (gate !== undefined)
-    return `It decides whether step ${gate.plan.number} asks for an approval, so it holds for the whole run.`;
+    return `It determines whether step ${gate.plan.number} requires approval, so it is fixed for the whole run.`;
   const busy = runState.order.find(
     ({ plan, effect, retrying }) => (effect ?? retrying) !== null && users.includes(plan.path),
   );
-  return busy === undefined ? null : `Step ${busy.plan.number} is running with it. Wait for that step, or stop it.`;
+  return busy === undefined ? null : `Step ${busy.plan.number} is currently using it. Wait for that step to finish, or stop it.`;
 }
 
 export const labelOf = ({ name, param }: Pick<RunValue, 'name' | 'param'>): string => param.prompt ?? name;

@@ -41,5 +41,5 @@ export function listEffectiveCopies(runState: RunState): ChosenCopy[] {
 }
 
 export function describeStaleCopy({ held, chosen, step }: StaleCopy): string {
-  return `The server still holds ${held.name} (${formatUtcDateTime(held.made_at)}). ${chosen.name} was selected later, but step ${step.plan.number} has not restored it.`;
+  return `The server still contains ${held.name} (${formatUtcDateTime(held.made_at)}). ${chosen.name} was selected later, but step ${step.plan.number} has not restored it.`;
 }

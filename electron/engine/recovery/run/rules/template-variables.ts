@@ -35,7 +35,7 @@ export interface TemplateVariables {
 
 export function findFrozenRunbook(runState: RunState, scope: string): RunbookSnapshot {
   const frozen = scope === '' ? runState.plan.snapshot.root : runState.plan.snapshot.calls[scope];
-  if (frozen === undefined) throw new Error(`the frozen run has no runbook for the call ${scope}`);
+  if (frozen === undefined) throw new Error(`the run snapshot has no runbook for call ${scope}`);
   return frozen;
 }
 
@@ -114,8 +114,8 @@ export function fillWithVariables(
 ): string {
   const filled = fillTemplate(text, { ...names.values, ...extra }, { in: place, captures: names.captures });
   if ((place === 'argv' || place === 'env') && containsMask(filled)) {
-    throw new EngineError('refused', `"${text}" would be filled with a captured text in which a secret was masked.`, {
-      hint: 'Masks are never handed to tools; let the tool read the secret from a file.',
+    throw new EngineError('refused', `"${text}" would expand to captured output that contains a masked secret.`, {
+      hint: 'Masked values cannot be passed to tools. Have the tool read the secret from a file.',
     });
   }
   return filled;
@@ -162,13 +162,13 @@ export function evaluateCondition(
       return { value: result.value };
     case 'unset':
       return {
-        problem: `The condition "${text}" cannot be judged: ${result.name} has no value.`,
+        problem: `Condition "${text}" cannot be evaluated: ${result.name} has no value.`,
         undecided: runbookOf(runState.plan, step.plan.scope).steps.some(
           ({ block }) => block.kind === 'decide' && block.as === result.name,
         ),
       };
     case 'fault':
-      return { problem: `The condition "${text}" cannot be judged: ${result.message}.`, undecided: false };
+      return { problem: `Condition "${text}" cannot be evaluated: ${result.message}.`, undecided: false };
   }
 }
 
@@ -183,9 +183,9 @@ export function drillRefusal(runState: RunState, { plan }: StepState): string | 
       ? paramsEscapingRehearsal(plan.block, front.params, runbookOf(runState.plan, plan.path).front.params)
       : [];
   if (misaimed.length > 0)
-    return `A rehearsal would do this for real: ${misaimed.join(', ')} would take the place of what ${plan.block.id} calls for rehearsals. It needs a parameter with a rehearsal value.`;
+    return `This step could affect production in a rehearsal: ${misaimed.join(', ')} would override the rehearsal values of the runbook that ${plan.block.id} calls. Use a parameter with a rehearsal value.`;
   const why = rehearsalRefusalReason(step, front.params);
   return why === null
     ? null
-    : `A rehearsal would do this for real: ${why}. It needs rehearsal values, or modes: {rehearsal: {run: …}}, simulate or skip.`;
+    : `This step could affect production in a rehearsal: ${why}. Add rehearsal values, or set modes: {rehearsal: {run: …}}, simulate or skip.`;
 }

@@ -27,7 +27,7 @@ export async function stopServices(
       continue;
     }
     await context.record(() => [
-      { type: 'step.service', data: { step: path, state: 'stopping', detail: 'The run is over or left' } },
+      { type: 'step.service', data: { step: path, state: 'stopping', detail: 'The run ended or was suspended' } },
     ]);
     const detail = await askToStop(context, step);
     await service.stop();
@@ -61,7 +61,7 @@ async function leaveRunning(context: RunContext, step: StepState, service: Backg
   await context.record(() => [
     {
       type: 'step.service',
-      data: { step: path, state: 'running', detail: 'It goes on without the run', left: { pids, stop } },
+      data: { step: path, state: 'running', detail: 'Left running after the run', left: { pids, stop } },
     },
   ]);
   await service.detach();
@@ -69,7 +69,7 @@ async function leaveRunning(context: RunContext, step: StepState, service: Backg
 
 async function askToStop(context: RunContext, step: StepState): Promise<string> {
   const { block, scope } = step.plan;
-  if (block.kind !== 'run' || block.background === undefined) return 'Its processes were ended';
+  if (block.kind !== 'run' || block.background === undefined) return 'Processes terminated';
   try {
     const argv = fillArgv(block.background.stop, context.templateVariables(scope), {});
     const outcome = await runHelper(context, {
@@ -80,10 +80,10 @@ async function askToStop(context: RunContext, step: StepState): Promise<string> 
       timeoutMs: STOP_MS,
     });
     return outcome.ok
-      ? 'Stopped as its step says'
-      : `Its stop command did not work: ${outcome.reason ?? 'no reason given'}`;
+      ? 'Stopped with the stop command'
+      : `The stop command failed: ${outcome.reason ?? 'no reason given'}`;
   } catch (thrown) {
-    return `Its stop command could not be run: ${messageOf(thrown)}`;
+    return `The stop command could not be run: ${messageOf(thrown)}`;
   }
 }
 

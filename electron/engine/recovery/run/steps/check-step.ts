@@ -37,7 +37,7 @@ export async function executeCheckStep(context: RunContext, execution: StepExecu
   ];
   if (await isSecretMissing(context, step, wanted)) return;
   const attempt = step.attempts + 1;
-  await recordIntent(context, execution, { attempt, purpose: 'work', shown: [], what: `probes: ${probe.kind}` });
+  await recordIntent(context, execution, { attempt, purpose: 'work', shown: [], what: `runs the ${probe.kind} check` });
   const begun = context.clock.uptime();
   const probed = await runProbe(probe, probeContextOf(context, step, attempt, signal));
   const hostKey = HostKey.safeParse(probed.evidence['host_key']);
@@ -45,7 +45,7 @@ export async function executeCheckStep(context: RunContext, execution: StepExecu
   recordProofOfRun(context.journal, context.id, probe, probed);
   const ok = probed.outcome === 'pass' || probed.outcome === 'warn';
   const results: AssertionResult[] = [
-    { ok, title: 'The check passes', expected: 'passed', actual: probed.summary.slice(0, 1000) },
+    { ok, title: 'Check result', expected: 'passed', actual: probed.summary.slice(0, 1000) },
   ];
   if (ok)
     results.push(...(await verifyWithoutOutput(context, step, step.plan.block.verify ?? [], { attempt, signal })));
@@ -107,8 +107,8 @@ function namedProbe(context: RunContext, { plan: { block, scope } }: StepState):
   const id = block.check;
   const check = runbookOf(context.runState.plan, scope).checks.find((known) => known.id === id);
   if (check === undefined)
-    throw new EngineError('not-found', `The runbook has no check "${id}".`, {
-      hint: 'Correct the name of the check in the runbook.',
+    throw new EngineError('not-found', `Check "${id}" not found in the runbook.`, {
+      hint: 'Correct the check name in the runbook.',
     });
   return probeOf(check.block);
 }

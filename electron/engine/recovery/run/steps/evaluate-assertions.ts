@@ -81,7 +81,7 @@ export async function evaluateAssertions(
     assertions.map((assertion) => filled(assertion, names, given.files)),
     contextOf(context, step, given, ({ ssh, reason }) => {
       // An interrupted check does not mean that the work failed, so it must not trigger an automatic retry.
-      if (ssh?.kind === 'lost') throw new ConnectionLost(`While the result was checked: ${reason ?? ''}`);
+      if (ssh?.kind === 'lost') throw new ConnectionLost(`While checking the result: ${reason ?? ''}`);
     }),
   );
 }
@@ -149,7 +149,7 @@ function tellingLooks(
   return async (found) => {
     if (context.clock.uptime() - begun < QUIET_MS || shown.has(found) || shown.size >= MOST_SHOWN) return;
     shown.add(found);
-    const words = context.redactor().text(`Not yet. Blackstart tries for up to ${within}. It found: ${found}`);
+    const words = context.redactor().text(`Condition not met yet. Retrying for up to ${within}. Last result: ${found}`);
     await context.record(() => [
       { type: 'step.looked', data: { step: plan.path, holds: false, words: words.slice(0, 1500) } },
     ]);
@@ -179,7 +179,7 @@ export async function pollUntil(
   const tell = tellingLooks(context, step, wait);
   const noteRefusal = ({ ssh, reason, stderr }: ToolOutcome): void => {
     said = stderr.text.trim().slice(-400);
-    if (ssh?.kind === 'host-key') refusals.push(`${reason ?? ''} To be asked for it, try the step again.`);
+    if (ssh?.kind === 'host-key') refusals.push(`${reason ?? ''} Retry the step to be prompted for the host key.`);
   };
   for (;;) {
     const left = end - context.clock.uptime();
@@ -194,13 +194,13 @@ export async function pollUntil(
       ),
     );
     if (result.ok) return { ok: true, results: [result], reason: '' };
-    const why = early() ?? refusals[0] ?? (given.signal.aborted ? 'It was stopped.' : null);
+    const why = early() ?? refusals[0] ?? (given.signal.aborted ? 'The step was stopped.' : null);
     if (why !== null) return { ok: false, results: [result], reason: why };
     if (context.clock.uptime() + every > end)
       return {
         ok: false,
         results: [result],
-        reason: `Not within ${wait.within}: expected ${result.expected}, found ${result.actual}`,
+        reason: `Timed out after ${wait.within}: expected ${result.expected}, found ${result.actual}`,
       };
     await tell(result.actual.includes(said) ? result.actual : `${result.actual}. ${said}`);
     await context.clock.sleep(every, given.signal);
@@ -220,13 +220,13 @@ export async function captureValues(
   for (const [name, spec] of Object.entries(wanted)) {
     const result = await captureValue(stdout, spec);
     if ('problem' in result)
-      return { values: {}, problem: `${name} could not be taken from the output: ${result.problem}` };
+      return { values: {}, problem: `Failed to capture ${name} from the output: ${result.problem}` };
     values[name] = result.text;
     const size = Buffer.byteLength(JSON.stringify(values));
     if (size > CAPTURE_BYTES)
       return {
         values: {},
-        problem: `With ${name}, what is captured would be ${size} bytes long; a step may capture ${CAPTURE_BYTES}.`,
+        problem: `Capturing ${name} would bring the total to ${size} bytes. The limit is ${CAPTURE_BYTES} bytes per step.`,
       };
   }
   return { values, problem: null };

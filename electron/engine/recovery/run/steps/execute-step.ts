@@ -66,7 +66,7 @@ async function executeByKind(context: RunContext, execution: StepExecution): Pro
     case 'approve':
     case 'notify':
     case 'call':
-      throw new Error(`${path} is a ${block.kind} step; it has no work of its own`);
+      throw new Error(`${path} is a ${block.kind} step and has nothing to execute`);
     default:
       return block satisfies never;
   }
@@ -75,7 +75,7 @@ async function executeByKind(context: RunContext, execution: StepExecution): Pro
 /** Resolves the call's parameters in the caller's scope and freezes them. The steps of the called runbook run next. */
 async function executeCallStep(context: RunContext, { step }: StepExecution): Promise<void> {
   const { block, path, scope } = step.plan;
-  if (block.kind !== 'call') throw new Error(`${path} calls nothing`);
+  if (block.kind !== 'call') throw new Error(`${path} is not a call step`);
   const called = runbookOf(context.runState.plan, path);
   const given = valuesForCall(context.runState, step, context.templateVariables(scope));
   const defaults = findFrozenRunbook(context.runState, path).params;
@@ -83,8 +83,8 @@ async function executeCallStep(context: RunContext, { step }: StepExecution): Pr
     ([name, param]) => param.required === true && given[name] === undefined && defaults[name] === undefined,
   );
   if (missing.length > 0)
-    throw new EngineError('refused', `${called.front.id} needs ${missing.map(([name]) => name).join(', ')}.`, {
-      hint: `Give it under params of step ${path}.`,
+    throw new EngineError('refused', `${called.front.id} requires ${missing.map(([name]) => name).join(', ')}.`, {
+      hint: `Add the missing values to the params field of step ${path}.`,
     });
   await context.record(() => [{ type: 'step.called', data: { step: path, params: { ...defaults, ...given } } }]);
 }
@@ -109,7 +109,7 @@ async function executeWaitStep(context: RunContext, execution: StepExecution): P
   if (waited === null || waited.ok)
     results.push(...(await verifyWithoutOutput(context, step, block.verify ?? [], { attempt, signal })));
   const reason = signal.aborted
-    ? 'It was stopped.'
+    ? 'The step was stopped.'
     : ((waited !== null && !waited.ok ? waited.reason : null) ?? describeFailures(results));
   const tookMs = context.clock.uptime() - begun;
   await context.record(() => [
@@ -145,7 +145,7 @@ async function verifyStep(context: RunContext, execution: StepExecution): Promis
   const { judgeable, open } = separateAssertions(context, step);
   if (await isSecretMissing(context, step, judgeable.length === 0 ? [] : findAssertionSecrets(block))) return;
   const attempt = Math.max(1, step.attempts);
-  await recordIntent(context, execution, { attempt, purpose: 'verify', shown: [], what: 'checks what must hold' });
+  await recordIntent(context, execution, { attempt, purpose: 'verify', shown: [], what: 'verifies the result' });
   if (step.pasted !== null) return verifyPastedOutput(context, execution, step.pasted, attempt);
   const begun = context.clock.uptime();
   const rows = rowStepsOf(step, context.templateVariables(step.plan.scope));
@@ -155,7 +155,7 @@ async function verifyStep(context: RunContext, execution: StepExecution): Promis
     results.push(...underRowName(row.name, await verifyWithoutOutput(context, row.step, ofRow, { attempt, signal })));
   }
   const tookMs = context.clock.uptime() - begun;
-  const reason = signal.aborted ? 'It was stopped.' : describeFailures(results);
+  const reason = signal.aborted ? 'The step was stopped.' : describeFailures(results);
   const data = createJudgedResult(context, execution, 'verify', { attempt, results, reason, tookMs });
   await context.record(() => [
     { type: 'step.result', data: { ...data, ...(open.length === 0 ? {} : { unjudged: open }) } },

@@ -28,12 +28,12 @@ export async function lookAtInterrupted(context: RunContext, execution: StepExec
   const { step, signal } = execution;
   const found = await look(context, execution).catch((thrown: unknown) => ({
     holds: null,
-    words: `Its checks could not run: ${describeError(thrown)}`,
+    words: `The checks could not run: ${describeError(thrown)}`,
   }));
   // The operator may have resolved the step in the meantime.
   if (step.state !== 'unknown' || signal.aborted) return;
   const isRemote = commandLinesOf(step.plan.block).some(({ argv }) => goesToSshPlace(argv));
-  const ended = isRemote ? 'Nothing of it runs on this laptop any more.' : 'The program has ended.';
+  const ended = isRemote ? 'No local process is still running.' : 'The command has exited.';
   // Without a process table, we cannot tell whether the command has exited. The step's reason already explains this.
   const words = context
     .redactor()
@@ -46,30 +46,30 @@ async function look(context: RunContext, { step, signal }: StepExecution): Promi
   const { block } = step.plan;
   if (actionsOf(block).length > 0 || 'for_each' in block) return howFar(context, step);
   const { judgeable, open } = separateAssertions(context, { ...step, byHand: '' });
-  if (judgeable.length === 0) return { holds: null, words: 'The step has no check that could tell whether it worked.' };
+  if (judgeable.length === 0) return { holds: null, words: 'The step has no check that can confirm its result.' };
   for (const name of findAssertionSecrets(block))
     if ((await fetchFromSources(context, step, name)) === null)
-      return { holds: null, words: `Its checks need the secret ${name}, which only a person can give.` };
+      return { holds: null, words: `The checks require the secret ${name}, which must be entered manually.` };
   const results = await verifyWithoutOutput(context, step, judgeable, { attempt: step.attempts, signal });
   const failed = describeFailures(results);
-  if (failed !== null) return { holds: false, words: `Its check fails. ${toSentence(failed)}` };
+  if (failed !== null) return { holds: false, words: `A check failed. ${toSentence(failed)}` };
   const passed = results.map(({ title, expected, actual }) => `${title ?? expected} (${actual})`).join('; ');
-  const rest = open.length === 0 ? '' : ' What it printed is lost, and was not checked.';
-  return { holds: true, words: `${results.length === 1 ? 'Its check passes' : 'Its checks pass'}: ${passed}.${rest}` };
+  const rest = open.length === 0 ? '' : ' The output was lost and was not checked.';
+  return { holds: true, words: `${results.length === 1 ? 'The check passed' : 'The checks passed'}: ${passed}.${rest}` };
 }
 
 /** The last action of a restore swaps in the restored data, so live data is unchanged until then. */
 function howFar(context: RunContext, step: StepState): Look {
   const names = context.templateVariables(step.plan.scope);
   const [next, ...later] = rowStepsOf(step, names).filter((row) => !row.isDone && !isLeftOut(row, names));
-  if (next === undefined) return { holds: null, words: 'All its parts were done, but its end was not recorded.' };
+  if (next === undefined) return { holds: null, words: 'All parts of the step completed, but its result was not recorded.' };
   const order = stageOrderOf(step.plan.block);
   const isUntouched = order !== undefined && order.into !== 'mysql' && order.all_databases !== true && later.length > 0;
-  const advice = isUntouched ? ' What is in use was not touched, so it is safe to try again.' : '';
+  const advice = isUntouched ? ' Live data was not modified, so it is safe to retry.' : '';
   const left = next.action?.on_failure?.left;
   return {
     holds: later.length > 0 ? false : null,
-    words: `It had come as far as “${next.name}”.${advice}${left === undefined ? '' : ` ${fillForDisplay(left, names)}`}`,
+    words: `The step was interrupted at “${next.name}”.${advice}${left === undefined ? '' : ` ${fillForDisplay(left, names)}`}`,
     is_safe_to_retry: isUntouched,
   };
 }

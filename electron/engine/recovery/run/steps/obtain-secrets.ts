@@ -93,8 +93,8 @@ export async function obtainFromShares(
     source !== 'prompt' && 'escrow' in source ? [source.escrow] : [],
   );
   if (context.escrow === null || key === undefined)
-    throw new EngineError('refused', `Secret ${name} is not escrowed; it cannot be rebuilt from shares.`, {
-      hint: 'Give the value itself. In the runbook, this secret has no `escrow` source.',
+    throw new EngineError('refused', `Secret ${name} is not escrowed and cannot be reconstructed from shares.`, {
+      hint: 'Enter the value directly. The runbook defines no `escrow` source for this secret.',
     });
   const answer = await context.escrow.obtain(key, {
     ...escrowRequestOf(context, step),
@@ -103,8 +103,8 @@ export async function obtainFromShares(
     ...(shares.passphrase === undefined ? {} : { passphrase: shares.passphrase }),
   });
   if (answer.kind === 'absent')
-    throw new EngineError('refused', `The escrow ${key} did not give the key: ${answer.why}.`, {
-      hint: 'Ask for more shares, or give the key as a file.',
+    throw new EngineError('refused', `Key ${key} could not be recovered from escrow: ${answer.why}.`, {
+      hint: 'Collect more shares, or provide the key as a file.',
     });
   return answer;
 }

@@ -51,16 +51,16 @@ async function pinPlace(context: RunContext, place: PinnedPlace, scope: string, 
   if (outcome.ssh?.kind === 'host-key') throw new HostKeyNeeded(outcome.ssh.key);
   const [current = '', address = ''] = outcome.stdout.text.trim().split('\n');
   if (!outcome.ok || address === '')
-    throw new EngineError('not-found', `The cluster of the place ${name} cannot be found: ${lastErrorLine(outcome)}.`, {
-      hint: 'Look at its context and its kubeconfig in the system file, then try again.',
+    throw new EngineError('not-found', `Cluster for target ${name} not found: ${lastErrorLine(outcome)}.`, {
+      hint: 'Check the target\'s context and kubeconfig in the system file, then try again.',
     });
   // After a takeover, this laptop's kubeconfig must point to the same cluster.
   const inherited =
     runState.created.taken_over === undefined ? undefined : runState.pins.find((pin) => pin.name === name);
   const known = (before ?? inherited?.values)?.['address'];
   if (known !== undefined && known !== address)
-    throw new EngineError('refused', `The place ${name} was ${known}, and its context now leads to ${address}.`, {
-      hint: 'Put the kubeconfig back as it was, or start a new run.',
+    throw new EngineError('refused', `Target ${name} was pinned to ${known}, but its context now points to ${address}.`, {
+      hint: 'Restore the previous kubeconfig, or start a new run.',
     });
   // The first kubeconfig that sets a current context wins. Prepending this file gives scripts the pinned context
   // without copying any credentials.

@@ -47,7 +47,7 @@ const TTY = { columns: 120, rows: 32 };
 /** @throws EngineError if the step's templates cannot be rendered. Nothing has run at that point. */
 export function prepareProgram(context: RunContext, { step }: StepExecution): PreparedProgram {
   const { block } = step.plan;
-  if (block.kind !== 'run' && block.kind !== 'secret') throw new Error(`${step.plan.path} has no program`);
+  if (block.kind !== 'run' && block.kind !== 'secret') throw new Error(`${step.plan.path} has no command`);
   const written = selectPrograms(context.runState, step);
   const names = context.templateVariables(step.plan.scope);
   const wanted = findStepSecrets(block, written.stages);
@@ -79,10 +79,10 @@ export function findRunningCopy(context: RunContext, step: string): RunEventOf<'
   if (requireStep(context.runState, step).attempts === 0) return null;
   const left = findSurvivors({ processes: [], marker: `${context.id}/${step}/` }).slice(0, 100);
   if (left.length === 0) return null;
-  const reason = `An earlier attempt of this step is still running (pid ${left.map(({ pid }) => pid).join(', ')}). Stop it or wait for it, then try again`;
+  const reason = `An earlier attempt of this step is still running (PID ${left.map(({ pid }) => pid).join(', ')}). Stop it or wait for it to exit, then retry`;
   return {
     type: 'step.halted',
-    data: { step, reason, survivors: left.map(({ pid, marker }) => ({ pid, what: marker ?? 'started by it' })) },
+    data: { step, reason, survivors: left.map(({ pid, marker }) => ({ pid, what: marker ?? 'started by the step' })) },
   };
 }
 
@@ -244,7 +244,7 @@ export async function runPreparedProgram(
       ? {
           ...outcome,
           ok: false,
-          reason: `Stopped, since its start could not be recorded: ${toEnvelope(unrecorded.signal.reason).message}`,
+          reason: `Stopped because the start could not be written to the audit log: ${toEnvelope(unrecorded.signal.reason).message}`,
         }
       : outcome;
   } finally {
@@ -283,7 +283,7 @@ export async function judgeProgram(
       ? { values: {}, problem: null }
       : await captureValues(block.capture ?? {}, outcome.stdout);
   const reason = signal.aborted
-    ? 'It was stopped.'
+    ? 'The step was stopped.'
     : ((waited !== null && !waited.ok ? waited.reason : null) ?? describeFailures(results) ?? captured.problem);
   const duration_ms = result.duration_ms + Math.max(0, Math.round(context.clock.uptime() - begun));
   return {

@@ -131,7 +131,7 @@ export function fillEnv(
 function requireSecret(name: string, secrets: SecretStore): SecretHandle {
   const handle = secrets.get(name);
   if (handle === null)
-    throw new EngineError('refused', `The secret ${name} is not available.`, {
+    throw new EngineError('refused', `Secret ${name} is not available.`, {
       hint: 'Provide the secret, then try again.',
     });
   return handle;
@@ -148,7 +148,7 @@ export function fillStdin(
   if ('file' in stdin) {
     const path = resolveIn(folder, fillWithVariables(stdin.file, names, 'path'));
     if (!existsSync(path))
-      throw new EngineError('not-found', `The input file ${path} does not exist.`, {
+      throw new EngineError('not-found', `Input file ${path} not found.`, {
         hint: 'Check the path in the runbook, then try again.',
       });
     return { file: path };
@@ -190,7 +190,7 @@ export function readTemplateFile(folder: string, path: string): string {
     return decoded.ok ? decoded.text : bytes.toString('utf8');
   } catch (thrown) {
     if (thrown instanceof TooLargeError) throw thrown;
-    throw new EngineError('not-found', `The template ${resolveIn(folder, path)} cannot be read.`, {
+    throw new EngineError('not-found', `Template ${resolveIn(folder, path)} cannot be read.`, {
       hint: 'Check the path in the runbook, then try again.',
       cause: thrown,
     });

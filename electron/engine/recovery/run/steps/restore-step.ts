@@ -71,15 +71,15 @@ export async function executeStageAction(
   const result = emptyResult(step, attempt, 'work');
   if ('outcome' in input) {
     const found = { ...input, summary: context.redactor().text(input.summary).slice(0, 1800) };
-    const reason = `${found.summary} Nothing was changed.`;
+    const reason = `${found.summary} No changes were made.`;
     print(`${reason}\n`);
     return { ...result, ok: false, how: signal.aborted ? 'killed' : 'judged', reason, ...faultOf(found) };
   }
   const facts = { ...input.facts, ...namesOfAttempt(context, step, order), staged: folder };
   const { source = '', copy = '', made_at: madeAt = '', bytes, sha256 = '', amount = '' } = facts;
   const lines = [
-    `The copy is ${copy}, made at ${formatUtcDateTime(madeAt)}, ${formatBytes(Number(bytes))}: ${amount}.`,
-    `It was read to its end from ${source}.${sha256 === '' ? '' : ` Its SHA-256 is ${sha256}.`}`,
+    `Backup ${copy}, created ${formatUtcDateTime(madeAt)}, ${formatBytes(Number(bytes))}: ${amount}.`,
+    `Read in full from ${source}.${sha256 === '' ? '' : ` SHA-256: ${sha256}.`}`,
   ];
   print(`${[...lines, ...input.notes].join('\n')}\n`);
   const captures = STAGE_FACTS.map(
@@ -92,7 +92,7 @@ function fillOrder(context: RunContext, { plan }: StepState, written: StageOrder
   const names = context.templateVariables(plan.scope);
   const filled = StageOrder.safeParse(fillNestedTemplates(written, (text) => fillWithVariables(text, names, 'text')));
   if (filled.success) return filled.data;
-  throw new EngineError('refused', `A value in the rows of the backup ${written.name} is not a whole number.`, {
+  throw new EngineError('refused', `A value in the rows field of backup ${written.name} is not an integer.`, {
     hint: 'Correct the value.',
   });
 }

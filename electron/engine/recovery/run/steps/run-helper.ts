@@ -43,7 +43,7 @@ export function storeOutput(host: Pick<RunContext, 'journal' | 'record' | 'fault
   let refusal: unknown = null;
   const lost = async (thrown: unknown): Promise<StoredOutput> => {
     const why = messageOf(thrown);
-    const reason = `What step ${step} printed could not be kept: ${why}`.slice(0, 2000);
+    const reason = `The output of step ${step} could not be stored: ${why}`.slice(0, 2000);
     let nothing: StoredOutput = { sha256: EMPTY_SHA256, size: 0 };
     await host.record(() => {
       nothing = host.journal.blobs.put(new Uint8Array()); // The result references this blob, so it must exist.

@@ -17,12 +17,12 @@ import { throwSshProblem } from './ssh-problems.ts';
 export async function executeSecretStep(context: RunContext, execution: StepExecution): Promise<void> {
   const { step } = execution;
   const { block, path } = step.plan;
-  if (block.kind !== 'secret') throw new Error(`${path} obtains no secret`);
+  if (block.kind !== 'secret') throw new Error(`${path} is not a secret step`);
   if (await isSecretMissing(context, step)) return;
   if (block.run !== undefined) return fromProgram(context, execution, block.secret);
   if (await isSecretMissing(context, step, [block.secret], { recordSource: false })) return;
   const handle = context.secrets.get(block.secret);
-  if (handle === null) throw new EngineError('internal', `The secret ${block.secret} was there and is gone.`);
+  if (handle === null) throw new EngineError('internal', `Secret ${block.secret} is no longer available.`);
   await context.record(() => [
     {
       type: 'step.secret',
@@ -68,7 +68,7 @@ async function fromProgram(context: RunContext, execution: StepExecution, name: 
       attempt: attempt.number,
       signal,
     });
-    const reason = signal.aborted ? 'It was stopped.' : describeFailures(results);
+    const reason = signal.aborted ? 'The step was stopped.' : describeFailures(results);
     await context.record(() => [
       {
         type: 'step.secret',
@@ -94,8 +94,8 @@ function storePrintedSecret(
   name: string,
   stdout: { text: string; truncated: boolean },
 ): string | null {
-  if (stdout.truncated) return 'It printed far more than a secret.';
-  if (stdout.text.includes('\uFFFD')) return 'It printed bytes that are no text; let it print them as base64.';
+  if (stdout.truncated) return 'The output is too large to be a secret.';
+  if (stdout.text.includes('\uFFFD')) return 'The output is not valid text. Change the command to print base64.';
   try {
     const bytes = Buffer.from(stdout.text, 'utf8');
     storeGivenSecret(context, step, name, bytes, 'program');

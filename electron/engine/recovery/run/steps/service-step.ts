@@ -44,7 +44,7 @@ export async function executeServiceStep(context: RunContext, execution: StepExe
     },
   });
   await context.record(() => [
-    { type: 'step.service', data: { step: path, state: 'running', detail: 'It goes on beside the run' } },
+    { type: 'step.service', data: { step: path, state: 'running', detail: 'Running in the background' } },
     {
       type: 'step.result',
       data: { ...emptyResult(step, attempt.number, 'work'), ...storeAssertions(context, reason.results) },
@@ -75,7 +75,7 @@ function startService(
   let early: string | null = null;
   const outcome = runPreparedProgram(context, execution, attempt, { signal: stop, letGo })
     .then((ended) => {
-      if (!ended.ok) early = ended.reason ?? 'It ended at once.';
+      if (!ended.ok) early = ended.reason ?? 'The process exited immediately.';
       return ended;
     })
     .finally(() => attempt.prepared.files.remove());
@@ -105,7 +105,7 @@ async function waitUntilUp(
     );
   return {
     text: signal.aborted
-      ? 'It was stopped.'
+      ? 'The step was stopped.'
       : (early() ?? (waited !== null && !waited.ok ? waited.reason : null) ?? describeFailures(results)),
     results,
   };
@@ -123,6 +123,6 @@ async function recordUnexpectedEnd(
   if (asked.aborted || outcome.ok) return; // It was stopped or detached on request, or it daemonised.
   if (step.service === 'running')
     await context.record(() => [
-      { type: 'step.service', data: { step: step.plan.path, state: 'died', detail: outcome.reason ?? 'it ended' } },
+      { type: 'step.service', data: { step: step.plan.path, state: 'died', detail: outcome.reason ?? 'the process exited' } },
     ]);
 }

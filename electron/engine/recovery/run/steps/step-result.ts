@@ -97,7 +97,7 @@ function attachments(context: RunContext, step: StepState): RunEventBody[] {
       return {
         type: 'run.fault',
         data: {
-          reason: `Step ${path} should keep ${file}, which is ${state === undefined ? 'not there' : 'no file that can be kept'}`,
+          reason: `Step ${path} could not attach ${file}: ${state === undefined ? 'file not found' : 'not a file that can be attached'}`,
         },
       };
     return {

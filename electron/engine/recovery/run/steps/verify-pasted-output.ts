@@ -27,14 +27,14 @@ export async function verifyPastedOutput(
     text: normalizeSpaces(normalizeLines(Buffer.from(context.journal.blobs.read(output.sha256)).toString('utf8'))),
     truncated: false,
   };
-  const ended = good.includes(exit_code) ? null : `it ended with exit ${exit_code} on the other machine`;
+  const ended = good.includes(exit_code) ? null : `the command exited with code ${exit_code} on the other machine`;
   const results: readonly AssertionResult[] =
     ended === null ? await verifyWithoutOutput(context, step, block.verify ?? [], { attempt, signal, stdout }) : [];
   const captured: CapturedValues =
     ended !== null || failedAssertions(results).length > 0
       ? { values: {}, problem: null }
       : await captureValues(block.capture ?? {}, stdout);
-  const reason = signal.aborted ? 'It was stopped.' : (ended ?? describeFailures(results) ?? captured.problem);
+  const reason = signal.aborted ? 'The step was stopped.' : (ended ?? describeFailures(results) ?? captured.problem);
   const tookMs = context.clock.uptime() - begun;
   const data = createJudgedResult(context, execution, 'verify', { attempt, results, reason, tookMs });
   await context.record(() =>

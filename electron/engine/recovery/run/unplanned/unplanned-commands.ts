@@ -30,7 +30,7 @@ const refused = (message: string, hint: string): EngineError => new EngineError(
 /** Closing a terminal is not a failure, unless some of its processes may still be running. */
 function findProblem({ ok, how, reason, survivors, ssh }: ToolOutcome, { terminal }: Order): string | null {
   const isClosed = terminal !== undefined && how === 'killed' && survivors.length === 0 && ssh === undefined;
-  return ok || isClosed ? null : (reason ?? 'It failed.');
+  return ok || isClosed ? null : (reason ?? 'The command failed.');
 }
 
 /** Only one command or terminal can run at a time. */
@@ -64,7 +64,7 @@ export class UnplannedCommands {
   requireOwnTerminal(name: string, actor: Actor): void {
     const terminal = this.#running?.terminal;
     if (terminal?.name === name && terminal.of !== actor.id)
-      throw refused('Only the operator who opened this terminal can type into it.', 'Close it, and open your own.');
+      throw refused('Only the operator who opened this terminal can type into it.', 'Close it and open a new terminal.');
   }
 
   shownOutput(number: number): string | null {
@@ -81,10 +81,10 @@ export class UnplannedCommands {
     const { runState } = context;
     const target = this.#findTarget(order, actor);
     const step = runState.steps.get(order.step ?? '') ?? runState.order[0];
-    if (step === undefined) throw new Error('a run has a step');
+    if (step === undefined) throw new Error('the run has no steps');
     const secrets = await this.#fetchSecrets(target, step);
     if (this.#running !== null)
-      throw refused('Another command or a terminal is still running.', 'Wait for it, or stop it.');
+      throw refused('Another command or terminal is still running.', 'Wait for it to finish, or stop it.');
     const number = runState.commands.length + 1;
     if (order.password !== undefined) this.#maskFromNowOn(number, order.password);
     const title = fillForDisplay(target.title, context.templateVariables(''));
@@ -112,8 +112,8 @@ export class UnplannedCommands {
     const [command, whole] = [runState.commands[number - 1], this.#outputs.get(number)?.whole];
     if (command?.end == null || whole == null)
       throw refused(
-        `The whole output of command ${number} is not available.`,
-        'Run it again, let it write into a file, and attach that.',
+        `The full output of command ${number} is not available.`,
+        'Run the command again, redirect its output to a file, and attach that file.',
       );
     const { sha256, size } = journal.blobs.put(whole);
     this.#context.append(
@@ -125,19 +125,19 @@ export class UnplannedCommands {
   #findTarget({ target: id, text, password, step, terminal }: Order, actor: Actor): ReachableTarget {
     const { mode, operator, plan, aborted, steps } = this.#context.runState;
     if (mode !== 'live')
-      throw refused('Only a live run takes unplanned commands.', 'Add a step to the runbook instead.');
+      throw refused('Ad-hoc commands are only available in a live run.', 'Add a step to the runbook instead.');
     if (actor.id !== operator?.id || aborted !== null)
-      throw refused('Only the operator of a run that goes on can run a command.', 'Resume the run in your own name.');
+      throw refused('Only the operator of an active run can run ad-hoc commands.', 'Resume the run as the operator.');
     if (terminal !== undefined && (text !== '' || password !== undefined))
-      throw refused('A terminal starts without a text or a password.', 'Open it, then type there.');
-    if (terminal === undefined && text.trim() === '') throw refused('The command is empty.', 'Type it first.');
-    if (step !== null && !steps.has(step)) throw refused(`This run has no step "${step}".`, 'Name one of its steps.');
+      throw refused('A terminal cannot be opened with a command or a password.', 'Open the terminal first, then type into it.');
+    if (terminal === undefined && text.trim() === '') throw refused('The command is empty.', 'Enter a command.');
+    if (step !== null && !steps.has(step)) throw refused(`Step "${step}" not found in this run.`, 'Specify a step from this run.');
     const targets = listCommandTargets(runbookOf(plan, ''), terminal !== undefined);
     const target = targets.find((one) => one.id === id);
     if (target === undefined)
-      throw refused(`There is no place ${id}.`, `Choose one of: ${targets.map((one) => one.id).join(', ')}.`);
+      throw refused(`Target ${id} not found.`, `Available targets: ${targets.map((one) => one.id).join(', ')}.`);
     if (target.language === 'sql' && password !== undefined && !text.includes('$PASSWORD'))
-      throw refused('The statement does not use the password.', 'Write $PASSWORD where it belongs.');
+      throw refused('The statement does not use the password.', 'Use $PASSWORD in the statement where the password is needed.');
     return target;
   }
 
@@ -150,8 +150,8 @@ export class UnplannedCommands {
     for (const name of names)
       if ((await fetchFromSources(this.#context, step, name)) === null)
         throw refused(
-          `This place needs the secret ${name}, and the run does not have it.`,
-          'Start a step that asks for it first.',
+          `This target requires the secret ${name}, which the run does not have yet.`,
+          'Start a step that requests the secret first.',
         );
     return names;
   }

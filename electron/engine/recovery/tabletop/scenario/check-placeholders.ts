@@ -16,15 +16,15 @@ function checkLines(lines: readonly Line[]): void {
     const meant = closestWord(name.toLowerCase(), FactName.options);
     throw refuseLine(
       lineAt(text.indexOf(written)),
-      `There is no fact "${name}".`,
+      `Unknown placeholder "${name}".`,
       meant === null
-        ? `Write the words themselves, or use one of these values: ${FactName.options.join(', ')}.`
+        ? `Use literal text, or one of these placeholders: ${FactName.options.join(', ')}.`
         : `Did you mean "${meant}"?`,
     );
   }
   const stray = text.replace(PLACEHOLDER, (written) => ' '.repeat(written.length)).search(/\{\{|\}\}/u);
   if (stray !== -1)
-    throw refuseLine(lineAt(stray), 'The braces of a fact are not complete.', 'Write a fact as "{{system}}".');
+    throw refuseLine(lineAt(stray), 'A placeholder has unmatched braces.', 'Write placeholders as "{{system}}".');
 }
 
 /** @throws EngineError `refused`, with the line number. */
@@ -34,7 +34,7 @@ export function checkPlaceholders({ heading, lines }: Section): void {
   if (bare !== undefined)
     throw refuseLine(
       heading,
-      'A title cannot be left out when its fact is unknown.',
-      `Add other words for that case, as in "{{${bare.name}|other words}}".`,
+      'A placeholder in a title requires a fallback in case its value is unknown.',
+      `Add fallback text, as in "{{${bare.name}|fallback text}}".`,
     );
 }

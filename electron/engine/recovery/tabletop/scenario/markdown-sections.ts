@@ -31,16 +31,16 @@ export function splitSections(text: string): Section[] {
     const line = { number: index + 1, text: written.trim() };
     const [, marks, heading = ''] = /^(#{1,6})(?:\s+|$)(.*)$/u.exec(line.text) ?? [];
     const open = sections.at(-1);
-    if (line.text.startsWith('<!--')) throw refuseLine(line, 'This comment does not end.', 'End it with "-->".');
+    if (line.text.startsWith('<!--')) throw refuseLine(line, 'This comment is not closed.', 'Close it with "-->".');
     if (/^#{2,3}[^#\s]/u.test(line.text))
-      throw refuseLine(line, 'This heading has no space behind its "#" signs.', 'Add the space.');
+      throw refuseLine(line, 'This heading has no space after the "#" characters.', 'Add a space.');
     if (marks !== undefined) sections.push({ level: marks.length, heading: { ...line, text: heading }, lines: [] });
     else if (open !== undefined) open.lines.push(/^(?:-{3,}|\*{3,})$/u.test(line.text) ? { ...line, text: '' } : line);
     else if (line.text !== '')
       throw refuseLine(
         line,
-        'A scenario begins with its title.',
-        'Write a first line such as "# The office is flooded".',
+        'A scenario must start with its title.',
+        'Add a first line such as "# The office is flooded".',
       );
   }
   return sections;
@@ -69,11 +69,11 @@ export function readList({ heading, lines }: Section, most: number): Line[] {
     if (line.text === '') continue;
     if (LIST_MARK.test(line.text)) items.push({ ...line, text: line.text.replace(LIST_MARK, '') });
     else if (last !== undefined && lines[index - 1]?.text !== '') last.text += ` ${line.text}`;
-    else throw refuseLine(line, `"${heading.text}" is a list, and this line is no item of it.`, 'Begin it with "- ".');
+    else throw refuseLine(line, `Expected a list item under "${heading.text}".`, 'Start the line with "- ".');
   }
   const excess = items[most];
   if (excess !== undefined)
-    throw refuseLine(excess, `"${heading.text}" has more than ${most} items.`, 'Remove some of them.');
+    throw refuseLine(excess, `"${heading.text}" has more than ${most} items.`, 'Remove some items.');
   return items;
 }
 

@@ -47,7 +47,7 @@ export function createFreeId(title: string, fallback: string, taken: readonly st
 
 function limit(line: Line, what: string, most: number): string {
   if (line.text.length <= most) return line.text;
-  throw refuseLine(line, `${what} has ${line.text.length} characters.`, `Shorten it to ${most}.`);
+  throw refuseLine(line, `${what} is too long (${line.text.length} characters).`, `Shorten it to ${most} characters.`);
 }
 
 function readText(section: Section | undefined): string {
@@ -58,7 +58,7 @@ function readText(section: Section | undefined): string {
 
 function readItems(section: Section | undefined, most: number): Line[] {
   const items = section === undefined ? [] : readList(section, most);
-  for (const item of items) limit(item, 'An item of a list', LONGEST.item);
+  for (const item of items) limit(item, 'A list item', LONGEST.item);
   return items;
 }
 
@@ -73,8 +73,8 @@ function collectParts<Name extends PartName>(sections: readonly Section[], names
   for (const section of sections) {
     const { heading } = section;
     const name = findPartName(section, names);
-    if (name === undefined) throw refuseLine(heading, `The heading "${heading.text}" is not known here.`, hint);
-    if (parts.has(name)) throw refuseLine(heading, `"${heading.text}" is there twice.`, 'Join the two sections.');
+    if (name === undefined) throw refuseLine(heading, `Unexpected heading "${heading.text}".`, hint);
+    if (parts.has(name)) throw refuseLine(heading, `Duplicate heading "${heading.text}".`, 'Merge the two sections.');
     parts.set(name, section);
   }
   return parts;
@@ -89,7 +89,7 @@ function readExpectation(item: Line): InjectExpectation {
     /^(.+?) \((?=within |\d)(?:within ([^,()]+))?(?:(?:, )?(\d+) points?)?\)$/u.exec(item.text) ?? [];
   const within = time === undefined ? undefined : parseTypedDuration(time);
   if (action === undefined || within === null) return { action: item.text };
-  if (Number(points) > 1000) throw refuseLine(item, 'An action has at most 1000 points.', 'Give it fewer.');
+  if (Number(points) > 1000) throw refuseLine(item, 'An action can be worth at most 1000 points.', 'Reduce the number of points.');
   return {
     action,
     ...(within === undefined ? {} : { within }),
@@ -108,24 +108,24 @@ function readInjectHeading({ heading }: Section): { at_ms: number | null; title:
 function readWho(line: Line | undefined): string[] {
   const who = (line?.text ?? '').split(',').flatMap((one) => one.trim() || []);
   if (line !== undefined && (who.length > 10 || who.some(({ length }) => length > LONGEST.who)))
-    throw refuseLine(line, 'The list of who is asked is too long.', 'Name at most ten, as in "For: IT, legal".');
+    throw refuseLine(line, 'The "For" list is too long.', 'List at most ten roles, as in "For: IT, legal".');
   return who;
 }
 
 function readInject(section: Section, below: readonly Section[], minutes: number, taken: readonly string[]) {
   const { heading } = section;
   const { at_ms = null, title = '' } = readInjectHeading(section) ?? {};
-  if (title === '') throw refuseLine(heading, 'This inject has no title.', 'Write one behind the colon.');
+  if (title === '') throw refuseLine(heading, 'This inject has no title.', 'Add a title after the colon.');
   if (at_ms !== null && at_ms > minutes * MINUTE_MS)
     throw refuseLine(
       heading,
-      `The inject "${title}" comes after the end, which is at ${minutes} min.`,
-      'Give it an earlier time, or make the tabletop longer.',
+      `Inject "${title}" is scheduled after the exercise ends at ${minutes} min.`,
+      'Schedule it earlier, or make the exercise longer.',
     );
   const parts = collectParts(
     below,
     ['questions', 'expect', 'hints', 'note'],
-    'An inject can have "Questions", "Expected actions", "Hints" and "Note for the facilitator". A new inject begins with "##".',
+    'Valid headings in an inject are "Questions", "Expected actions", "Hints" and "Note for the facilitator". Start a new inject with "##".',
   );
   const inject: ExerciseInject = {
     id: createFreeId(title, 'inject', taken),
@@ -151,7 +151,7 @@ function readMinutes(line: Line | undefined): number {
   if (line === undefined) return USUAL_MINUTES;
   const minutes = (parseTypedExerciseTime(line.text) ?? 0) / MINUTE_MS;
   if (Number.isInteger(minutes) && minutes >= 1 && minutes <= MOST_MINUTES) return minutes;
-  throw refuseLine(line, `The length "${line.text}" is invalid.`, 'Write a time of up to 24 hours, such as "60 min".');
+  throw refuseLine(line, `Invalid length "${line.text}".`, 'Enter a duration of up to 24 hours, such as "60 min".');
 }
 
 function refuseBadCharacters(text: string): void {
@@ -178,7 +178,7 @@ function groupSections(sections: readonly Section[]) {
   }
   const excess = injects[MOST_INJECTS]?.section.heading;
   if (excess !== undefined)
-    throw refuseLine(excess, `A scenario has at most ${MOST_INJECTS} injects.`, 'Split it into two scenarios.');
+    throw refuseLine(excess, `A scenario can have at most ${MOST_INJECTS} injects.`, 'Split it into two scenarios.');
   return { injects, others };
 }
 
@@ -189,28 +189,28 @@ export function parseScenario(text: string): Scenario {
   const [head, ...rest] = sections;
   const first = head?.heading ?? { number: 1, text: '' };
   if (head?.level !== 1 || first.text === '')
-    throw refuseLine(first, 'The scenario has no title.', 'Write a first line such as "# The office is flooded".');
+    throw refuseLine(first, 'The scenario has no title.', 'Add a first line such as "# The office is flooded".');
   sections.forEach(checkPlaceholders);
   const minutes = readMinutes(takeField(head, FIELDS.length));
   const grouped = groupSections(rest);
   const parts = collectParts(
     grouped.others,
     ['story', 'objectives', 'note'],
-    'Use "## Story", "## Objectives" or "## Note for the facilitator". An inject begins with its time, as in "## 10 min: A reporter calls", and its parts with "###".',
+    'Use "## Story", "## Objectives" or "## Note for the facilitator". An inject heading starts with its time, as in "## 10 min: A reporter calls", and its subsections use "###".',
   );
   const story = readText(parts.get('story'));
   if (fillText(story, {}) === '')
     throw refuseLine(
       parts.get('story')?.heading ?? first,
-      'The scenario needs a story, with at least one sentence that needs no fact.',
-      'Write what has happened under "## Story".',
+      'The scenario requires a story with at least one sentence that does not depend on a placeholder.',
+      'Describe the situation under "## Story".',
     );
   const objectives = readItems(parts.get('objectives'), 20).map((item) => item.text);
   if (objectives.every((objective) => fillText(objective, {}) === ''))
     throw refuseLine(
       parts.get('objectives')?.heading ?? first,
-      'The scenario needs at least one objective that needs no fact.',
-      'List what the people should achieve under "## Objectives".',
+      'The scenario requires at least one objective that does not depend on a placeholder.',
+      'List the goals of the exercise under "## Objectives".',
     );
   const injects: ExerciseInject[] = [];
   for (const { section, below } of grouped.injects) {

@@ -22,10 +22,10 @@ export interface ExerciseHead {
 const SYSTEM = 'organisation';
 
 const RULES = [
-  'Nothing is run, and nobody outside the room is called.',
-  'Answer with what you have today, not with what you should have.',
-  'We test the plan, not the people. “I do not know” is a useful answer.',
-  'In a real emergency the exercise is over at once.',
+  'No commands are run, and no one outside the room is contacted.',
+  'Respond with the resources you have today, not the ones you should have.',
+  'We are testing the plan, not the people. “I do not know” is a useful answer.',
+  'In a real emergency, the exercise ends immediately.',
 ];
 
 /** @throws EngineError `refused` if the expanded text is too long for the journal. */
@@ -55,8 +55,8 @@ export function createScenarioExercise(
     ...(facts.organisation === undefined ? {} : { organisation: facts.organisation }),
   });
   if (plan === undefined || Buffer.byteLength(JSON.stringify(plan)) > MAX_PLAN_BYTES)
-    throw new EngineError('refused', 'With its facts, the scenario is too long for the record.', {
-      hint: 'Shorten the title, the summary, the story, the objectives or the note.',
+    throw new EngineError('refused', 'The scenario is too long for the audit log after its placeholders are expanded.', {
+      hint: 'Shorten the title, summary, story, objectives or note.',
       at: { file: path },
     });
   const front = {

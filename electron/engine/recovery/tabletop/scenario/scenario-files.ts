@@ -55,8 +55,8 @@ function locateScenario(dataDir: string, id: string): Located {
   const all = locateScenarios(dataDir);
   const found = all.find((one) => one.id === id);
   if (found !== undefined) return found;
-  throw new EngineError('not-found', `There is no scenario "${id}".`, {
-    hint: `Name the path of a file, or one of these: ${all.map((one) => one.id).join(', ')}.`,
+  throw new EngineError('not-found', `Scenario "${id}" not found.`, {
+    hint: `Specify a file path or one of these IDs: ${all.map((one) => one.id).join(', ')}.`,
   });
 }
 
@@ -128,6 +128,6 @@ export function importScenario(dataDir: string, path: string): string {
 export function removeScenario(dataDir: string, id: string): void {
   const { source, path } = locateScenario(dataDir, id);
   if (source === 'ready')
-    throw new EngineError('refused', 'A ready scenario cannot be deleted.', { hint: 'Choose one of your own.' });
+    throw new EngineError('refused', 'Built-in scenarios cannot be deleted.', { hint: 'Select one of your own scenarios.' });
   withDiskErrors('deleting the scenario', () => rmSync(path));
 }

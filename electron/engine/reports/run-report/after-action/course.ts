@@ -37,7 +37,7 @@ export function courseBlocks(report: TabletopReport): ReportBlock[] {
   return [
     {
       kind: 'table',
-      head: ['After', 'UTC', 'Kind', 'What', 'Who'],
+      head: ['Elapsed', 'UTC', 'Type', 'Event', 'Participant'],
       rows: entries.map(({ h_ms, at, kind, text, who = '' }) => [
         formatMinute(h_ms),
         at === null ? '' : formatUtcTime(at),
@@ -45,12 +45,12 @@ export function courseBlocks(report: TabletopReport): ReportBlock[] {
         text,
         who,
       ]),
-      none: 'Nothing was recorded.',
+      none: 'No events recorded.',
     },
     {
       kind: 'text',
       quiet: true,
-      text: '“After” is the time on the exercise clock. An inject is a new turn of the story, which the facilitator announces.',
+      text: '“Elapsed” is the time on the exercise clock. An inject is a new development in the scenario, announced by the facilitator.',
     },
   ];
 }
@@ -58,10 +58,10 @@ export function courseBlocks(report: TabletopReport): ReportBlock[] {
 /** With an answers file, the clock only jumps, and those jumps are not worth reporting. */
 function clockEntries({ changes }: ReportedExercise): Entry[] {
   const words: Readonly<Record<string, string>> = {
-    start: 'The exercise began.',
-    hold: 'The clock was paused.',
-    go: 'The clock went on.',
-    jump: 'The clock was moved forward to here.',
+    start: 'Exercise started.',
+    hold: 'Clock paused.',
+    go: 'Clock resumed.',
+    jump: 'Clock advanced to this time.',
   };
   return changes
     .filter(({ why, by }) => why === 'start' || by !== 'unattended')
@@ -69,7 +69,7 @@ function clockEntries({ changes }: ReportedExercise): Entry[] {
       h_ms,
       at,
       kind: 'Clock',
-      text: words[why] ?? `The clock was set to ${speed / 1000} times real speed.`,
+      text: words[why] ?? `Clock speed set to ${speed / 1000} times real time.`,
     }));
 }
 
@@ -77,7 +77,7 @@ function stepEntries({ exercise, execution }: TabletopReport): Entry[] {
   return execution.flatMap(({ id, number, title, state, finished_at, deviation, approvers }) => {
     const h_ms = exercise.steps.find((step) => step.id === id)?.to_ms ?? null;
     if (h_ms === null || state === 'not_executed') return [];
-    const how = state === 'succeeded' ? 'talked through' : state;
+    const how = state === 'succeeded' ? 'discussed' : state;
     const approvals = approvers.map(({ verdict, name }) => `, ${verdict} by ${name}`).join('');
     const text = `${title}: ${how}${approvals}.${state === 'succeeded' || deviation === null ? '' : ` ${deviation}`}`;
     return [{ h_ms, at: finished_at, kind: `Step ${number}`, text }];
@@ -93,11 +93,11 @@ function injectEntries(inject: Inject): Entry[] {
     ...(text === null ? [] : [text]),
     ...questions,
     ...listed(
-      outcome === 'fail' ? 'Played as failed' : 'Played as unknown',
+      outcome === 'fail' ? 'Simulated as failed' : 'Simulated as outcome unknown',
       outcome === null ? [] : affects.map((one) => one.title),
     ),
-    ...listed('Played as down', dead),
-    ...listed('Played as unreachable', absent),
+    ...listed('Simulated as down', dead),
+    ...listed('Simulated as unreachable', absent),
   ].join(' ');
   const asked = (inject.for ?? []).length === 0 ? '' : `for ${(inject.for ?? []).join(', ')}`;
   return [
@@ -121,7 +121,7 @@ function peopleEntries({ people }: ReportedExercise): Entry[] {
 function noteEntries({ notes, injects }: ReportedExercise): Entry[] {
   return notes.map((note) => {
     const inject = injects.find(({ id }) => id === note.inject);
-    const text = inject === undefined ? note.text : `${note.text} (to “${inject.title}”)`;
+    const text = inject === undefined ? note.text : `${note.text} (in response to “${inject.title}”)`;
     return { h_ms: note.h_ms, at: note.at, kind: capitalize(note.kind), text, who: authorOf(note) };
   });
 }
@@ -147,21 +147,21 @@ export function expectedActionBlocks({ exercise }: TabletopReport): ReportBlock[
     );
   const unused = injects
     .filter(({ state }) => state === 'to-come')
-    .map(({ title, due_ms }) => (due_ms === null ? title : `${title} (planned after ${formatMinute(due_ms)})`));
-  const head = ['Inject', 'Expected', 'Result', 'Points'];
+    .map(({ title, due_ms }) => (due_ms === null ? title : `${title} (scheduled at ${formatMinute(due_ms)})`));
+  const head = ['Inject', 'Expected action', 'Result', 'Points'];
   return [
     ...(rows.length === 0 ? [] : [{ kind: 'table' as const, head, rows, none: '' }]),
     ...(unused.length === 0
       ? []
-      : [{ kind: 'text' as const, text: `Injects that were not used: ${unused.join('; ')}.` }]),
+      : [{ kind: 'text' as const, text: `Unused injects: ${unused.join('; ')}.` }]),
   ];
 }
 
 function describeExpectation({ action, due_ms, seen_ms, verdict, note }: Inject['expectations'][number]): string {
   return [
     toSentence(action),
-    ...(due_ms === null ? [] : [`Due after ${formatMinute(due_ms)}.`]),
-    ...(seen_ms === null || verdict === 'missed' ? [] : [`Seen after ${formatMinute(seen_ms)}.`]),
+    ...(due_ms === null ? [] : [`Due at ${formatMinute(due_ms)}.`]),
+    ...(seen_ms === null || verdict === 'missed' ? [] : [`Observed at ${formatMinute(seen_ms)}.`]),
     ...(note ? [`Note: ${note}`] : []),
   ].join(' ');
 }

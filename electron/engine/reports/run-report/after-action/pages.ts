@@ -100,7 +100,7 @@ export function afterActionPages(report: TabletopReport): Element[] {
       h('p', { class: 'exercise' }, NOTHING_WAS_RUN),
       sheetHeader(title, occasion),
       verdictLine(verdict),
-      h('p', [h('b', 'The story: '), story]),
+      h('p', [h('b', 'Scenario: '), story]),
       ...bands,
       seal(report),
     ]),
@@ -166,7 +166,7 @@ function pageLists(report: TabletopReport): PageList[] {
     list(
       {
         title: 'Objectives',
-        remark: facilitator === null ? '' : `the exercise was led by ${shorten(facilitator, LONGEST_NAME)}`,
+        remark: facilitator === null ? '' : `exercise facilitated by ${shorten(facilitator, LONGEST_NAME)}`,
         band: 'objectives',
         weight: 4,
         none: NONE.objectives,
@@ -177,7 +177,7 @@ function pageLists(report: TabletopReport): PageList[] {
     list(
       {
         title: 'Decisions',
-        remark: 'by minutes after the start',
+        remark: 'times are minutes from the start',
         band: isMany ? 'decisions' : 'people',
         weight: 1.5,
         none: NONE.decisions,
@@ -201,7 +201,7 @@ function pageLists(report: TabletopReport): PageList[] {
     list(
       {
         title: 'Improvement plan',
-        remark: 'each line is an action item until somebody closes it',
+        remark: 'each row is tracked as an action item until it is closed',
         band: 'plan',
         weight: 2,
         none: NONE.improvements,
@@ -209,8 +209,8 @@ function pageLists(report: TabletopReport): PageList[] {
       },
       improvementsOf(report).map(({ title, owner, due, status }) => [
         title,
-        owner ?? 'nobody yet',
-        due === null ? 'no date' : `by ${due}`,
+        owner ?? 'unassigned',
+        due === null ? 'no due date' : `by ${due}`,
         status,
       ]),
     ),

@@ -33,15 +33,15 @@ import {
 } from './tabletop-report.ts';
 
 const RATING_SCALE =
-  'Given by the facilitator. Met: performed without challenges (P) or with some (S). Partly met: performed with major challenges (M). Not met: unable to be performed (U).';
+  'Assigned by the facilitator. Met: performed without challenges (P) or with some challenges (S). Partly met: performed with major challenges (M). Not met: unable to be performed (U).';
 
 export const NONE = {
-  objectives: 'None were planned.',
-  decisions: 'None was recorded.',
-  attendance: 'Nobody was recorded.',
-  strengths: 'None was recorded.',
-  gaps: 'None was recorded.',
-  improvements: 'No action item was recorded.',
+  objectives: 'None defined.',
+  decisions: 'None recorded.',
+  attendance: 'No attendees recorded.',
+  strengths: 'None recorded.',
+  gaps: 'None recorded.',
+  improvements: 'No action items recorded.',
 };
 
 export function afterActionMarkdown(report: TabletopReport): string {
@@ -60,16 +60,16 @@ export function findingParts(report: TabletopReport): ReportPart[] {
   return [
     ...part('Scenario', [scenario(report)]),
     ...part('Attendance', attendance(report)),
-    ...part('Objectives', [table(['Rating', 'Objective', 'Why'], objectives, NONE.objectives)]),
-    ...part('Decisions', [table(['After', 'Decision', 'Who'], decisions, NONE.decisions)]),
+    ...part('Objectives', [table(['Rating', 'Objective', 'Rationale'], objectives, NONE.objectives)]),
+    ...part('Decisions', [table(['Elapsed', 'Decision', 'Decided by'], decisions, NONE.decisions)]),
     ...part('Strengths', [table(['What went well'], strengths, NONE.strengths)]),
-    ...part('Gaps', [table(['What fell short, besides the improvement plan'], gaps, describeNoGaps(report))]),
+    ...part('Gaps', [table(['Gaps not covered by the improvement plan'], gaps, describeNoGaps(report))]),
     ...part('Improvement plan', [improvementPlan(report)]),
   ];
 }
 
 export function describeNoGaps(report: TabletopReport): string {
-  return improvementsOf(report).length === 0 ? NONE.gaps : 'None besides those in the improvement plan.';
+  return improvementsOf(report).length === 0 ? NONE.gaps : 'None other than those in the improvement plan.';
 }
 
 export function courseParts(report: TabletopReport): ReportPart[] {
@@ -79,9 +79,9 @@ export function courseParts(report: TabletopReport): ReportPart[] {
     ...notes.map(({ at, text, by }) => [formatReportTime(at), text, by]),
   ];
   return [
-    ...part('What happened', courseBlocks(report)),
+    ...part('Timeline', courseBlocks(report)),
     ...part('Expected actions', expectedActionBlocks(report)),
-    ...part('Deviations and notes', remarks.length === 0 ? [] : [table(['UTC', 'What', 'Who'], remarks, '')]),
+    ...part('Deviations and notes', remarks.length === 0 ? [] : [table(['UTC', 'Description', 'Person'], remarks, '')]),
     ...part('Notifications', communications.messages.length === 0 ? [] : messageBlocks(report)),
     ...part('Debrief', hot_wash == null ? [] : hotWash(hot_wash)),
   ];
@@ -114,16 +114,16 @@ function scenario(report: TabletopReport): ReportBlock {
   const isOfRunbook = plan.scenario === undefined;
   return withoutEmptyRows(
     pairs([
-      ['Story', exercise.scenario],
+      ['Description', exercise.scenario],
       ['Organisation', plan.organisation ?? null],
       ['Systems', isOfRunbook ? identity.system : (plan.systems ?? []).join(', ')],
       ['Scope', plan.scope === exercise.scenario ? null : plan.scope],
-      ['Not in scope', plan.excluded.join('; ')],
+      ['Out of scope', plan.excluded.join('; ')],
       ['Rules', plan.rules.join(' ')],
       ['Ratings', exercise.objectives.length === 0 ? null : RATING_SCALE],
       ['Facilitator', facilitatorOf(report)],
       isOfRunbook ? ['Runbook', `${identity.title} (${id}), ${version}`] : ['Scenario', plan.scenario ?? null],
-      ['Its SHA-256', sha256],
+      ['Source SHA-256', sha256],
       ['Requirements', scope.compliance.join(', ')],
       ['Plan copied from run', plan.reused_from ?? null],
       ['Run', identity.run],
@@ -148,7 +148,7 @@ function attendance(report: TabletopReport): ReportBlock[] {
   const rows = all.map(({ name, role, organisation, remark }) => [
     name,
     organisation === null ? role : `${role}, ${organisation}`,
-    remark || 'took part',
+    remark || 'attended',
   ]);
   return [
     ...(all.length === 0 ? [] : [{ kind: 'text' as const, text: `${countAttendance(all)}.` }]),
@@ -167,7 +167,7 @@ function improvementPlan(report: TabletopReport): ReportBlock {
       Retest: retest,
     });
     const more = details.flatMap(([label, value]) => (value === null ? [] : `${label}: ${value}`));
-    return [[item.title, ...more].join(' · '), item.owner ?? 'nobody yet', item.due ?? 'no date', item.status, item.id];
+    return [[item.title, ...more].join(' · '), item.owner ?? 'unassigned', item.due ?? 'no due date', item.status, item.id];
   });
-  return table(['Action item', 'Owner', 'Due', 'Status', 'Id'], rows, NONE.improvements);
+  return table(['Action item', 'Owner', 'Due', 'Status', 'ID'], rows, NONE.improvements);
 }

@@ -11,7 +11,7 @@ import { nameKey } from '../../../record/people/person-name.ts';
 
 export type TabletopReport = Report & { exercise: ReportedExercise };
 
-export const NOTHING_WAS_RUN = 'TABLETOP EXERCISE: talked through, nothing was run';
+export const NOTHING_WAS_RUN = 'TABLETOP EXERCISE: discussion only, no commands were run';
 
 export function isOfTabletop(report: Report): report is TabletopReport {
   return report.exercise !== null && report.exercise !== undefined;
@@ -41,9 +41,9 @@ export function describeOccasion({ exercise: { plan, clock, ended }, activation 
     plan.organisation ?? '',
     from === null ? '' : `${dayAndTime(from)}${end} UTC`,
     clock.started_at === null
-      ? 'the exercise clock was not started'
+      ? 'exercise clock not started'
       : `${formatMinute(Math.round(clock.h_ms / 60_000) * 60_000)} on the exercise clock`,
-    ended?.by === 'unattended' ? 'entered from an answers file' : '',
+    ended?.by === 'unattended' ? 'recorded from an answers file' : '',
   ]
     .filter((part) => part !== '')
     .join(' · ');
@@ -98,7 +98,7 @@ export function gapsOf(report: TabletopReport): string[] {
   );
   const shortfalls = expected.flatMap(({ verdict, late, action }) => {
     if (verdict === 'missed') return `Not done: ${action}`;
-    if (verdict === 'partly') return `Only partly done: ${action}`;
+    if (verdict === 'partly') return `Partly done: ${action}`;
     return late ? `Done late: ${action}` : [];
   });
   return [...lessons.map(({ text }) => `${text} (no owner)`), ...shortfalls];
@@ -141,9 +141,9 @@ export function attendanceOf({ exercise, people }: TabletopReport): Attendee[] {
 
 export const PRESENCE_WORDS = {
   here: 'joined',
-  absent: 'played as unreachable',
+  absent: 'simulated as unreachable',
   gone: 'left',
-  missing: 'did not come',
+  missing: 'did not attend',
 } as const;
 
 function toAttendee({
@@ -167,5 +167,5 @@ function toAttendee({
 
 export function countAttendance(all: readonly Attendee[]): string {
   const came = all.filter(({ tookPart }) => tookPart).length;
-  return `${came === all.length ? '' : `${came} of `}${pluralize(all.length, 'person', 'people')} took part`;
+  return `${came === all.length ? '' : `${came} of `}${pluralize(all.length, 'person', 'people')} attended`;
 }
