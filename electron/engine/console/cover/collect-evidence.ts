@@ -55,11 +55,11 @@ export async function collectEvidence(inventory: Inventory, host: EvidenceHost):
   const backups = listKnownBackups(folder.proofs.list(), checks, options.clock.now());
   const { imported } = folder.kit();
   const root = kitRoot(folder.dataDir);
-  if (typeof imported?.problem === 'string') inventory.notes.add(`The kit does not count: ${imported.problem}`);
+  if (typeof imported?.problem === 'string') inventory.notes.add(`The recovery kit was ignored: ${imported.problem}`);
   const kit = imported?.problem === null ? [...parseKitManifest(splitNote(readKitManifestNote(root)).text).files] : [];
   const images = checks
     .filter(({ kind, isGood }) => kind === 'image' && isGood)
-    .map(({ name, evidence }) => imageOf(`the check ${name}`, evidence));
+    .map(({ name, evidence }) => imageOf(`check ${name}`, evidence));
   const found: CoverEvidence = { backups, checks, kit, images, listings: [], local: new Map() };
   const archives = backups.filter(
     ({ fault, engine }) =>
@@ -75,7 +75,7 @@ export async function collectEvidence(inventory: Inventory, host: EvidenceHost):
     for (const backup of archives) {
       if (backup.proof === undefined && archives.some(({ path, proof }) => path === backup.path && proof !== undefined))
         continue;
-      host.progress(`Looking into the backup ${backup.name} …`);
+      host.progress(`Listing backup ${backup.name}…`);
       const members = (await listArchive(backup, sizes, context)) ?? (await listByRestoring(backup, sizes, host));
       if (members !== null)
         found.listings.push({
@@ -91,12 +91,12 @@ export async function collectEvidence(inventory: Inventory, host: EvidenceHost):
         { kind: 'image', format: 'docker-archive', at: join(root, path.replace(/\/oci-layout$/u, '')) },
         context,
       );
-      if (outcome === 'pass') images.push(imageOf(`the kit’s ${path}`, evidence));
+      if (outcome === 'pass') images.push(imageOf(`kit file ${path}`, evidence));
     }
   });
   if (imported !== null)
     found.listings.push({
-      holder: 'the kit',
+      holder: 'the recovery kit',
       path: null,
       madeMs: Infinity,
       members: new Map(kit.map((file) => [`kit/${file.path}`, file])),
@@ -105,8 +105,8 @@ export async function collectEvidence(inventory: Inventory, host: EvidenceHost):
 }
 
 function describeUnlisted({ name, fault, proof }: KnownBackup): string {
-  if (fault !== null) return `The backup ${name} ${fault}.`;
-  return `The files in the backup ${name} are not known: it is encrypted, remote, or has changed since its proof. ${proof === undefined ? 'Run "prove" on it, then add' : 'Add'} --restore to look inside.`;
+  if (fault !== null) return `Backup ${name} ${fault}.`;
+  return `Cannot list the files in backup ${name}: it is encrypted, remote, or has changed since its last restore test. ${proof === undefined ? 'Run "prove" on it, then add' : 'Add'} --restore to list them.`;
 }
 
 function imageOf(holder: string, evidence: unknown): CoverEvidence['images'][number] {

@@ -16,12 +16,12 @@ export function readDeploymentFile(path: string): { text: string } | { fault: st
     return readTextFile(path, { largest: SIZE_LIMITS.document, pipes: /^\/(?:dev|proc)\//u.test(path) });
   } catch (thrown) {
     if (thrown instanceof TooLargeError)
-      return { fault: `it is too large: more than ${formatSizeLimit(SIZE_LIMITS.document)}` };
+      return { fault: `the file is larger than ${formatSizeLimit(SIZE_LIMITS.document)}` };
     if (!(thrown instanceof EngineError)) throw thrown;
     if (thrown.at?.line !== undefined)
-      return { fault: `it cannot be read as text in line ${thrown.at.line}. Save it as UTF-8` };
+      return { fault: `line ${thrown.at.line} is not valid text. Save the file as UTF-8` };
     const isDenied = ['EACCES', 'EPERM'].includes(errorCode(thrown.cause));
-    return { fault: isDenied ? 'this account may not read it' : 'it cannot be read as text' };
+    return { fault: isDenied ? 'permission denied' : 'the file cannot be read as text' };
   }
 }
 
@@ -38,9 +38,9 @@ function childrenOf(node: unknown): unknown[] | null {
   return isCollection(node) ? node.items.flatMap((item) => (isPair(item) ? [item.key, item.value] : [item])) : null;
 }
 
-const TOO_DEEP = { documents: [], fault: `it is ${NESTED_TOO_DEEPLY}` };
+const TOO_DEEP = { documents: [], fault: `the file is ${NESTED_TOO_DEEPLY}` };
 
-const withNoBreakSpace = (line: number): string => `line ${line} has a no-break space. Replace it with a plain space`;
+const withNoBreakSpace = (line: number): string => `line ${line} contains a no-break space. Replace it with a regular space`;
 
 /**
  * Indenting with no-break spaces can still be valid YAML. They become part of the key, so the service would be missed.
@@ -64,7 +64,7 @@ function describeSyntaxError(text: string, { linePos }: YAMLError): string {
   const lines = text.split('\n', reported + 1);
   for (const number of [reported, reported + 1, reported - 1]) {
     const line = lines[number - 1] ?? '';
-    if (/^ *\t/u.test(line)) return `line ${number} is indented with a tab. Indent it with spaces`;
+    if (/^ *\t/u.test(line)) return `line ${number} is indented with a tab. Use spaces instead`;
     const start = /^[\s-]*(?:[\w.-]+:\s)?/u.exec(line)?.[0] ?? '';
     if (normalizeSpaces(start) !== start) return withNoBreakSpace(number);
   }
@@ -83,7 +83,7 @@ export function parseDocuments(text: string): { documents: unknown[]; fault: str
   const documents = attempt(() => parsed.map(valueOf));
   // An alias inside its own anchor creates a circular reference.
   if (documents === null || attempt(() => JSON.stringify(documents)) === null)
-    return { documents: [], fault: 'its aliases cannot be resolved' };
+    return { documents: [], fault: 'the YAML aliases cannot be resolved' };
   // Expanding aliases can increase the nesting depth.
   return documents.some((document) => isNestedTooDeeply(document)) ? TOO_DEEP : { documents, fault: null };
 }

@@ -14,7 +14,7 @@ type Verdict = Pick<CoverItem, 'state' | 'reason'>;
 
 const covered = (reason: string): Verdict => ({ state: 'covered', reason: capitalize(reason) });
 const unproven = (reason: string): Verdict => ({ state: 'unproven', reason: capitalize(reason) });
-const declared = (what: string): Verdict => ({ state: 'declared', reason: `You say that it is in ${what}.` });
+const declared = (what: string): Verdict => ({ state: 'declared', reason: `Declared as covered by ${what}.` });
 
 /** Matches only `date` output, so `shop-*.sql` does not match `shop-staging-20260101.sql`. */
 const DATE = String.raw`(?:[\d_:.+TZh-]|(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun|Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]*)+`;
@@ -40,7 +40,7 @@ export function judgeCover(inventory: Inventory, evidence: CoverEvidence, said: 
     if (holder !== undefined)
       return {
         state: judge(holder).state,
-        reason: asset.dataOf === undefined ? `Its value is in ${holder.id}.` : `It holds the files of ${holder.id}.`,
+        reason: asset.dataOf === undefined ? `Defined in ${holder.id}.` : `Contains the data files of ${holder.id}.`,
       };
     return found ?? { state: 'missing', reason: [asset.hint, suggestBackup(asset, evidence)].join(' ').trim() };
   };
@@ -65,9 +65,9 @@ export function judgeCover(inventory: Inventory, evidence: CoverEvidence, said: 
     notes: [
       ...new Set([
         ...inventory.notes,
-        ...evidence.backups.flatMap(({ name, fault }) => (fault === null ? [] : `The backup ${name} ${fault}.`)),
+        ...evidence.backups.flatMap(({ name, fault }) => (fault === null ? [] : `Backup ${name} ${fault}.`)),
       ]),
-      ...unused.map((pattern) => `The cover file names ${pattern}, and no item has that id.`),
+      ...unused.map((pattern) => `The cover file entry ${pattern} does not match any item id.`),
     ],
   };
 }
@@ -90,10 +90,10 @@ function byContent(
         ? tags.some((tag) => tag.includes(':') && fullImageName(tag) === fullImageName(name))
         : digest?.replace('sha256:', '') === pinned,
     );
-    return image === undefined ? null : covered(`${image.holder} has this image.`);
+    return image === undefined ? null : covered(`${image.holder} contains this image.`);
   }
   const verdicts = listings.flatMap(({ holder, members, madeMs }) => {
-    if (veleroMember !== undefined && members.has(veleroMember)) return covered(`${holder} has this object.`);
+    if (veleroMember !== undefined && members.has(veleroMember)) return covered(`${holder} contains this object.`);
     const match =
       path === undefined ? null : matchFiles(members, madeMs, inventory.pathOnServer(path), local.get(path) ?? null);
     return match === null ? [] : (match.isWhole ? covered : unproven)(`${holder} ${match.words}.`);
@@ -119,20 +119,20 @@ function byJobs(asset: ListedAsset, inventory: Inventory, { backups, listings }:
         : asset.path === undefined || !isWithin(inventory.pathOnServer(asset.path), source.path)
     )
       return [];
-    if ('database' in source && source.isPartial) return unproven(`${where} dumps only a part of it.`);
+    if ('database' in source && source.isPartial) return unproven(`${where} dumps only part of this database.`);
     const [backup] = backups
       .filter(({ path }) => target !== null && [path, withoutWrapping(path)].some((one) => matches(one, target, DATE)))
       .sort((a, b) => Date.parse(b.provenAt) - Date.parse(a.provenAt));
-    const job = `${where} copies it${target === null ? '' : ` to ${target}`}`;
-    if (backup === undefined) return unproven(`${job}, but no such copy was proven here.`);
+    const job = `${where} backs it up${target === null ? '' : ` to ${target}`}`;
+    if (backup === undefined) return unproven(`${job}, but no matching backup has been tested on this laptop.`);
     if (backup.fault !== null) return unproven(`${job}, but that backup ${backup.fault}.`);
     if ('path' in source)
       return unproven(
-        `${job}, but ${listings.some(({ path }) => path === backup.path) ? 'it was not found in that backup' : 'the files in that backup are not known'}.`,
+        `${job}, but ${listings.some(({ path }) => path === backup.path) ? 'it was not found in that backup' : 'the contents of that backup are unknown'}.`,
       );
     return familyOf(backup.engine) === asset.database?.family
-      ? covered(`${where} dumps it into ${describeBackup(backup)}, which was restored.`)
-      : unproven(`${job}, but no database was restored from it.`);
+      ? covered(`${where} dumps it to ${describeBackup(backup)}, which was restored.`)
+      : unproven(`${job}, but no database was restored from that backup.`);
   });
   return best(verdicts);
 }
@@ -144,11 +144,11 @@ function byStatement(
   evidence: CoverEvidence,
 ): Verdict {
   if (ignore !== undefined) return { state: 'ignored', reason: ignore };
-  if (elsewhere !== undefined) return declared(`"${elsewhere}", which Blackstart cannot check`);
+  if (elsewhere !== undefined) return declared(`"${elsewhere}", which Blackstart cannot verify`);
   if (kit !== undefined)
     return evidence.kit.some(({ path }) => isWithin(path, kit))
-      ? declared(`the kit’s ${kit}`)
-      : unproven(`the kit has no ${kit}.`);
+      ? declared(`${kit} in the recovery kit`)
+      : unproven(`the recovery kit does not contain ${kit}.`);
   const name = backup ?? check ?? '';
   const named = evidence.backups.filter(
     ({ aliases }) => aliases.includes(name) || aliases.includes(resolve(inventory.base, name)),
@@ -158,31 +158,31 @@ function byStatement(
   if (one === undefined) {
     if (backup !== undefined)
       return unproven(
-        `no backup with the name ${name} was proven here. To see the names, run: blackstart prove --list`,
+        `no backup named ${name} has been tested on this laptop. To list tested backups, run: blackstart prove --list`,
       );
     const found = evidence.checks.find((known) => known.aliases.includes(name));
-    if (found === undefined) return unproven(`there is no check ${name}. Write it as RUNBOOK/CHECK.`);
+    if (found === undefined) return unproven(`check ${name} not found. Use the format RUNBOOK/CHECK.`);
     return found.isGood
-      ? declared(`what the check ${name} tests, which passes`)
-      : unproven(`the check ${name} has not passed, or its result has expired.`);
+      ? declared(`check ${name}, which passed`)
+      : unproven(`check ${name} has not passed, or its result has expired.`);
   }
   if (fitting.some(({ path }) => path !== one.path))
     return unproven(
-      `several backups have the name ${name}. Write one of: ${fitting.map(({ proof, path }) => proof?.backup.pattern ?? path).join(', ')}`,
+      `the backup name ${name} is ambiguous. Use one of: ${fitting.map(({ proof, path }) => proof?.backup.pattern ?? path).join(', ')}`,
     );
-  if (one.fault !== null) return unproven(`the backup ${name} ${one.fault}.`);
+  if (one.fault !== null) return unproven(`backup ${name} ${one.fault}.`);
   if (fitting.length === 0)
     return unproven(
-      `the backup ${name} (${one.engine}) did not restore ${asset.database === undefined ? 'any files' : 'a database of this kind'}.`,
+      `backup ${name} (${one.engine}) did not restore ${asset.database === undefined ? 'any files' : 'a database of this type'}.`,
     );
   const listings = evidence.listings.filter(({ path }) => path === one.path);
   const isComparable = listings.length > 0 && (evidence.local.get(asset.path ?? '')?.samples.length ?? 0) > 0;
   if (isComparable)
     return (
       byContent(asset, inventory, { ...evidence, listings }) ??
-      unproven(`you name the backup ${name}, but this content was not found in it.`)
+      unproven(`declared as covered by backup ${name}, but the content was not found in that backup.`)
     );
-  return declared(`${describeBackup(one)}, which passed its test`);
+  return declared(`${describeBackup(one)}, which passed its restore test`);
 }
 
 function canHold({ engine }: KnownBackup, { kind, database }: ListedAsset): boolean {
@@ -201,5 +201,5 @@ function suggestBackup({ id, database }: ListedAsset, { backups }: CoverEvidence
     .map(({ name }) => name);
   return names.length === 0
     ? ''
-    : `If the backup ${names.join(' or ')} is of this database, say so: "${id}": { backup: ${names[0] ?? ''} }`;
+    : `If backup ${names.join(' or ')} covers this database, add to the cover file: "${id}": { backup: ${names[0] ?? ''} }`;
 }

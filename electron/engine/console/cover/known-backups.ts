@@ -87,7 +87,7 @@ export function listKnownBackups(
       fault:
         backup.fault ??
         later?.fault ??
-        (days > OLDEST_DAYS ? `has no proven copy that is younger than ${days} days` : null),
+        (days > OLDEST_DAYS ? `was created ${days} days ago, and no newer backup is verified` : null),
     };
   });
 }
@@ -101,11 +101,11 @@ function isCopyOf(copy: KnownBackup, { path, proof }: KnownBackup): boolean {
 }
 
 function faultOf(outcome: string, level: unknown, engine: string | null): string | null {
-  if (outcome === 'fail') return 'failed its last test';
+  if (outcome === 'fail') return 'failed its last restore test';
   // Velero objects are read and compared, but never applied to a cluster.
   return (outcome === 'pass' || outcome === 'warn') && (isRestoredLevel(level) || engine === 'velero')
     ? null
-    : 'was not restored here';
+    : 'has not been restored on this laptop';
 }
 
 function ofProof(proof: BackupProof): KnownBackup {
@@ -132,11 +132,11 @@ function ofCheck({ name, aliases, engine, evidence, checked_at, outcome, expired
     path: textAt(evidence, 'path') ?? '',
     madeAt: textAt(evidence, 'made_at') ?? checked_at ?? '',
     provenAt: checked_at ?? '',
-    fault: faultOf(outcome, factsOf(evidence).level, engine) ?? (expired ? 'has an expired result' : null),
+    fault: faultOf(outcome, factsOf(evidence).level, engine) ?? (expired ? 'has an expired test result' : null),
     hasFailed: outcome === 'fail',
   };
 }
 
 export function describeBackup({ name, madeAt }: KnownBackup): string {
-  return `the backup ${name} (copy of ${madeAt.slice(0, 10)})`;
+  return `backup ${name} (${madeAt.slice(0, 10)})`;
 }

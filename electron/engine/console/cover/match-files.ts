@@ -69,20 +69,20 @@ export function matchFiles(
       ? null
       : {
           isWhole: true,
-          words: `has ${pluralize(below, 'file', 'files')} at ${serverPath}; the content was not compared`,
+          words: `contains ${pluralize(below, 'file', 'files')} at ${serverPath} (content not compared)`,
         };
   if (!isFolder) {
     const [place] = places;
-    if (place !== undefined) return { isWhole: true, words: `has the same bytes, as ${place.slice(1)}` };
-    return below === 0 ? null : { isWhole: false, words: 'has another version of this file' };
+    if (place !== undefined) return { isWhole: true, words: `contains an identical file at ${place.slice(1)}` };
+    return below === 0 ? null : { isWhole: false, words: 'contains a different version of this file' };
   }
   const [absent] = (below > 0 ? [serverPath] : [...places])
     .map((place) => files.filter(({ tail }) => !members.has(`${place}${tail}`.slice(1))))
     .sort((a, b) => a.length - b.length);
   if (absent === undefined) return null;
   const older = absent.filter(({ mtimeMs }) => mtimeMs <= madeMs).length;
-  const held = `${files.length - absent.length} of its ${pluralize(files.length, 'file', 'files')}`;
+  const held = `${files.length - absent.length} of ${pluralize(files.length, 'file', 'files')}`;
   // Unrelated folders can share a boilerplate file, so one match is not enough.
-  if (older > 0 || absent.length * 2 >= files.length) return { isWhole: false, words: `has only ${held}` };
-  return { isWhole: true, words: `has ${held}${absent.length === 0 ? '' : '; the others are newer'}` };
+  if (older > 0 || absent.length * 2 >= files.length) return { isWhole: false, words: `contains only ${held}` };
+  return { isWhole: true, words: `contains ${held}${absent.length === 0 ? '' : '; the rest are newer than the backup'}` };
 }

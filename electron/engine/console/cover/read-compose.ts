@@ -97,7 +97,7 @@ class ComposeProject {
     const [value = null] = isRemote ? [] : parseDocuments(tryReadDeploymentFile(file) ?? '').documents;
     if (value === null)
       this.#inventory.unread.add(
-        `${this.#inventory.nameOf(from)} needs ${isRemote ? 'a remote file' : this.#inventory.nameOf(file)}, which cannot be read.`,
+        `${this.#inventory.nameOf(from)} references ${isRemote ? 'a remote file' : this.#inventory.nameOf(file)}, which cannot be read.`,
       );
     this.#inventory.addPath(file, undefined, { kind: 'file' });
     return { file, value };
@@ -113,7 +113,7 @@ class ComposeProject {
         {
           kind: 'image',
           name: image ?? `${this.#name}-${service}`,
-          hint: isBuilt ? 'It is built from source.' : undefined,
+          hint: isBuilt ? 'Built from source.' : undefined,
         },
         user,
       );
@@ -142,7 +142,7 @@ class ComposeProject {
     for (const [target, { file, source }] of mounts) {
       const dataOf = isDataFolder(family, target) ? database : undefined;
       if (source === '')
-        inventory.add({ kind: 'volume', name: user + target, dataOf, hint: 'It is an anonymous volume.' }, user);
+        inventory.add({ kind: 'volume', name: user + target, dataOf, hint: 'Anonymous volume.' }, user);
       else if (/^\w[\w.-]*$/u.test(source)) this.#addVolume(source, user, dataOf);
       else inventory.addPath(this.#path(file, source), user, { dataOf });
     }
@@ -154,7 +154,7 @@ class ComposeProject {
             kind: 'database',
             name: `${user}/${key}`,
             database: { family: named.family, containers: [named.host] },
-            hint: 'The variable names no service of this project.',
+            hint: 'The variable does not point to a service in this project.',
           },
           user,
         );
@@ -230,7 +230,7 @@ class ComposeProject {
   }
 
   #addSecret(name: string, path: string | undefined, user?: string): void {
-    const hint = `Its value is in ${path === undefined ? 'none of these files' : this.#inventory.nameOf(path)}.`;
+    const hint = `${path === undefined ? 'Not defined' : 'Defined'} in ${path === undefined ? 'the given files' : this.#inventory.nameOf(path)}.`;
     this.#inventory.add({ kind: 'secret', name, path, hint }, user);
   }
 
@@ -242,7 +242,7 @@ class ComposeProject {
       if (section === 'secrets') this.#addSecret(this.#prefix + name, path);
       else if (path !== undefined) this.#inventory.addPath(path);
       else if (valueAt(spec, 'content') === undefined)
-        this.#inventory.add({ kind: 'file', name: this.#prefix + name, hint: 'It is an external config.' });
+        this.#inventory.add({ kind: 'file', name: this.#prefix + name, hint: 'External config.' });
     }
   }
 

@@ -60,16 +60,16 @@ export function readCrontab(inventory: Inventory, file: string, text: string): v
       readScript({ ...shell, variables: new Map(variables) }, hasUsers ? job.replace(/^\S+\s+/u, '') : job, null);
       const fault = jobFault(job.replace(/\s#.*/u, ''));
       if (fault === null) continue;
-      inventory.notes.add(`${where} does not count: ${fault}`);
+      inventory.notes.add(`${where} was ignored: ${fault}`);
       inventory.jobs.splice(before);
-    } else if (!/^\s*(?:#|$)/u.test(line)) inventory.unread.add(`${where} is not a job or a variable.`);
+    } else if (!/^\s*(?:#|$)/u.test(line)) inventory.unread.add(`${where} is not a cron job or a variable assignment.`);
   }
 }
 
 /** Both mistakes work in an interactive shell, so a successful manual backup can mask them. */
 function jobFault(job: string): string | null {
-  if (/(?<!\\)%/u.test(job)) return String.raw`cron ends a command at the first %. Write \%.`;
-  return job.endsWith('\\') ? 'cron does not join lines. Write the command on one line.' : null;
+  if (/(?<!\\)%/u.test(job)) return String.raw`cron truncates the command at the first %. Escape it as \%.`;
+  return job.endsWith('\\') ? 'cron does not support line continuation. Put the command on one line.' : null;
 }
 
 function assign(shell: Shell, name: string, value: string): void {
@@ -101,7 +101,7 @@ function readScript(shell: Shell, script: string, outerOutput: string | null): v
   for (const command of readShell(script, expand)) {
     // A command that could not be parsed reliably must not count as a backup job.
     if (command.found === 'guessed')
-      shell.inventory.notes.add(`${shell.where} has text that is not valid shell. What it copies is not known.`);
+      shell.inventory.notes.add(`${shell.where} contains invalid shell syntax. Cannot determine what it backs up.`);
     if (command.found !== 'written') continue;
     const words = command.words.slice(DECLARES.test(command.words[0] ?? '') ? 1 : 0);
     const first = words.findIndex((word) => !ASSIGNMENT.test(word));
@@ -197,7 +197,7 @@ function followScript(shell: Shell, { program, args }: StartedProgram, word: str
   const text = tryReadDeploymentFile(file);
   if (text === null && (isShellText || written === word))
     inventory.notes.add(
-      `${where} runs ${inventory.nameOf(file)}, which cannot be read here. What it copies is not known.`,
+      `${where} runs ${inventory.nameOf(file)}, which cannot be read on this laptop. Cannot determine what it backs up.`,
     );
   else if (text !== null && depth < MOST_NESTING && (isShellText || /^#!.*sh\b/u.test(text)))
     readScript({ ...shell, file, depth: depth + 1 }, text, null);

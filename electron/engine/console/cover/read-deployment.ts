@@ -36,7 +36,7 @@ const KINDS = 'a Compose file, a Kubernetes manifest, a crontab or a system file
 export function readDeployment(paths: readonly string[], { deployedAt, namespace }: DeploymentOptions): Inventory {
   const absent = paths.find((path) => !existsSync(path));
   if (absent !== undefined)
-    throw new EngineError('not-found', `${absent} does not exist.`, { hint: `Give ${KINDS}, or a folder of them.` });
+    throw new EngineError('not-found', `${absent} does not exist.`, { hint: `Specify ${KINDS}, or a folder that contains them.` });
   const first = paths.find((path) => isFile(path) || isFolder(path)) ?? process.cwd();
   const base = isFolder(first) ? first : dirname(first);
   const { systems, faults } = findSystems(paths, base);
@@ -69,8 +69,8 @@ export function readDeployment(paths: readonly string[], { deployedAt, namespace
   for (const { file, text } of sorted.crontabs) readCrontab(inventory, file, text);
   for (const system of systems) addSystem(inventory, system);
   if (inventory.assets.size === 0)
-    throw new EngineError('refused', [...inventory.unread][0] ?? 'Nothing to back up was found there.', {
-      hint: `Give ${KINDS}, or a folder of them.`,
+    throw new EngineError('refused', [...inventory.unread][0] ?? 'Nothing to back up was found in the given paths.', {
+      hint: `Specify ${KINDS}, or a folder that contains them.`,
     });
   return inventory;
 }
@@ -85,7 +85,7 @@ function findSystems(paths: readonly string[], base: string) {
   const systems: CoveredSystem[] = [];
   const faults = new Map<string, string>();
   for (const file of new Set(files)) {
-    const read = readSystemFile(file) ?? (named.includes(file) ? `it is not ${KINDS}` : null);
+    const read = readSystemFile(file) ?? (named.includes(file) ? `the file is not ${KINDS}` : null);
     if (typeof read === 'string') faults.set(file, read);
     else if (read !== null) systems.push(read);
   }
@@ -104,7 +104,7 @@ function composeFilesOf(
       ? filesBeside(path).find((one) => /^(?:docker-)?compose\.ya?ml$/u.test(basename(one)))
       : undefined;
     if (file === undefined)
-      inventory.unread.add(`The Compose project in ${path} is not on this laptop. Give a copy of its file too.`);
+      inventory.unread.add(`The Compose project in ${path} is not on this laptop. Also pass a copy of its Compose file.`);
     return file === undefined ? [] : withOverride(file);
   });
 }
@@ -141,12 +141,12 @@ function sortFile(file: string, sorted: SortedFiles, isNamed: boolean): string |
   if (!isKustomization && !/^(?:services|include):|\bapiVersion"?:|"services":/mu.test(text)) {
     if (isCrontab(text)) sorted.crontabs.push({ file, text });
     else if (isNamed || /compose.*\.ya?ml$/u.test(basename(file)))
-      return 'it has no services, Kubernetes objects or cron jobs';
+      return 'the file contains no services, Kubernetes objects or cron jobs';
     return null;
   }
   const { documents, fault } = parseDocuments(text);
   if (/^\s*(?:- )?(?:name|image): "?\{\{/mu.test(text) || (fault !== null && text.includes('{{')))
-    return 'it is a template. Give the rendered file, such as the output of "helm template"';
+    return 'the file is a template. Pass the rendered file, such as the output of "helm template"';
   const compose = documents.filter(
     (value) =>
       entriesAt(value, 'services').length > 0 || (valueAt(value, 'include') !== undefined && /\.ya?ml$/u.test(file)),
@@ -156,5 +156,5 @@ function sortFile(file: string, sorted: SortedFiles, isNamed: boolean): string |
     .filter((value) => isKustomization || textAt(value, 'kind') !== undefined);
   sorted.compose.push(...compose.map((value) => ({ file, value })));
   sorted.objects.push(...objects.map((value) => ({ file, value })));
-  return fault ?? (isNamed && compose.length + objects.length === 0 ? `it is not ${KINDS}` : null);
+  return fault ?? (isNamed && compose.length + objects.length === 0 ? `the file is not ${KINDS}` : null);
 }

@@ -71,7 +71,7 @@ function addObject(scope: Scope, resource: 'secrets' | 'configmaps', name: strin
   const veleroMember =
     namespace === undefined ? undefined : `resources/${resource}/namespaces/${namespace}/${name}.json`;
   inventory.add(
-    { hint: 'None of these files has its content.', ...more, kind, name: shown, veleroMember },
+    { hint: 'Not defined in the given files.', ...more, kind, name: shown, veleroMember },
     more.hint === undefined ? user : undefined,
   );
 }
@@ -89,33 +89,33 @@ function readDefinition(scope: Scope): void {
   if (kind === 'ConfigMap') addObject(scope, 'configmaps', name, writtenIn(scope));
   if (kind === 'SealedSecret')
     addObject(scope, 'secrets', name, {
-      hint: 'Its file is useless without the key of the Sealed Secrets controller.',
+      hint: 'Cannot be decrypted without the Sealed Secrets controller key.',
     });
   if (kind === 'ExternalSecret')
     addObject(scope, 'secrets', textAt(value, 'spec', 'target', 'name') ?? name, {
-      hint: 'Its value is in an external store.',
+      hint: 'Stored in an external secret store.',
     });
   if (kind === 'Certificate')
     addObject(scope, 'secrets', textAt(value, 'spec', 'secretName') ?? name, {
       kind: 'certificate',
-      hint: 'cert-manager issues it.',
+      hint: 'Issued by cert-manager.',
     });
   if (kind === 'Kustomization') readKustomization(scope);
   if (['HelmRelease', 'HelmChart', 'Application'].includes(kind))
     inventory.unread.add(
-      `${scope.user} installs objects that are not in these files. Give the output of "helm template".`,
+      `${scope.user} installs objects that are not in these files. Pass the output of "helm template".`,
     );
 }
 
 function writtenIn({ inventory, file }: Scope): Partial<Asset> {
-  return { path: file, hint: `Its value is in ${inventory.nameOf(file)}.` };
+  return { path: file, hint: `Defined in ${inventory.nameOf(file)}.` };
 }
 
 function placeOfSecret(scope: Scope): Partial<Asset> {
-  if (valueAt(scope.value, 'sops') !== undefined) return { hint: 'Its file is useless without the SOPS key.' };
+  if (valueAt(scope.value, 'sops') !== undefined) return { hint: 'Cannot be decrypted without the SOPS key.' };
   const values = [...entriesAt(scope.value, 'data'), ...entriesAt(scope.value, 'stringData')];
   const isFilled = values.length > 0 && values.every(([, one]) => !/^(?:$|\$\{|<|\{\{)/u.test(textAt(one) ?? ''));
-  return isFilled ? writtenIn(scope) : { hint: 'Its file has a placeholder for a value.' };
+  return isFilled ? writtenIn(scope) : { hint: 'The manifest contains a placeholder instead of a value.' };
 }
 
 function readKustomization(scope: Scope): void {
@@ -130,7 +130,7 @@ function readKustomization(scope: Scope): void {
       ([key]) => !['apiVersion', 'kind', 'metadata', 'resources', 'labels', 'commonLabels'].includes(key),
     )
   )
-    inventory.unread.add(`${inventory.nameOf(file)} changes or adds objects. Give the output of "kubectl kustomize".`);
+    inventory.unread.add(`${inventory.nameOf(file)} patches or adds objects. Pass the output of "kubectl kustomize".`);
 }
 
 /** Searches recursively to find the pods and secrets of any workload kind. */
@@ -184,7 +184,7 @@ function readContainer(scope: Scope, container: unknown): void {
           kind: 'database',
           name,
           database: { family: named.family, containers: [named.host] },
-          hint: 'The variable names no Service of these files.',
+          hint: 'The variable does not point to a Service in these files.',
         },
         user,
       );

@@ -35,7 +35,7 @@ export function readSystemFile(file: string): CoveredSystem | string | null {
   const { system, faults } = findSystem(textAt(documents[0], 'system'), readBesideOnDisk(file));
   const [first] = faults;
   if (first !== undefined) return `line ${first.line}: ${first.message.replace(/\.$/u, '')}`;
-  if (system === null) return fault ?? 'it names no system, or is not named after it';
+  if (system === null) return fault ?? 'the file has no system name, or its file name does not match the system name';
   const runbooks = filesBeside(dirname(file))
     .flatMap((path) => (path.endsWith(RUNBOOK_SUFFIX) ? (entryOf(path, NOT_SIGNED).runbook ?? []) : []))
     .filter(({ front }) => front.system === system.definition.system);
@@ -86,7 +86,7 @@ export function addSystem(inventory: Inventory, system: CoveredSystem): void {
   for (const runbook of system.runbooks) addBackupKeys(inventory, runbook, system, user);
   if (system.runbooks.length === 0)
     inventory.notes.add(
-      `No runbook of the ${user} lies beside its file, so it is not known which backup restores what.`,
+      `No runbook for ${user} was found next to its system file, so backups cannot be matched to targets.`,
     );
 }
 
@@ -106,7 +106,7 @@ function addBackupKeys(inventory: Inventory, { front, checks }: Runbook, system:
     const [file] = sources.flatMap((source) =>
       'file' in source ? resolve(system.folder, fill(system, source.file)) : [],
     );
-    const id = inventory.add({ kind: 'secret', name, path: file, loss: 'key', hint: 'It opens a backup.' }, user);
+    const id = inventory.add({ kind: 'secret', name, path: file, loss: 'key', hint: 'Required to decrypt a backup.' }, user);
     const escrow = checks.find(
       ({ block: one }) =>
         one.kind === 'escrow' && sources.some((source) => 'escrow' in source && source.escrow === one.key),

@@ -8,7 +8,7 @@ const FALSE_INDEX = {
   seq: null,
   kind: 'index.other',
   message:
-    'The journal is intact, but its index was changed and may hide entries. Close Blackstart, keep a copy of the data folder as evidence, then delete the folder index in it.',
+    'The audit log is intact, but its index was modified and may hide entries. Close Blackstart, keep a copy of the data folder as evidence, then delete its "index" subfolder.',
 };
 
 /** @param openJournal Only called if the audit log is intact and has an index. */

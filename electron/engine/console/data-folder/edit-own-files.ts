@@ -25,11 +25,11 @@ export function entriesOfSystem({ library }: DataFolder, system: string): OwnEnt
 
 /** Returns the reason why the files are read-only, or null if they can be edited. */
 export function whyFixed({ dataDir, added }: DataFolder, entry: OwnEntry): string | null {
-  if (isExample(entry)) return 'This is an example. Copy it to make it your own.';
-  if (entry.path.startsWith(kitRoot(dataDir))) return 'Its files came with the kit. Change them where the kit is made.';
+  if (isExample(entry)) return 'This is a built-in example. Copy it to make changes.';
+  if (entry.path.startsWith(kitRoot(dataDir))) return 'Its files were imported from the recovery kit. Edit them on the laptop that builds the kit.';
   const addition = added.list().find(({ runbooks }) => runbooks.some(({ path }) => path === entry.path));
   const isGone = addition?.linked === false && added.originalOf(entry.path) === entry.path;
-  return isGone ? `Its original, ${addition.from}, is not there.` : null;
+  return isGone ? `The original, ${addition.from}, was not found.` : null;
 }
 
 /** Edits the files in one runbook's folder. Changes are buffered until `save`. */
@@ -45,7 +45,7 @@ export class OwnFiles {
   constructor(folder: DataFolder, entry: OwnEntry) {
     const why = whyFixed(folder, entry);
     if (why !== null)
-      throw new EngineError('refused', `The runbook ${entry.runbook.front.id} cannot be changed here.`, { hint: why });
+      throw new EngineError('refused', `Runbook ${entry.runbook.front.id} is read-only.`, { hint: why });
     this.#folder = folder;
     this.#entry = entry;
     this.#original = folder.added.originalOf(entry.path);

@@ -38,7 +38,7 @@ export function recogniseOwnBackup(
           resolve: (path) => (isAbsolute(path) ? path : resolve(runbookFolder(runbook), path)),
         }),
       );
-      return signal.aborted ? unknown('unreachable', `${backup.at} did not answer in time.`) : found;
+      return signal.aborted ? unknown('unreachable', `Timed out waiting for ${backup.at}.`) : found;
     },
   );
 }

@@ -152,8 +152,8 @@ function hasJournal(dataDir: string): boolean {
     return true;
   } catch (cause) {
     if (!['EACCES', 'EPERM'].includes(errorCode(cause))) return false;
-    throw new EngineError('disk', `This account may not read the data folder ${dataDir}.`, {
-      hint: 'Run the command as the owner of the folder, or name another one with --data-dir.',
+    throw new EngineError('disk', `Cannot read the data folder ${dataDir}: permission denied.`, {
+      hint: 'Run the command as the folder\'s owner, or specify another folder with --data-dir.',
       cause,
     });
   }
@@ -186,5 +186,5 @@ const EMPTY_JOURNAL: JournalReader = {
 };
 
 function missingBlob(): never {
-  throw new Error('an empty journal names no blob');
+  throw new Error('an empty journal has no blobs');
 }

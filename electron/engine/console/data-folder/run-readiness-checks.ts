@@ -87,7 +87,7 @@ function valuesOfScope(folder: CheckSources, scope: CheckScope, params: CheckReq
     given === params ? valuesFor(folder, runbook, given).known : { ...valuesFor(folder, runbook).known, ...given },
   );
   const questions = valuesFor(folder, scope.runbook).questions.map((question) =>
-    scope.fromRun.includes(question.name) ? { ...question, problem: 'a step of the run finds it out' } : question,
+    scope.fromRun.includes(question.name) ? { ...question, problem: 'it is set by a step during the run' } : question,
   );
   return { known, questions };
 }
@@ -119,8 +119,8 @@ export function fillCheck(block: CheckBlock, { known, questions }: Values): Chec
     if (missing !== undefined)
       throw new EngineError(
         'usage',
-        `The parameter ${missing.name} has no value: ${missing.problem ?? 'it was not given'}.`,
-        { hint: `Give it a value (${missing.prompt}).` },
+        `Parameter ${missing.name} has no value: ${missing.problem ?? 'none was provided'}.`,
+        { hint: `Provide a value (${missing.prompt}).` },
       );
     return fillTemplate(written, known, { in: 'text' });
   };

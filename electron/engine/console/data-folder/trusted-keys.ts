@@ -30,7 +30,7 @@ export function keyToWords(vkey: string): string {
 }
 
 export function addTrustedKey(dataDir: string, { keyId, vkey }: Verifier): void {
-  withDiskErrors('keeping the key', () => {
+  withDiskErrors('saving the key', () => {
     createPrivateFolder(join(dataDir, 'trust'));
     writeFileDurably(join(dataDir, 'trust', `kit-${keyId}.vkey`), `${vkey}\n`);
   });

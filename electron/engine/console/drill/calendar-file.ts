@@ -7,7 +7,7 @@ import type { DrillDate } from './calendar.ts';
 
 /** The UID is stable for a given exercise and day, so importing the file again creates no duplicates. */
 export function renderDrillCalendar(dates: readonly DrillDate[], now: number): string {
-  const calendar = ical({ name: 'Recovery drills', prodId: { company: 'Blackstart', product: 'Blackstart' } });
+  const calendar = ical({ name: 'Recovery exercises', prodId: { company: 'Blackstart', product: 'Blackstart' } });
   for (const { at, drill } of dates) {
     calendar.createEvent({
       id: `${createHash('sha256')
@@ -21,7 +21,7 @@ export function renderDrillCalendar(dates: readonly DrillDate[], now: number): s
       description: [
         drill.objective,
         drill.scope === null ? null : `Scope: ${drill.scope}`,
-        ...drill.success.map((text) => `Success: ${text}`),
+        ...drill.success.map((text) => `Success criterion: ${text}`),
         drill.rehearsal_emulates === undefined ? null : describeEmulation(drill.rehearsal_emulates),
         `Runbook: ${drill.runbook}`,
       ]

@@ -84,8 +84,8 @@ function ofRun(run: RunSummary, at: string, runbook: Runbook): Measured {
     rpo_target_s: run.rpo.target_s,
   };
   const notes = [
-    ...(isEmulated ? ['On an emulation, so it does not count'] : []),
-    ...(run.left_behind === undefined ? [] : [`Not removed: ${run.left_behind.join('; ')}`]),
+    ...(isEmulated ? ['Emulated, not counted'] : []),
+    ...(run.left_behind === undefined ? [] : [`Not cleaned up: ${run.left_behind.join('; ')}`]),
   ];
   return {
     test: run.title,

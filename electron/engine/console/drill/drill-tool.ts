@@ -25,42 +25,42 @@ const SERVICE = ['program', 'database', 'certificate', 'key', 'master-key-file',
 export const DRILL_TOOLS: Readonly<Record<string, Tool>> = {
   'make-database': {
     needs: ['file', 'until', 'master-key-file'],
-    does: 'writes the database of the sample service as it was at a given time',
+    does: 'write the sample database as of a given time',
     run: makeDatabaseFile,
   },
   restore: {
     needs: ['backup', 'identity-file', 'to'],
-    does: 'decrypts a backup and restores its database',
+    does: 'decrypt a backup and restore its database',
     run: restoreBackup,
   },
   query: {
     needs: ['database', 'sql'],
-    does: 'answers one query from a database, read only',
+    does: 'run a read-only query against a database',
     run: async (option, print) => {
       print(await queryDatabase(option('database'), option('sql')));
     },
   },
   'open-credential': {
     needs: ['database', 'warden', 'master-key-file'],
-    does: 'checks that the master key opens a stored gate code, without showing it',
+    does: 'verify that the master key decrypts a stored gate code, without printing it',
     run: openCredential,
   },
-  unpack: { needs: ['image', 'to'], does: 'checks an OCI image and unpacks it', run: unpack },
+  unpack: { needs: ['image', 'to'], does: 'verify and unpack an OCI image', run: unpack },
   serve: {
     needs: SERVICE,
-    does: 'runs the service until it is stopped',
+    does: 'run the service until it is stopped',
     run: async (option, print) => serveProgram(serviceFiles(option), print),
   },
   where: {
     needs: ['state'],
-    does: 'shows the address of the running service',
+    does: 'show the address of the running service',
     run: async (option, print) => {
       print(json(readServiceAddress(option('state'))));
     },
   },
   stop: {
     needs: ['state', 'ca'],
-    does: 'stops the service',
+    does: 'stop the service',
     run: async (option, print) => {
       print(json({ service: await stopService(option('state'), option('ca')) }));
     },
@@ -76,7 +76,7 @@ export async function runDrillTool(argv: readonly string[], print: (text: string
   const [name = '', ...rest] = argv;
   const tool = DRILL_TOOLS[name];
   if (tool === undefined)
-    throw new EngineError('usage', `There is no drill tool "${name}".`, {
+    throw new EngineError('usage', `Unknown demo tool "${name}".`, {
       hint: `Use one of: ${Object.keys(DRILL_TOOLS).join(', ')}.`,
     });
   const values = readOptions(name, tool, rest);
@@ -86,13 +86,13 @@ export async function runDrillTool(argv: readonly string[], print: (text: string
 function readOptions(name: string, tool: Tool, rest: readonly string[]): Partial<Record<string, string>> {
   const options = Object.fromEntries(tool.needs.map((option) => [option, { type: 'string' as const }]));
   const usage = {
-    hint: `Write it like this: blackstart drill tool ${name} ${tool.needs.map((option) => `--${option} …`).join(' ')}`,
+    hint: `Usage: blackstart drill tool ${name} ${tool.needs.map((option) => `--${option} …`).join(' ')}`,
   };
   try {
     const { values } = parseArgs({ args: [...rest], options, strict: true, allowPositionals: false });
     const missing = tool.needs.filter((option) => values[option] === undefined);
     if (missing.length > 0)
-      throw new EngineError('usage', `The drill tool ${name} needs --${missing.join(', --')}.`, usage);
+      throw new EngineError('usage', `Demo tool ${name} requires --${missing.join(', --')}.`, usage);
     return values;
   } catch (cause) {
     if (cause instanceof EngineError) throw cause;
@@ -102,8 +102,8 @@ function readOptions(name: string, tool: Tool, rest: readonly string[]): Partial
 
 function readInput(path: string, what: string): Buffer {
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true)
-    throw new EngineError('not-found', `There is no ${what} at ${path}.`, {
-      hint: 'To create the sample service of the drill, run: blackstart drill prepare',
+    throw new EngineError('not-found', `No ${what} was found at ${path}.`, {
+      hint: 'To create the demo\'s sample service, run: blackstart drill prepare',
     });
   return readFileSync(path);
 }
@@ -115,8 +115,8 @@ function readKey(path: string): Uint8Array {
 async function makeDatabaseFile(option: Options, print: (text: string) => void): Promise<void> {
   const until = Date.parse(option('until'));
   if (Number.isNaN(until))
-    throw new EngineError('usage', `--until is not a time: ${option('until')}.`, {
-      hint: 'Write a time as 2026-04-25T14:30:00Z.',
+    throw new EngineError('usage', `Invalid time for --until: ${option('until')}.`, {
+      hint: 'Use the format 2026-04-25T14:30:00Z.',
     });
   await makeDatabase({ file: option('file'), until, masterKey: readKey(option('master-key-file')) });
   print(json({ file: option('file') }));
@@ -130,14 +130,14 @@ async function restoreBackup(option: Options, print: (text: string) => void): Pr
     .split('\n')
     .find((line) => line.startsWith('AGE-SECRET-KEY-'));
   if (identity === undefined)
-    throw new EngineError('refused', `${option('identity-file')} contains no age identity.`, {
-      hint: 'An identity file has a line that begins with AGE-SECRET-KEY-.',
+    throw new EngineError('refused', `${option('identity-file')} does not contain an age identity.`, {
+      hint: 'Use a file with a line that starts with AGE-SECRET-KEY-.',
     });
   decrypter.addIdentity(identity.trim());
   const sealed = readInput(option('backup'), 'backup');
   const content = await decrypter.decrypt(sealed).catch((cause: unknown) => {
-    throw new EngineError('bad', `The backup cannot be opened: ${messageOf(cause)}.`, {
-      hint: 'The backup is damaged, or it was encrypted for another identity.',
+    throw new EngineError('bad', `Failed to decrypt the backup: ${messageOf(cause)}.`, {
+      hint: 'The backup is corrupt or was encrypted for a different identity.',
       cause,
     });
   });
@@ -155,7 +155,7 @@ async function openCredential(option: Options, print: (text: string) => void): P
   const sealed = found?.[1];
   if (sealed === undefined)
     throw new EngineError('not-found', `${option('warden')} has no stored gate code in this database.`, {
-      hint: 'Name a warden of this database.',
+      hint: 'Specify a warden who exists in this database.',
     });
   const plain = openValue(sealed, readKey(option('master-key-file')));
   const length = plain.length;

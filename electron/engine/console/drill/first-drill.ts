@@ -185,8 +185,8 @@ async function makeCertificates(folder: string, now: number): Promise<void> {
 async function makeImage(folder: string, runbookDir: string): Promise<void> {
   const program = join(runbookDir, 'lanterns.mjs');
   if (!existsSync(program))
-    throw new EngineError('not-found', `The First drill's program is missing: ${program}.`, {
-      hint: 'Install Blackstart again.',
+    throw new EngineError('not-found', `The demo program was not found: ${program}.`, {
+      hint: 'Reinstall Blackstart.',
     });
   await writeOciLayout(folder, {
     tag: 'v1',

@@ -44,15 +44,15 @@ function field(value: unknown): string {
 /** Runs a read-only query. Rows end with LF, columns are tab-separated, and NULL is printed as `\N`. */
 export async function queryDatabase(file: string, query: string): Promise<string> {
   if (!existsSync(file))
-    throw new EngineError('not-found', `There is no database at ${file}.`, { hint: 'Restore the backup first.' });
+    throw new EngineError('not-found', `No database was found at ${file}.`, { hint: 'Restore the backup first.' });
   const { DatabaseSync } = await sqlite();
   const database = new DatabaseSync(file, { readOnly: true });
   try {
     const rows = database.prepare(query).all();
     return rows.map((row) => `${Object.values(row).map(field).join('\t')}\n`).join('');
   } catch (cause) {
-    throw new EngineError('bad', `The database refused the query: ${messageOf(cause)}.`, {
-      hint: 'Correct the query.',
+    throw new EngineError('bad', `The query failed: ${messageOf(cause)}.`, {
+      hint: 'Fix the query and try again.',
       cause,
     });
   } finally {

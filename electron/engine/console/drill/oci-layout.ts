@@ -75,8 +75,8 @@ export async function writeOciLayout(layout: string, content: ImageContent): Pro
 function readBlob(layout: string, descriptor: Descriptor): Buffer {
   const bytes = readFileSync(blobPath(layout, descriptor.digest));
   if (digestOf(bytes) !== descriptor.digest) {
-    throw new EngineError('bad', `A part of the image is damaged: it does not have the digest ${descriptor.digest}.`, {
-      hint: 'Take the image from another copy of the kit.',
+    throw new EngineError('bad', `The image is corrupt: a blob does not match its digest ${descriptor.digest}.`, {
+      hint: 'Use the image from another copy of the recovery kit.',
     });
   }
   return bytes;
@@ -88,8 +88,8 @@ async function unpackLayer(bytes: Uint8Array, folder: string): Promise<number> {
   for await (const entry of entries) {
     const name = normalize(entry.header.name);
     if (name.startsWith('..') || name.startsWith('/'))
-      throw new EngineError('refused', `The image contains a path that leads outside of it: ${entry.header.name}.`, {
-        hint: 'Take the image from another copy of the kit.',
+      throw new EngineError('refused', `The image contains a path outside its root: ${entry.header.name}.`, {
+        hint: 'Use the image from another copy of the recovery kit.',
       });
     const content = await buffer(entry);
     if (entry.header.type !== 'file') continue;
@@ -108,8 +108,8 @@ export async function unpackImage(
   const index = Index.parse(JSON.parse(readFileSync(join(layout, 'index.json'), 'utf8')));
   const [top] = index.manifests;
   if (top === undefined)
-    throw new EngineError('refused', 'The image layout has no image.', {
-      hint: 'Take the image from another copy of the kit.',
+    throw new EngineError('refused', 'The OCI layout does not contain an image.', {
+      hint: 'Use the image from another copy of the recovery kit.',
     });
   const manifest = Manifest.parse(JSON.parse(readBlob(layout, top).toString('utf8')));
   readBlob(layout, manifest.config);

@@ -63,7 +63,7 @@ async function makeDatabase(
     marker: 'drill/database',
   });
   if (problem !== null)
-    throw new EngineError('internal', `The drill's database could not be made: ${toSentence(problem)}`);
+    throw new EngineError('internal', `Failed to create the demo database: ${toSentence(problem)}`);
 }
 
 async function enrollPeople({ people }: DataFolder): Promise<void> {

@@ -29,16 +29,16 @@ export function openValue(sealed: string, masterKey: Uint8Array): Buffer {
   if (body.length < NONCE_BYTES + TAG_BYTES)
     throw new EngineError(
       'refused',
-      'The stored value is not encrypted: it must begin with enc:v1: and have at least 28 bytes.',
-      { hint: 'Check that you took the value from the right column.' },
+      'The stored value is not encrypted: expected the prefix enc:v1: and at least 28 bytes.',
+      { hint: 'Check that the value comes from the correct column.' },
     );
   const decipher = createDecipheriv('aes-256-gcm', dataKey(masterKey), body.subarray(0, NONCE_BYTES));
   decipher.setAuthTag(body.subarray(body.length - TAG_BYTES));
   try {
     return Buffer.concat([decipher.update(body.subarray(NONCE_BYTES, body.length - TAG_BYTES)), decipher.final()]);
   } catch (cause) {
-    throw new EngineError('bad', 'The master key does not open the stored value.', {
-      hint: 'Use the key with which the value was encrypted. Perhaps the key was rotated later.',
+    throw new EngineError('bad', 'The master key does not decrypt the stored value.', {
+      hint: 'Use the key that encrypted the value. The key may have been rotated since then.',
       cause,
     });
   }

@@ -59,7 +59,7 @@ export async function serveProgram(files: ServiceFiles, print: (line: string) =>
 export function readServiceAddress(stateFile: string): { port: number; pid: number } {
   if (!existsSync(stateFile))
     throw new EngineError('not-found', 'The service is not running.', {
-      hint: `Start it first. When it runs, it writes ${stateFile}.`,
+      hint: `Start the service first. It creates ${stateFile} once it is running.`,
     });
   const { port, pid } = ServiceState.parse(JSON.parse(readFileSync(stateFile, 'utf8')));
   return { port, pid };
@@ -86,8 +86,8 @@ export async function stopService(stateFile: string, ca: string): Promise<'stopp
     );
     call.once('timeout', () =>
       call.destroy(
-        new EngineError('bad', 'The service does not answer and could not be stopped.', {
-          hint: `End process ${state.pid} by hand.`,
+        new EngineError('bad', 'The service is not responding and could not be stopped.', {
+          hint: `Kill process ${state.pid} manually.`,
         }),
       ),
     );

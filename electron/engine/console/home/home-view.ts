@@ -134,21 +134,21 @@ function incidentHeadline({ title, mode, total, members }: IncidentView, systems
   ];
   const back =
     total.of === 0
-      ? 'It has no systems yet.'
-      : `${total.recovered} of ${pluralize(total.of, 'system is', 'systems are')} back.`;
+      ? 'No systems have been added yet.'
+      : `${total.recovered} of ${pluralize(total.of, 'system', 'systems')} recovered.`;
   const last =
     total.forecast_s === null
       ? ''
-      : ` All are expected back ${formatDuration(total.forecast_s)} after the outage began.`;
-  if (mode !== 'live') return { headline: `An outage is being rehearsed: ${title}`, detail: `${back}${last}` };
+      : ` Full recovery is expected ${formatDuration(total.forecast_s)} after the incident start.`;
+  if (mode !== 'live') return { headline: `Incident rehearsal in progress: ${title}`, detail: `${back}${last}` };
   const down = names(['blocked', 'ready', 'open', 'ended']);
   const row = systems.find(({ system, recoverable }) => recoverable === 'down' && down.includes(systemName(system)));
   if (down.length === 0 && total.of > 0)
     return {
-      headline: `The recovery of ${names(['recovered']).join(' and ')} has ended`,
-      detail: 'Say whether it works, and close the outage.',
+      headline: `Recovery of ${names(['recovered']).join(' and ')} is complete`,
+      detail: 'Confirm that service is restored, then close the incident.',
     };
-  if (row === undefined) return { headline: `An outage is open: ${title}`, detail: `${back}${last}` };
+  if (row === undefined) return { headline: `Open incident: ${title}`, detail: `${back}${last}` };
   return {
     headline: `${down.join(' and ')} ${down.length === 1 ? 'is' : 'are'} ${row.answer.replace('Down', 'down')}`,
     detail: total.of === 1 ? row.because : `${back}${last}`,
@@ -159,19 +159,19 @@ function headline(systems: readonly SystemRow[], open: readonly RunSummary[], is
   const live = open.find(({ mode }) => mode === 'live');
   if (live !== undefined)
     return {
-      headline: `A live recovery is running: ${live.title}`,
-      detail: 'Open it to continue. No recorded work is lost.',
+      headline: `Live recovery in progress: ${live.title}`,
+      detail: 'Open the run to continue. All recorded progress is saved.',
     };
   const [worst] = systems;
   if (worst === undefined)
     return isFresh
       ? {
-          headline: 'No backup is proven yet',
-          detail: 'Blackstart restores one on this laptop and counts what came back. The backup itself is only read.',
+          headline: 'No backups verified yet',
+          detail: 'Blackstart restores a backup on this laptop and counts the restored data. The backup is not modified.',
         }
       : {
-          headline: 'None of your systems is here yet',
-          detail: 'Prove a backup and make a system of it, or add a runbook.',
+          headline: 'No systems added yet',
+          detail: 'Test a backup and save it as a system, or add a runbook.',
         };
   const name = systemName(worst.system);
   if (worst.ransomware !== undefined) {
@@ -182,10 +182,10 @@ function headline(systems: readonly SystemRow[], open: readonly RunSummary[], is
   const who = others === 0 ? name : `${name} and ${pluralize(others, 'other system', 'other systems')}`;
   const headlines: Record<Recoverable, string> = {
     down: `${who} ${others === 0 ? 'is' : 'are'} down`,
-    no: `${who} could not be recovered as planned`,
-    unknown: `Nobody knows whether ${who} could be recovered now`,
-    probably: `${who} could probably be recovered now`,
-    yes: `${others === 0 ? name : `All ${systems.length} systems`} could be recovered now`,
+    no: `${who} cannot be recovered as planned`,
+    unknown: `Recoverability of ${who} is not verified`,
+    probably: `${who} can probably be recovered now`,
+    yes: `${others === 0 ? name : `All ${systems.length} systems`} can be recovered now`,
   };
   return { headline: headlines[worst.recoverable], detail: others === 0 ? worst.because : `${name}: ${worst.because}` };
 }
@@ -232,26 +232,26 @@ function why(reports: readonly ReadinessReport[]): string {
   const checks = distinctChecks(reports);
   const blockers = checks.filter(({ severity }) => severity === 'blocker');
   const failed = blockers.find(({ outcome, expired }) => outcome === 'fail' && !expired) ?? checks.find(isFailedBackup);
-  if (reports.length === 0) return 'Its runbook has errors.';
+  if (reports.length === 0) return 'The runbook has errors.';
   const [missing] = reports.flatMap(({ missing_runbooks: ids = [] }) => ids);
   if (missing !== undefined) return describeMissingRunbook(missing);
   const blocked = reports.flatMap(({ dependencies }) => dependencies).find(blocksRecovery);
   if (blocked !== undefined) return strandedWords(blocked);
   if (failed !== undefined) return toSentence(`${failed.title}: ${failed.summary}`);
   if (blockers.length === 0)
-    return 'Nothing proves that a recovery would work. Add a check that must pass (severity: blocker) to its runbook.';
+    return 'No required check verifies that a recovery would work. Add one (severity: blocker) to the runbook.';
   const never = blockers.filter(({ checked_at }) => checked_at === null);
   if (never.length === blockers.length)
-    return blockers.length === 1 ? 'Its check has not run yet.' : `None of its ${blockers.length} checks has run yet.`;
+    return blockers.length === 1 ? 'The required check has not run yet.' : `None of the ${blockers.length} required checks has run yet.`;
   const unproven = blockers.filter(({ outcome, expired }) => outcome === 'unknown' || expired);
   if (unproven.length > 0)
-    return `${pluralize(unproven.length, 'check has', 'checks have')} to run, “${unproven[0]?.title ?? ''}” first.`;
+    return `${pluralize(unproven.length, 'check needs', 'checks need')} to run, starting with “${unproven[0]?.title ?? ''}”.`;
   const overridden = checks.find(({ outcome }) => outcome === 'overridden');
   if (overridden !== undefined)
-    return `“${overridden.title}” was overridden by ${overridden.override?.by ?? 'somebody'}.`;
+    return `“${overridden.title}” was overridden by ${overridden.override?.by ?? 'an unknown user'}.`;
   if (checks.some(({ outcome }) => outcome === 'fail' || outcome === 'unknown'))
-    return 'The required checks have passed.';
-  return checks.length === 1 ? 'Its check has passed.' : `All ${checks.length} checks have passed.`;
+    return 'All required checks passed.';
+  return checks.length === 1 ? 'The check passed.' : `All ${checks.length} checks passed.`;
 }
 
 /** Counts a called runbook's check once, unless the call's parameters produce a different result. */
@@ -270,7 +270,7 @@ function distinctChecks(reports: readonly ReadinessReport[]): CheckResult[] {
 
 function strandedWords({ on, because, dependents }: UnavailableDependency): string {
   const stuck = dependents.filter(({ vital, otherwise }) => vital && otherwise === null);
-  return `${on} ${because === 'marked' ? 'is marked as down' : 'is down in this scenario'}, and “${stuck[0]?.title ?? ''}”${stuck.length > 1 ? ` and ${pluralize(stuck.length - 1, 'other', 'others')} need` : ' needs'} it.`;
+  return `${on} ${because === 'marked' ? 'is marked as down' : 'is down in this scenario'}, and “${stuck[0]?.title ?? ''}”${stuck.length > 1 ? ` and ${pluralize(stuck.length - 1, 'other', 'others')} depend` : ' depends'} on it.`;
 }
 
 function level(check: CheckResult): ProofLevel | null {

@@ -99,7 +99,7 @@ function findBlocks(world: World, back: ReadonlySet<SystemNeeds>): PaperWarning[
         kind: isCircle ? 'circle' : 'out-of-reach',
         systems: [one.system],
         keys: need.ways.flatMap(({ kind, name }) => (kind === 'paper' ? [name] : [])),
-        words: `${capitalize(need.what)} of ${one.title} is kept only ${where}. ${isCircle ? 'That is a circle. ' : ''}Keep it somewhere else too.`,
+        words: `${capitalize(need.what)} for ${one.title} is stored only ${where}. ${isCircle ? 'This is a circular dependency. ' : ''}Store a copy in another location.`,
       };
     }),
   );
@@ -114,17 +114,17 @@ function findDoubts(world: World, surely: ReadonlySet<SystemNeeds>): PaperWarnin
         !isMet(world, need, surely, { isStrict: true });
       const systems = world.systems.filter(({ needs }) => needs.some(dependsOnIt)).map(({ system }) => system);
       if (doubt === null || systems.length === 0) return [];
-      const words = `The key ${key} is on paper, but ${doubt}. Verify it on the newest backup.`;
+      const words = `Key ${key} is escrowed, but ${doubt}. Verify it against the latest backup.`;
       return [{ kind: 'unproven', systems, keys: [key], words }];
     });
 }
 
 function describeClosedWay(world: World, { kind, name }: Way, of: SystemNeeds, isCircle: boolean): string {
-  if (kind === 'paper') return `in the escrow ${name}, which has too few sound shares left`;
+  if (kind === 'paper') return `in key escrow ${name}, which has too few valid shares left`;
   const other = findSystem(world, name);
   if (other === of) return `in ${of.title} itself`;
-  if (other === undefined) return `in ${name}, which no runbook here brings back`;
-  return `in ${other.title}, which ${isCircle ? `needs ${of.title} to come back` : 'does not come back either'}`;
+  if (other === undefined) return `in ${name}, which has no recovery runbook on this laptop`;
+  return `in ${other.title}, which ${isCircle ? `cannot be recovered without ${of.title}` : 'cannot be recovered either'}`;
 }
 
 function findSinglePoints(world: World, back: ReadonlySet<SystemNeeds>): PaperWarning[] {
@@ -145,7 +145,7 @@ function findSinglePoints(world: World, back: ReadonlySet<SystemNeeds>): PaperWa
     const stopped = [...back].filter((one) => !left.has(one));
     const keys = world.keys.filter((key) => hasQuorum(key) && !hasQuorum(key, lost));
     if (stopped.length + keys.length === 0) return [];
-    const at = lost.kind === 'person' ? `with ${lost.name}` : `in one place, ${lost.name}`;
+    const at = lost.kind === 'person' ? `with ${lost.name}` : `in a single location (${lost.name})`;
     const secrets = stopped.flatMap(({ title, needs }) =>
       needs
         .filter(
@@ -154,13 +154,13 @@ function findSinglePoints(world: World, back: ReadonlySet<SystemNeeds>): PaperWa
             need.ways.some((way) => way.kind === lost.kind && isSame(way.name, lost.name)),
         )
         .map(
-          ({ what }) => `${capitalize(what)} of ${title} is kept only ${lost === THIS_LAPTOP ? 'on this laptop' : at}.`,
+          ({ what }) => `${capitalize(what)} for ${title} is stored only ${lost === THIS_LAPTOP ? 'on this laptop' : at}.`,
         ),
     );
-    const loss = lost.kind === 'person' ? `Without ${lost.name}` : 'If that is lost';
+    const loss = lost.kind === 'person' ? `If ${lost.name} is unavailable` : 'If that location is lost';
     const result =
       stopped.length === 0
-        ? 'the key is gone'
+        ? 'the key cannot be recovered'
         : `${joinWithAnd(stopped.map(({ title }) => title))} cannot be recovered`;
     return [
       {
@@ -177,7 +177,7 @@ function findSinglePoints(world: World, back: ReadonlySet<SystemNeeds>): PaperWa
 
 function describeShares(key: PaperKey, lost: Way): string {
   const [there, all] = [sharesAt(key, lost), key.shares.length];
-  if (all === 1) return `The only copy of the key ${key.key} is`;
-  if (there === all) return `All ${all} sheets of the key ${key.key} are`;
-  return `The key ${key.key} needs ${key.threshold} of its ${all} sheets, and ${pluralize(there, 'sheet is', 'sheets are')}`;
+  if (all === 1) return `The only copy of key ${key.key} is`;
+  if (there === all) return `All ${all} shares of key ${key.key} are`;
+  return `Key ${key.key} requires ${key.threshold} of ${all} shares, and ${pluralize(there, 'share is', 'shares are')}`;
 }

@@ -53,7 +53,7 @@ export function answerForSystem(row: Known, { runbooks, backups, incidents, now 
   }
   if (alarm !== undefined) return { ...figures, ...alarm, recoverable: 'no', answer: RANSOMWARE };
   const proven =
-    loss.words ?? (oldest === null ? '' : `The newest proven copy was made ${formatAgo(iso(oldest), now)}.`);
+    loss.words ?? (oldest === null ? '' : `The latest verified backup was created ${formatAgo(iso(oldest), now)}.`);
   return { ...figures, ...(judgeBackups(row, backups, proven) ?? judge(row, figures, proven, now)) };
 }
 
@@ -62,7 +62,7 @@ function findRansomware(backups: readonly SystemBackup[]): Pick<Answers, 'ransom
     const ransomware = findAlarm(findFailure(backup)?.evidence ?? {});
     return ransomware === undefined
       ? []
-      : [{ ransomware, because: describeAlarm(`the backup “${backup.title}”`, ransomware) }];
+      : [{ ransomware, because: describeAlarm(`backup “${backup.title}”`, ransomware) }];
   })[0];
 }
 
@@ -82,7 +82,7 @@ function measureLoss(
   const isUnknown = rpo_s !== null && lag <= rpo_s && until(since) > rpo_s;
   return {
     seconds: isUnknown ? null : until(since),
-    words: `At its last test, the WAL archive was ${formatDuration(lag)} behind.`,
+    words: `The WAL archive was ${formatDuration(lag)} behind when last tested.`,
   };
 }
 
@@ -96,7 +96,7 @@ function judgeBackups(
   const failed = backups.filter((backup) => findFailure(backup) !== null);
   const worst = failed.find(({ isNeeded }) => isNeeded) ?? failed[0];
   if (worst === undefined) return backups.some(hasOnlyDoubtedCopy) ? IN_DOUBT : null;
-  const because = `The backup “${worst.title}” failed its last test. ${proven}`.trim();
+  const because = `Backup “${worst.title}” failed its last restore test. ${proven}`.trim();
   if (worst.isNeeded || failed.length === backups.length)
     return { recoverable: 'no', answer: proven === '' ? 'No' : 'Not as planned', because };
   return state === 'NEEDS_VERIFICATION' ? null : { recoverable: 'probably', answer: 'Probably', because };
@@ -107,8 +107,8 @@ const hasOnlyDoubtedCopy = (backup: SystemBackup): boolean =>
 
 const IN_DOUBT = {
   recoverable: 'unknown',
-  answer: 'Not known',
-  because: 'Its newest copy differs much from the one before, and nobody has accepted that. No other copy is proven.',
+  answer: 'Not verified',
+  because: 'The latest backup differs significantly from the previous one, and the changes have not been accepted. No other backup is verified.',
 } as const;
 
 function whileDown(
@@ -118,22 +118,22 @@ function whileDown(
 ): Pick<Answers, 'recoverable' | 'answer' | 'because' | 'is_left_down'> {
   const down = { recoverable: 'down', answer: `Down since ${timeInOutage(outage_at, iso(now))} UTC` } as const;
   if (closed !== null) {
-    const because = `It was still down when ${closed.by} closed the incident. Recover it, or mark it as up.`;
+    const because = `The system was still down when ${closed.by} closed the incident. Recover it or mark it as up.`;
     return { ...down, because, is_left_down: true };
   }
   const { run, state } = members.find((one) => one.system === system && one.state !== 'recovered') ?? {};
   const step = run?.current;
   const doing =
     step?.state === 'failed' || step?.state === 'unknown'
-      ? 'did not work and needs you'
+      ? 'did not succeed and needs attention'
       : step?.state === 'running'
         ? 'is running'
-        : 'waits for you';
+        : 'is waiting for input';
   const because =
     step == null
       ? state === 'ended'
-        ? 'The last attempt was stopped.'
-        : 'Its recovery has not started.'
+        ? 'The last recovery attempt was aborted.'
+        : 'Recovery has not started.'
       : `Step ${step.number} of ${run?.steps ?? 0} ${doing}.`;
   return { ...down, because };
 }
@@ -148,23 +148,23 @@ function judge(
   if (state === 'NOT_READY')
     return {
       recoverable: 'no',
-      answer: isTooOld ? 'No, too much would be lost' : proven === '' ? 'No' : 'Not as planned',
+      answer: isTooOld ? 'No, RPO exceeded' : proven === '' ? 'No' : 'Not as planned',
       because: `${why} ${proven}`.trim(),
     };
   if (state === 'NEEDS_VERIFICATION')
-    return { recoverable: 'unknown', answer: 'Not known', because: `${why} ${proven}`.trim() };
+    return { recoverable: 'unknown', answer: 'Not verified', because: `${why} ${proven}`.trim() };
   if (isTooOld)
     return {
       recoverable: 'unknown',
-      answer: 'Not known',
-      because: `${proven} A newer one may exist, and nobody has proven it.`,
+      answer: 'Not verified',
+      because: `${proven} A newer backup may exist, but none has been verified.`,
     };
-  const checked = state === 'READY' ? proven || 'Its checks have passed.' : why;
+  const checked = state === 'READY' ? proven || 'The checks passed.' : why;
   if (drill?.run == null)
-    return { recoverable: 'probably', answer: 'Probably', because: `${checked} Its runbook was never rehearsed.` };
+    return { recoverable: 'probably', answer: 'Probably', because: `${checked} The runbook has never been rehearsed.` };
   const tried = `${drill.kind === 'live' ? 'Recovered' : 'Rehearsed'} ${formatAgo(drill.at, now)}.`;
   if (takes_s !== null && rto_s !== null && takes_s > rto_s)
-    return { recoverable: 'probably', answer: 'Yes, but too slowly', because: `${checked} ${tried}` };
+    return { recoverable: 'probably', answer: 'Yes, but RTO exceeded', because: `${checked} ${tried}` };
   return state === 'READY'
     ? { recoverable: 'yes', answer: 'Yes', because: `${checked} ${tried}` }
     : { recoverable: 'probably', answer: 'Probably', because: `${checked} ${tried}` };

@@ -62,14 +62,14 @@ function needsOf(runbook: Runbook, known: KnownWays): Need[] {
       const kept = known.keptOf(runbook.front.system, secret);
       const isAsked = kept.length > 0 || !found.some(({ kind }) => kind === 'paper');
       return {
-        what: `the secret ${secret}`,
+        what: `secret ${secret}`,
         ways: [...found, ...kept],
         ...(isAsked ? { asked: { secret, title: fill(prompt), kept } } : {}),
       };
     }),
     ...Object.entries(runbook.system?.definition.backups ?? {}).flatMap(([name, backup]) =>
       servicesOfBackup(runbook, backup, fill).map((service): Need => ({
-        what: `the backup ${name}`,
+        what: `backup ${name}`,
         ways: [{ kind: 'system', name: service }],
       })),
     ),

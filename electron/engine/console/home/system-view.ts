@@ -25,8 +25,8 @@ export function viewSystem(folder: DataFolder, row: SystemRow | undefined): Syst
   const entries = entriesOfSystem(folder, row?.system ?? '');
   const [first] = entries;
   if (row === undefined || first === undefined)
-    throw new EngineError('not-found', 'This system is not on this laptop.', {
-      hint: 'Go back to the list of systems.',
+    throw new EngineError('not-found', 'The system was not found on this laptop.', {
+      hint: 'Return to the list of systems.',
     });
   const runbooks = entries.map(({ runbook }) => runbook);
   const now = folder.options.clock.now();
@@ -64,10 +64,10 @@ export function viewSystem(folder: DataFolder, row: SystemRow | undefined): Syst
 }
 
 function describeSource(source: SecretSource): string {
-  if (source === 'prompt') return 'a person types it';
-  if ('escrow' in source) return 'the custodians of its shares';
-  if ('file' in source) return `the file ${source.file}`;
-  return 'env' in source ? `the variable ${source.env}` : 'the keyring of this laptop';
+  if (source === 'prompt') return 'manual entry';
+  if ('escrow' in source) return 'key escrow';
+  if ('file' in source) return `file ${source.file}`;
+  return 'env' in source ? `environment variable ${source.env}` : 'OS keyring';
 }
 
 function listPlaces(folder: DataFolder, runbooks: readonly Runbook[]): SystemPlace[] {

@@ -30,8 +30,8 @@ export function requirePinnedElectron(system = `${process.platform}-${process.ar
   const sha256 = new Map(Object.entries(builds.sha256)).get(system);
   if (sha256 !== undefined)
     return { path: `v${builds.version}/electron-v${builds.version}-${system}.zip`, size: LARGEST_BYTES, sha256 };
-  throw new EngineError('not-found', `There is no window for this system (${system}).`, {
-    hint: 'Use the command line. To see its commands, run: blackstart --help',
+  throw new EngineError('not-found', `The desktop window is not supported on this platform (${system}).`, {
+    hint: 'Use the command line instead. To list the commands, run: blackstart --help',
   });
 }
 
@@ -40,7 +40,7 @@ export function requirePinnedElectron(system = `${process.platform}-${process.ar
  * `disk`.
  */
 export async function addElectron(pinned: PinnedPackage, request: AddElectronRequest): Promise<void> {
-  const addressHint = 'Without a network, get the file on another laptop with --save FOLDER, then use --from FOLDER.';
+  const addressHint = 'To install offline, download the file on another laptop with --save FOLDER, then use --from FOLDER.';
   const bytes = await fetchPackage(request.from, pinned, { ...request, addressHint });
   await putInPlace(electronFolder(request.programsDir), async (into) => {
     if (request.save !== undefined) savePackage(request.save, pinned, bytes);

@@ -47,20 +47,20 @@ export async function updateProgram(change: ProgramChange, olderBecause?: string
   const { journal, dataDir, programsDir, running, signal, progress } = change;
   const offered = findImportedProgram(journal, dataDir);
   if (offered === null)
-    throw new EngineError('not-found', `No imported kit carries Blackstart for this system (${THIS_SYSTEM}).`, {
-      hint: 'On a laptop of the same system with the new version, run: blackstart kit pack FOLDER',
+    throw new EngineError('not-found', `No imported recovery kit contains Blackstart for this platform (${THIS_SYSTEM}).`, {
+      hint: 'On a laptop with the same platform and the new version, run: blackstart kit pack FOLDER',
     });
   const { version, path, sha256 } = offered;
   if (version === running?.version) return running;
   const isOlder = running !== null && compareVersions(version, running.version) < 0;
   if (isOlder && (olderBecause ?? '').trim() === '')
     refuseKit(
-      `The kit carries Blackstart ${version}, which is older than ${running.version}.`,
-      'To use it anyway, add --allow-older REASON --by NAME.',
+      `The recovery kit contains Blackstart ${version}, which is older than ${running.version}.`,
+      'To downgrade, add --allow-older REASON --by NAME.',
     );
   const file = join(kitRoot(dataDir), path);
   if ((await hashFile(file, { signal })).sha256 !== sha256)
-    refuseKit(`${path} was changed after it was signed.`, 'Import the kit again from an unchanged copy.');
+    refuseKit(`${path} was modified after it was signed.`, 'Import the kit again from an unmodified copy.');
   const folder = join(programsDir, `${version}-${sha256.slice(0, 12)}`);
   progress(`Unpacking Blackstart ${version}`);
   await putInPlace(folder, async (into) => {
@@ -82,8 +82,8 @@ export async function rollBackProgram(change: ProgramChange, reason: string): Pr
   const earlier = earlierPrograms(change.programsDir, change.running);
   const current = earlier.pop();
   if (current === undefined || !isOnDisk(current))
-    throw new EngineError('not-found', 'This laptop has no earlier version of Blackstart to go back to.', {
-      hint: 'Import a kit that carries it, then run: blackstart kit update --allow-older REASON --by NAME',
+    throw new EngineError('not-found', 'No earlier version of Blackstart is available for rollback.', {
+      hint: 'Import a recovery kit that contains one, then run: blackstart kit update --allow-older REASON --by NAME',
     });
   await requireKnownEvents(current, change.journal, change);
   await tryProgram(current, change);
@@ -101,7 +101,7 @@ function choose(
   const newest = versions.toSorted(compareVersions).at(-1) ?? to;
   const data = { from: running?.version ?? null, to, by, ...about };
   journal.append({ type: 'program.changing', run: null, actor: 'engine', data });
-  withDiskErrors('choosing the version', () => {
+  withDiskErrors('switching versions', () => {
     createPrivateFolder(programsDir);
     writeFileDurably(choiceFile(programsDir), `${JSON.stringify({ ...choice, newest }, null, 2)}\n`);
   });

@@ -55,11 +55,11 @@ export function findWindowProgram(place: WindowPlace): string | null {
 export function findWindowProblem(place: WindowPlace): string | null {
   if (place.installation.kind === 'checkout') return null;
   const program = findWindowProgram(place);
-  if (program === null) return 'This laptop has no window yet. While there is a network, run: blackstart setup';
+  if (program === null) return 'The desktop window is not installed yet. While online, run: blackstart setup';
   const helper = join(dirname(program), 'chrome-sandbox');
   return canUseSandbox(helper)
     ? null
-    : `The window cannot start, because this system restricts its sandbox. To allow it, run: sudo chown root "${helper}" && sudo chmod 4755 "${helper}"`;
+    : `The window cannot start because this system restricts the Chromium sandbox. To fix this, run: sudo chown root "${helper}" && sudo chmod 4755 "${helper}"`;
 }
 
 /** Chromium needs either user namespaces, which Ubuntu restricts, or a root-owned helper binary. */

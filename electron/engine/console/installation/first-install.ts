@@ -18,7 +18,7 @@ export function installScript(
   if (platform === 'win32') {
     const lines = [
       '@echo off',
-      'rem Installs Blackstart from this kit, without a network and without an administrator.',
+      'rem Installs Blackstart from this kit. No network or administrator rights are required.',
       'setlocal',
       'set "work=%TEMP%\\blackstart-%RANDOM%"',
       `mkdir "%work%" && tar -xzf "%~dp0${archive.replaceAll('/', '\\')}" -C "%work%" || exit /b 1`,
@@ -50,7 +50,7 @@ export function desktopEntry(command: string, icon: string): string {
 Type=Application
 Name=Blackstart
 GenericName=Recovery console
-Comment=Prove backups and recover systems, offline
+Comment=Test backups and recover systems offline
 Exec=${command} window
 Icon=${icon}
 Terminal=false
@@ -67,7 +67,7 @@ export function addCommand({ root }: Program, home: string): string {
   const command = isWindows
     ? join(home, 'AppData', 'Local', 'Microsoft', 'WindowsApps', 'blackstart.cmd')
     : join(home, '.local', 'bin', 'blackstart');
-  withDiskErrors('adding the command blackstart', () => {
+  withDiskErrors('installing the blackstart command', () => {
     mkdirSync(dirname(command), { recursive: true });
     rmSync(command, { force: true });
     if (isWindows) writeFileSync(command, `@"${launcher.replaceAll('%', '%%')}.cmd" %*\r\n`);

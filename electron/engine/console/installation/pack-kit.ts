@@ -34,7 +34,7 @@ export async function packProgram(
 ): Promise<{ archive: string; script: string }> {
   const { installation } = place;
   if (installation.kind === 'checkout' || !existsSync(join(installation.root, 'node_modules', 'better-sqlite3')))
-    throw new EngineError('refused', 'Only an installed Blackstart can be put into a kit.', {
+    throw new EngineError('refused', 'Only an installed copy of Blackstart can be added to a recovery kit.', {
       hint: 'Install it from a package or with "npm install -g", or add --no-program.',
     });
   const archive = archivePath(VERSION);
@@ -83,7 +83,7 @@ export async function packRunbooks(
   for (const [index, addition] of readAdditions(journal).entries()) {
     const { from, file } = addition;
     if (added.find((one) => one.from === from)?.signature.state !== 'signed') {
-      result.left_out.push({ from, why: existsSync(from) ? null : 'It is no longer there.' });
+      result.left_out.push({ from, why: existsSync(from) ? null : 'The path no longer exists.' });
       continue;
     }
     const place = { folder: folderOf(addition, dataDir), file };

@@ -12,7 +12,7 @@ export function describeWaitingUpdate(journal: Pick<JournalReader, 'events'>, da
   const version = attempt(() => findImportedProgram(journal, dataDir))?.version;
   return version === undefined || compareVersions(version, VERSION) <= 0
     ? null
-    : `The kit carries Blackstart ${version}, and this is ${VERSION}. To try it and use it, run: blackstart kit update`;
+    : `The recovery kit contains Blackstart ${version} (installed: ${VERSION}). To test and install it, run: blackstart kit update`;
 }
 
 export function listProgramRows(journal: Pick<JournalReader, 'events'>, dataDir: string, place: WindowPlace): KitRow[] {

@@ -39,15 +39,15 @@ function ask(program: Program, words: readonly string[], { env, signal }: Trial)
 
 function failTrial({ version }: Program, why: string): never {
   throw new EngineError('bad', `Blackstart ${version} does not work on this laptop: ${why}.`, {
-    hint: 'Nothing was changed. Go on with the present version, and tell the person who made the kit.',
+    hint: 'Nothing was changed. Keep using the current version, and notify whoever built the kit.',
   });
 }
 
 /** @throws EngineError `bad` if the smoke test fails. */
 export async function tryProgram(program: Program, trial: Trial): Promise<void> {
   const said = await ask(program, ['--version'], trial);
-  if (said !== program.version) failTrial(program, `it says that it is version "${said.slice(0, 40)}"`);
-  trial.progress('Running its First drill, apart from your data');
+  if (said !== program.version) failTrial(program, `it reports version "${said.slice(0, 40)}"`);
+  trial.progress('Running the demo in a separate data folder');
   await ask(program, ['drill', 'first'], trial);
 }
 
@@ -57,13 +57,13 @@ export async function tryProgram(program: Program, trial: Trial): Promise<void> 
  */
 export async function requireKnownEvents(program: Program, journal: JournalReader, trial: Trial): Promise<void> {
   const answer = ProgramAnswer.safeParse(parseJson(await ask(program, ['kit', 'program', '--json'], trial)));
-  if (!answer.success) failTrial(program, 'it does not say which records it can read');
+  if (!answer.success) failTrial(program, 'it does not report which audit log events it supports');
   const types = listEventTypes().filter((type) => !answer.data.event_types.includes(type));
   const [first] = types.length === 0 ? [] : journal.events({ types });
   if (first === undefined) return;
   throw new EngineError(
     'refused',
-    `Blackstart ${program.version} does not know all events of the record, such as "${first.type}" of ${first.wall.slice(0, 10)} (entry ${first.seq}).`,
-    { hint: 'It would show an incomplete history. Keep the present version, or get a newer one.' },
+    `Blackstart ${program.version} does not support some events in the audit log, such as "${first.type}" from ${first.wall.slice(0, 10)} (entry ${first.seq}).`,
+    { hint: 'It would show an incomplete history. Keep the current version, or use a newer one.' },
   );
 }

@@ -52,8 +52,8 @@ export function normalizeWords(given: string): string {
     .replace(/[\s\p{Cc}]+/gu, ' ')
     .trim();
   if (words !== '' && words.length <= LONGEST_WORDS) return words;
-  throw new EngineError('usage', `The auditor’s words are ${words === '' ? 'empty' : 'too long'}.`, {
-    hint: `Give between 1 and ${LONGEST_WORDS} characters.`,
+  throw new EngineError('usage', `The auditor’s seed is ${words === '' ? 'empty' : 'too long'}.`, {
+    hint: `Enter 1 to ${LONGEST_WORDS} characters.`,
   });
 }
 
@@ -64,7 +64,7 @@ export async function proveAuditorPick(folder: DataFolder, request: PickRequest)
   const position = drawNumber(words, among);
   const copy = backup.copies[among - position];
   if (copy === undefined)
-    throw new EngineError('refused', 'No copy of this backup can be listed.', { hint: 'Give the key that opens it.' });
+    throw new EngineError('refused', 'The restore points of this backup cannot be listed.', { hint: 'Provide the decryption key.' });
   const own = findOwnBackup(folder, backup, request.runbook);
   const earlier = listEarlierPicks(folder, backup);
   const list = backup.copies.map(({ name }) => `${name}\n`).reverse();
@@ -120,7 +120,7 @@ async function pickRows(words: string, query: RestoredQuery, tables: readonly Co
     const number = drawNumber(`${words}/row/${turn}`, table.rows);
     const row = await readRow(query, table, number);
     if (row === null) continue;
-    const title = `${table.name}, number ${number} of ${table.rows}`;
+    const title = `${table.name}, item ${number} of ${table.rows}`;
     const line = row.replaceAll('\t', ' | ').replace(/[\p{Cc}\p{Cf}]/gu, ' ');
     picked.set(title, { title, text: line.length > LONGEST_ROW ? `${line.slice(0, LONGEST_ROW)}…` : line });
   }
@@ -142,6 +142,6 @@ async function readRow(query: RestoredQuery, table: CountedTable, number: number
     }
   throw new InconclusiveError(
     'row-not-read',
-    `The backup restores, but row ${number} of ${table.name} could not be read.`,
+    `The backup was restored, but row ${number} of ${table.name} could not be read.`,
   );
 }

@@ -72,12 +72,12 @@ export function requireChannels(host: SystemHost, { prometheus, mail, webhookFil
 
 function requireMetricsFile(file: string): void {
   if (!file.endsWith('.prom'))
-    throw new EngineError('usage', `The textfile collector would not read ${file}.`, {
-      hint: 'Use a name that ends with ".prom".',
+    throw new EngineError('usage', `The Prometheus textfile collector would ignore ${file}.`, {
+      hint: 'Use a file name that ends in ".prom".',
     });
   if (attempt(() => accessSync(dirname(file), constants.W_OK)) === null)
-    throw new EngineError('refused', `The folder ${dirname(file)} is missing or cannot be written.`, {
-      hint: 'Create it, and let this account write there.',
+    throw new EngineError('refused', `Folder ${dirname(file)} does not exist or is not writable.`, {
+      hint: 'Create it and give the current user write access.',
     });
 }
 
@@ -94,13 +94,13 @@ async function writeMetrics(file: string, result: NightlyResult): Promise<null> 
 function sendmailCommand({ env }: SystemHost, recipients: readonly string[]): string[] {
   const wrong = recipients.find((recipient) => !/^\w[\w.+'=-]*(?:@[\w.-]+)?$/u.test(recipient));
   if (wrong !== undefined)
-    throw new EngineError('usage', `${JSON.stringify(wrong)} is not a mail address.`, {
-      hint: 'Give one address, or one account of this laptop, with each --mail.',
+    throw new EngineError('usage', `${JSON.stringify(wrong)} is not a valid email address.`, {
+      hint: 'Pass one address or local user name per --mail option.',
     });
   const program = findProgramPath('sendmail', { PATH: env['PATH'] ?? '' }) ?? findProgramPath('/usr/sbin/sendmail', {});
   if (program === null)
-    throw new EngineError('not-found', 'This laptop has no sendmail.', {
-      hint: 'Install one (on Debian: msmtp-mta or postfix), or use --webhook-file.',
+    throw new EngineError('not-found', 'The sendmail program was not found.', {
+      hint: 'Install it (on Debian: msmtp-mta or postfix), or use --webhook-file.',
     });
   return [program, '-i', ...recipients];
 }
@@ -118,7 +118,7 @@ async function sendMail(host: SystemHost, to: readonly string[], result: Nightly
   // MailComposer drops recipients without a domain, such as root.
   const message = Buffer.concat([Buffer.from(`To: ${to.join(',\n ')}\n`), await composer.compile().build()]);
   const outcome = await runSystemProgram(host, argv, message);
-  return outcome.ok ? null : `The program sendmail failed (${lastErrorLine(outcome)}).`;
+  return outcome.ok ? null : `The sendmail program failed (${lastErrorLine(outcome)}).`;
 }
 
 async function callWebhook(

@@ -8,10 +8,10 @@ import { RANSOMWARE } from '../../../contract/comparison.ts';
 const MOST_LINES = 100;
 
 const HEADLINES: Readonly<Record<NightlyResult['outcome'], string>> = {
-  pass: 'Backups proven',
-  warn: 'Backups proven, with warnings',
+  pass: 'Backups verified',
+  warn: 'Backups verified with warnings',
   fail: 'Backup FAILED',
-  unknown: 'Backups NOT proven',
+  unknown: 'Backups NOT verified',
 };
 
 export function formatSubject({ outcome, host, backups }: NightlyResult): string {
@@ -20,7 +20,7 @@ export function formatSubject({ outcome, host, backups }: NightlyResult): string
 }
 
 export function nameItem({ runbook, check, copy }: NightlyItem): string {
-  return `${runbook}${check === null ? '' : `, ${check}`}${copy === 'older' ? ', an older copy' : ''}`;
+  return `${runbook}${check === null ? '' : `, ${check}`}${copy === 'older' ? ', older backup' : ''}`;
 }
 
 function listLines({ summary, backups, not_included }: NightlyResult): string[] {
@@ -32,7 +32,7 @@ function listLines({ summary, backups, not_included }: NightlyResult): string[] 
 }
 
 const withFooter = (lines: readonly string[], host: string): string =>
-  [...lines, '', `For details, run on ${host}: blackstart timer status`].join('\n');
+  [...lines, '', `For details, run this on ${host}: blackstart timer status`].join('\n');
 
 export function formatMessage(result: NightlyResult): string {
   return withFooter(listLines(result), result.host);
@@ -71,25 +71,25 @@ export function formatMetrics({ outcome, ended_at, backups }: NightlyResult): st
       return value === null ? [] : [[labels, value]];
     });
   const gauges: [name: string, help: string, samples: Sample[]][] = [
-    ['prove_success', '1 if there are backups and all were proven.', [['', Number(isProven(outcome))]]],
-    ['prove_last_run_timestamp_seconds', 'When the last run ended.', [['', seconds(ended_at)]]],
-    ['backup_proven', '1 if this copy was proven.', each((item) => Number(isProven(item.outcome)))],
-    ['backup_warning', '1 if it was proven with a warning.', each((item) => Number(item.outcome === 'warn'))],
-    ['backup_failed', '1 if the copy itself is at fault.', each((item) => Number(item.outcome === 'fail'))],
+    ['prove_success', '1 if at least one backup exists and all backups were verified.', [['', Number(isProven(outcome))]]],
+    ['prove_last_run_timestamp_seconds', 'Unix time at which the last run ended.', [['', seconds(ended_at)]]],
+    ['backup_proven', '1 if the backup was verified.', each((item) => Number(isProven(item.outcome)))],
+    ['backup_warning', '1 if the backup was verified with a warning.', each((item) => Number(item.outcome === 'warn'))],
+    ['backup_failed', '1 if the test failed because of a problem with the backup itself.', each((item) => Number(item.outcome === 'fail'))],
     [
       'backup_made_timestamp_seconds',
-      'When it was made.',
+      'Unix time at which the backup was created.',
       each(({ made_at: at }) => (at === null ? null : seconds(at))),
     ],
     [
       'backup_recoverable_timestamp_seconds',
-      'The latest moment that it can recover. Alert on this for the RPO.',
+      'Latest recoverable point as Unix time. Use this for RPO alerts.',
       each(({ outcome: result, made_at: made, recoverable_at: at = made }) =>
         at === null || !isProven(result) ? null : seconds(at),
       ),
     ],
-    ['backup_ransomware', '1 if it shows signs of ransomware.', each((item) => Number(item.ransomware !== undefined))],
-    ['backup_proof_duration_seconds', 'Time taken.', each(({ duration_ms: ms }) => (ms === null ? null : ms / 1000))],
+    ['backup_ransomware', '1 if the backup shows signs of ransomware.', each((item) => Number(item.ransomware !== undefined))],
+    ['backup_proof_duration_seconds', 'Duration of the restore test in seconds.', each(({ duration_ms: ms }) => (ms === null ? null : ms / 1000))],
   ];
   return gauges
     .flatMap(([name, help, samples]) => [

@@ -51,8 +51,8 @@ export function howToProvideSecret({ front }: Runbook, secret: string): string {
   const sources = front.secrets?.[secret]?.sources ?? [];
   const entry = sources.find((source) => typeof source === 'object' && 'keychain' in source)?.keychain;
   return entry === undefined
-    ? 'Save it in a file, and name that file among its sources in the system file or runbook.'
-    : `Give the timer the passphrase of the credential file (--vault-passphrase-file), and store the secret there: blackstart vault set ${entry} --in vault`;
+    ? 'Save the secret in a file, and add that file to its sources in the system file or runbook.'
+    : `Pass the credential store passphrase to the schedule (--vault-passphrase-file). Then, to store the secret, run: blackstart vault set ${entry} --in vault`;
 }
 
 export function coversBackup(
@@ -86,7 +86,7 @@ export function findOwnBackup(
     .sort((a, b) => (b.check.assert?.length ?? 0) - (a.check.assert?.length ?? 0));
   if (strictest !== undefined || wanted === undefined) return strictest ?? null;
   if (all[0] !== undefined && all.length === 1) return all[0];
-  throw new EngineError('usage', `The runbook ${wanted} has no check of this backup.`, {
-    hint: 'Name another runbook, or leave out --runbook.',
+  throw new EngineError('usage', `Runbook ${wanted} has no check for this backup.`, {
+    hint: 'Specify another runbook, or omit --runbook.',
   });
 }

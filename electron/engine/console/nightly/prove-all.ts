@@ -31,8 +31,8 @@ import { factsOf } from '../../../contract/backup-facts.ts';
 
 const OLDER_EVERY_DAYS = 7;
 export const NOTHING_TO_PROVE =
-  'No runbook of your own has a backup to prove. To make one, run: blackstart prove PATH --save';
-export const HOW_TO_SIGN = 'Review the change, then sign it with: blackstart runbook add PATH --sign';
+  'None of your runbooks has a backup to test. To create one, run: blackstart prove PATH --save';
+export const HOW_TO_SIGN = 'Review the change. To sign it, run: blackstart runbook add PATH --sign';
 
 export interface NightRequest {
   by: string;
@@ -69,7 +69,7 @@ export async function proveAll(folder: DataFolder, request: NightRequest): Promi
   const loose = folder.proofs
     .list()
     .filter(({ backup, copy }) => !known.some((own) => coversBackup(own, backup, copy)))
-    .map(({ backup }) => `${backup.pattern} (no runbook checks it)`);
+    .map(({ backup }) => `${backup.pattern} (not checked by any runbook)`);
   return { ...summarize(folder.options.clock, items), not_included: [...skipped, ...new Set(loose)] };
 }
 
@@ -78,7 +78,7 @@ export function nightWithoutProof(clock: Clock, why: string): NightlyResult {
   const ended = new Date(clock.now()).toISOString();
   return {
     outcome: 'unknown',
-    summary: `Nothing was proven. ${why}`,
+    summary: `No backups were verified. ${why}`,
     host: hostname(),
     ended_at: ended,
     backups: [],
@@ -97,13 +97,13 @@ function summarize(clock: Clock, backups: NightlyItem[]): NightlyResult {
   };
   const counts = [
     ...count('newest', 'backup', 'backups'),
-    ...count('older', 'older copy', 'older copies'),
+    ...count('older', 'older backup', 'older backups'),
     ...count('application', 'application', 'applications'),
   ];
   const alarms = backups.flatMap(({ runbook, ransomware }) =>
     ransomware === undefined ? [] : [describeAlarm(`a backup of ${runbook}`, ransomware)],
   );
-  const summary = [...new Set(alarms), `${counts.join(' and ')} proven.`].join(' ');
+  const summary = [...new Set(alarms), `${counts.join(' and ')} verified.`].join(' ');
   return { ...empty, outcome: worst, summary, backups };
 }
 
@@ -119,7 +119,7 @@ async function startApplication(
     unknown('not-started', describeError(thrown)),
   );
   const item = toItem(runbook.front.id, WORKS, result);
-  const brief = result.outcome === 'fail' ? 'FAILED (the application does not work on the restored data)' : item.brief;
+  const brief = result.outcome === 'fail' ? 'FAILED (the application does not work with the restored data)' : item.brief;
   return { ...item, is_application: true, brief, duration_ms: Math.round(folder.options.clock.uptime() - start) };
 }
 
@@ -132,7 +132,7 @@ async function proveBackup(folder: DataFolder, own: OwnBackup, request: NightReq
   ] as const) {
     const start = folder.options.clock.uptime();
     const result = request.signal.aborted
-      ? unknown('cancelled', 'The proof was cancelled.')
+      ? unknown('cancelled', 'The restore test was cancelled.')
       : await prove(folder, own, request).catch((thrown: unknown) => unknown('not-started', describeError(thrown)));
     if (result === null) break;
     const recoverableAt = findRecoverableAt(result.evidence, iso(folder.options.clock.now()));
@@ -160,9 +160,9 @@ async function proveNewest(
     signal,
   });
   const result = checks.find(({ id }) => id === check.id);
-  if (result === undefined || result.outcome === 'overridden') return unknown('fault', 'The check gave no result.');
+  if (result === undefined || result.outcome === 'overridden') return unknown('fault', 'The check returned no result.');
   const secret = factsOf(result.evidence).reason === 'secret-missing' ? (check.cipher ?? check.key)?.secret : undefined;
-  const advice = secret === undefined ? '' : ` Nobody can be asked at night. ${howToProvideSecret(runbook, secret)}`;
+  const advice = secret === undefined ? '' : ` A nightly run cannot prompt for secrets. ${howToProvideSecret(runbook, secret)}`;
   return warnOfWeakCheck({ ...result, summary: `${result.summary}${advice}`, outcome: result.outcome }, check);
 }
 
@@ -173,9 +173,9 @@ function warnOfWeakCheck(result: ProbeResult, check: OwnBackup['check']): ProbeR
   const warnings: string[] = [];
   // A check with `rows` counts the restored rows even if it lists no tables.
   if ((check.assert ?? check.key ?? check.rows ?? check.holds) === undefined)
-    warnings.push('Its content was not checked: add `assert` to the check.');
+    warnings.push('The contents were not checked. Add `assert` to the check.');
   if ((check.max_age ?? check.rpo) === undefined && days >= STALE_DAYS)
-    warnings.push(`It is ${days} days old: look at the backup job, or add \`max_age\` to the check.`);
+    warnings.push(`The backup is ${days} days old. Check the backup job, or add \`max_age\` to the check.`);
   if (!isProven(result.outcome) || warnings.length === 0) return result;
   return warn([result.summary, ...warnings].join(' '), result.evidence);
 }
@@ -230,9 +230,9 @@ function describeBriefly({ outcome, evidence }: ProbeResult): string {
   const { fault, reason, changes, databases_not_restored: unopened } = factsOf(evidence);
   const alarm = findAlarm(evidence);
   if (alarm !== undefined) return `FAILED (${RANSOMWARE.toLowerCase()}; ${describeLastClean(alarm)})`;
-  if (outcome === 'warn' && changes !== undefined) return 'proven, but it differs from the copy before';
-  if (outcome === 'warn' && unopened !== undefined) return 'proven, with a warning (a database in it was not restored)';
-  if (isProven(outcome)) return outcome === 'pass' ? 'proven' : 'proven, with a warning';
+  if (outcome === 'warn' && changes !== undefined) return 'verified, but differs from the previous backup';
+  if (outcome === 'warn' && unopened !== undefined) return 'verified with a warning (a database in the backup was not restored)';
+  if (isProven(outcome)) return outcome === 'pass' ? 'proven' : 'verified with a warning';
   const cause = outcome === 'fail' ? fault : reason;
-  return `${outcome === 'fail' ? 'FAILED' : 'NOT proven'}${cause === undefined ? '' : ` (${cause.replaceAll('-', ' ')})`}`;
+  return `${outcome === 'fail' ? 'FAILED' : 'NOT verified'}${cause === undefined ? '' : ` (${cause.replaceAll('-', ' ')})`}`;
 }

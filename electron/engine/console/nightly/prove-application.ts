@@ -50,12 +50,12 @@ export async function proveApplication(
   if (signature.state !== 'signed')
     return unknown(
       'runbook-changed',
-      'Only a signed application is started at night. Sign it with: blackstart runbook add PATH --sign',
+      'The nightly run only starts an application from a signed runbook. To sign it, run: blackstart runbook add PATH --sign',
     );
   if (!startsApplication(runbook))
     return unknown(
       'not-started',
-      'No rehearsal of this system starts its application. It needs a works step, and no sandbox for its data.',
+      'No rehearsal of this system starts the application. The runbook needs a "works" step and must not use a sandbox for the application data.',
     );
   const scratch = createTemporaryFolder(join(folder.dataDir, 'scratch'));
   return judge(
@@ -135,20 +135,20 @@ function needsNobody(step: Step): boolean {
 }
 
 function judge({ order, aborted }: RunState, { front }: Runbook, signal: AbortSignal): ProbeResult {
-  if (signal.aborted) return unknown('cancelled', 'The proof was cancelled.');
+  if (signal.aborted) return unknown('cancelled', 'The restore test was cancelled.');
   const own = order.filter(({ plan }) => isOfApplication(plan));
   const left = own.find(({ plan }) => plan.block.modes?.rehearsal === 'simulate');
   if (left !== undefined)
-    return unknown('not-started', `The application was not started. It needs: ${left.plan.block.proven_by ?? ''}`);
-  const next = `To see why, run: blackstart run ${front.id} --mode rehearsal`;
+    return unknown('not-started', `The application was not started. Requires: ${left.plan.block.proven_by ?? ''}`);
+  const next = `For details, run: blackstart run ${front.id} --mode rehearsal`;
   const failed = own.find(({ state, attempts }) => state === 'failed' && attempts > 0);
   if (failed !== undefined)
-    return fail(`The application does not work on the newest copies: the step ${failed.plan.path} fails. ${next}`);
-  if (own.at(-1)?.state === 'succeeded') return pass('The application starts on the newest copies, and works.');
+    return fail(`The application does not work with the latest backups: step ${failed.plan.path} failed. ${next}`);
+  if (own.at(-1)?.state === 'succeeded') return pass('The application started with the latest backups and passed its health check.');
   const open =
     order.find(({ state }) => state !== 'succeeded' && state !== 'skipped')?.plan.path ?? own.at(-1)?.plan.path;
   return unknown(
     'not-started',
-    aborted ?? `The application was not asked: the step ${open ?? ''} was not done. ${next}`,
+    aborted ?? `The application was not checked: step ${open ?? ''} did not complete. ${next}`,
   );
 }

@@ -30,7 +30,7 @@ async function findProblem(folder: DataFolder, { runbook, check }: OwnBackup): P
   const missing = await withRunbookSecrets(folder, runbook, async (secrets) =>
     needed.find((name) => secrets.get(name) === null),
   );
-  if (missing !== undefined) return `The secret ${missing} is not available. ${howToProvideSecret(runbook, missing)}`;
+  if (missing !== undefined) return `Secret ${missing} is not available. ${howToProvideSecret(runbook, missing)}`;
   const [source] = sourcesOf(check);
   const backup = source === undefined ? NO_SOURCE : await recogniseOwnBackup(folder, source, runbook);
   if (!('outcome' in backup)) return null;

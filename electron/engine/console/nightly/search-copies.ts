@@ -7,7 +7,7 @@ import { formatUtcDateTime, pluralize } from '../../../contract/wording.ts';
 const MOST_UNKNOWN = 8;
 const CROSS_CHECKS = 2;
 const REPLAYED =
-  'Each copy was recovered to the end of the archive, so the checks saw the latest data. This shows which copies restore, not when data was lost. To see earlier data, set a time as `restore.target` in the check of a runbook.';
+  'Each backup was recovered to the end of the archive, so the checks ran against the latest data. This shows which backups can be restored, not when data was lost. To check earlier data, set `restore.target` to a time in the runbook check.';
 
 export interface SearchRequest {
   /** Latest first. */
@@ -94,10 +94,10 @@ function conclude(copies: readonly DatedCopy[], outcomes: Outcomes, checked: Sea
   const { good, bad } = findBoundary(outcomes);
   const olderBad = copies.filter((_, position) => position > good && outcomes[position] === 'fail');
   const sentences = [describeBoundary(copies[good], copies[bad], good - bad - 1)];
-  if (bad !== -1 && outcomes[0] !== 'fail') sentences.push('The newest copy has no result, so it may be good again.');
+  if (bad !== -1 && outcomes[0] !== 'fail') sentences.push('The latest backup has no result, so the problem may already be fixed.');
   if (olderBad.length > 0)
     sentences.push(
-      `Good and bad copies alternate, so there is no single date. Older than the last good copy, and failed: ${olderBad.map(({ name }) => name).join(', ')}.`,
+      `Good and bad backups alternate, so there is no single point where the failures began. Failed backups older than the last good one: ${olderBad.map(({ name }) => name).join(', ')}.`,
     );
   return {
     answer: isProven(outcomes[0]) ? 'not-broken' : bad === -1 ? 'unknown' : 'broken',
@@ -121,13 +121,13 @@ function describeBoundary(good: DatedCopy | undefined, bad: DatedCopy | undefine
   const named = ({ name, made_at }: DatedCopy): string => `${name} (${formatUtcDateTime(made_at)})`;
   if (good === undefined)
     return bad === undefined
-      ? 'No copy could be judged.'
-      : `No good copy was found. The oldest copy that failed is ${named(bad)}.`;
+      ? 'No backup produced a conclusive result.'
+      : `No good backup was found. The oldest failed backup is ${named(bad)}.`;
   if (bad === undefined)
     return open === 0
-      ? `It is not broken now: the newest copy, ${named(good)}, is good.`
-      : `It is unknown whether it is broken: ${named(good)} is good, but ${pluralize(open, 'newer copy has', 'newer copies have')} no result.`;
+      ? `Not currently failing: the latest backup, ${named(good)}, is good.`
+      : `Inconclusive: ${named(good)} is good, but ${pluralize(open, 'newer backup has', 'newer backups have')} no result.`;
   return open === 0
-    ? `Broken since ${named(bad)}. The last good copy is ${named(good)}.`
-    : `Broken since ${named(bad)} at the latest. The last copy known to be good is ${named(good)}; ${pluralize(open, 'copy between them has', 'copies between them have')} no result.`;
+    ? `Failing since ${named(bad)}. The last good backup is ${named(good)}.`
+    : `Failing since ${named(bad)} or earlier. The last known good backup is ${named(good)}; ${pluralize(open, 'backup in between has', 'backups in between have')} no result.`;
 }

@@ -14,8 +14,8 @@ export async function withTimeLimit(
   const [cancel, ended] = [new AbortController(), new AbortController()];
   const why = (): string =>
     signal.aborted
-      ? 'The night was stopped before its end.'
-      : `The night was stopped at its time limit of ${formatDuration(limitS)} (--time-limit).`;
+      ? 'The nightly run was stopped before it finished.'
+      : `The nightly run timed out after ${formatDuration(limitS)} (--time-limit).`;
   const giveUp = async (): Promise<null> => {
     await clock.sleep(limitS * 1000, AbortSignal.any([signal, ended.signal]));
     cancel.abort();
@@ -24,7 +24,7 @@ export async function withTimeLimit(
   };
   try {
     const result = await Promise.race([prove(cancel.signal), giveUp()]);
-    if (result === null) return unfinishedNight(clock, `${why()} A proof hangs: check its disk or share.`);
+    if (result === null) return unfinishedNight(clock, `${why()} A restore test is not responding. Check its disk or network share.`);
     return cancel.signal.aborted && !isProven(result.outcome)
       ? { ...result, summary: `${result.summary} ${why()}` }
       : result;
@@ -35,9 +35,9 @@ export async function withTimeLimit(
 
 /** The scheduler sends this result, because a killed process cannot send its own. */
 export function killedNight(clock: Clock): NightlyResult {
-  return unfinishedNight(clock, 'The night was killed, for example at its time limit or for lack of memory.');
+  return unfinishedNight(clock, 'The nightly run was killed, possibly because it exceeded its time limit or ran out of memory.');
 }
 
 function unfinishedNight(clock: Clock, why: string): NightlyResult {
-  return { ...nightWithoutProof(clock, why), summary: `${why} To see what is proven, run: blackstart status` };
+  return { ...nightWithoutProof(clock, why), summary: `${why} To see which backups are verified, run: blackstart status` };
 }

@@ -37,17 +37,17 @@ export interface TimerPlan {
 
 /** Leaves room for the scheduler's grace period, so a run always ends before the next one starts. */
 export const NIGHT_LIMIT_S = 22 * 3600;
-const TITLE = 'Blackstart: prove all backups';
+const TITLE = 'Blackstart nightly restore tests';
 const LOG_FILE = 'nightly.log';
 
 /** @throws EngineError `usage` for an invalid time, or `refused` for a value that schedulers do not support. */
 export function planTimer(system: TimerSystem, place: TimerPlace, job: TimerJob): TimerPlan {
   const [, hour, minute] = /^([01]?\d|2[0-3]):([0-5]\d)$/u.exec(job.at) ?? [];
   if (hour === undefined || minute === undefined)
-    throw new EngineError('usage', `"${job.at}" is not a time of day.`, { hint: 'Write it like this: 03:30' });
+    throw new EngineError('usage', `"${job.at}" is not a valid time of day.`, { hint: 'Use the format HH:MM, for example 03:30.' });
   if ([...job.argv, job.path, place.dataDir].some((word) => /\p{Cc}/u.test(word)))
-    throw new EngineError('refused', 'A path or value for the timer contains a line break or a control character.', {
-      hint: 'Use one without it.',
+    throw new EngineError('refused', 'A path or value for the schedule contains a line break or control character.', {
+      hint: 'Remove the character and try again.',
     });
   return PLANNERS[system](place, job, { hour: hour.padStart(2, '0'), minute });
 }
@@ -91,7 +91,7 @@ ExecStopPost=-/bin/sh -c '[ "$$EXIT_CODE" = exited ] || exec "$$@"' sh /usr/bin/
     enable: [['systemctl', '--user', 'daemon-reload'], control('enable'), control('restart')],
     disable: [control('disable', '--now')],
     query: control('is-active'),
-    note: 'A missed night runs as soon as possible.',
+    note: 'A missed run starts as soon as possible.',
   };
 };
 
@@ -104,11 +104,11 @@ const planCron: Planner = ({ name, dataDir }, { argv, path, limit_s }, { hour, m
   // Outside quotes, `\%` works whether or not this cron implementation strips the backslash.
   const cronLine = `${Number(minute)} ${Number(hour)} * * * /bin/sh ${quote(script).replaceAll('%', "'\\%'")} # ${name}`;
   if (cronLine.length > LONGEST_CRON_LINE)
-    throw new EngineError('refused', 'The path of the data folder is too long for cron.', {
-      hint: 'Use a shorter one.',
+    throw new EngineError('refused', 'The data folder path is too long for cron.', {
+      hint: 'Use a shorter path.',
     });
   const log = quote(posix.join(dataDir, LOG_FILE));
-  const text = `# ${TITLE}. What is printed after a bad night, cron mails to this account.
+  const text = `# ${TITLE}. If a run fails, cron emails the output to this user.
 umask 077
 export PATH=${quote(path)}
 set -- ${argv.map(quote).join(' ')}
@@ -117,7 +117,7 @@ command -v timeout >/dev/null && limit='timeout -s KILL ${killAfterSeconds(limit
 $limit "$@" >${log} 2>&1 && exit
 status=$?
 [ $status -gt 128 ] && $limit "$@" --report-killed >>${log} 2>&1
-echo "Not all backups are proven, or a notification failed (exit status $status). See" ${log}
+echo "Not all backups were verified, or a notification failed (exit status $status). See" ${log}
 exit $status
 `;
   return {
@@ -126,7 +126,7 @@ exit $status
     enable: [],
     disable: [],
     query: ['crontab', '-l'],
-    note: 'If the laptop is off or asleep at that time, cron skips the night.',
+    note: 'If the laptop is off or asleep at the scheduled time, cron skips that run.',
   };
 };
 
@@ -155,14 +155,14 @@ const planLaunchd: Planner = ({ name, home, dataDir, uid }, { argv, path }, { ho
     enable: [['launchctl', 'bootstrap', `gui/${uid}`, file]],
     disable: [['launchctl', 'bootout', `gui/${uid}/${name}`]],
     query: ['launchctl', 'print', `gui/${uid}/${name}`],
-    note: 'It runs while you are logged in. If the laptop is asleep at that time, it runs when the laptop wakes.',
+    note: 'The job only runs while you are logged in. If the laptop is asleep at the scheduled time, it runs on wake.',
   };
 };
 
 const planTaskScheduler: Planner = ({ name, dataDir }, { argv, limit_s }, { hour, minute }) => {
   if (/%\w+%/u.test(argv.join(' ')))
-    throw new EngineError('refused', 'Task Scheduler would replace a name between percent signs in a path.', {
-      hint: 'Use a path without them.',
+    throw new EngineError('refused', 'A path contains a name between percent signs, which Task Scheduler would expand as a variable.', {
+      hint: 'Use a path without percent signs.',
     });
   const quote = (word: string): string => `"${word.replace(/(\\*)"/gu, '$1$1\\"').replace(/\\+$/u, '$&$&')}"`;
   const [program = '', ...rest] = argv.map(quote).map(escapeXml);
@@ -191,7 +191,7 @@ const planTaskScheduler: Planner = ({ name, dataDir }, { argv, limit_s }, { hour
     enable: [['schtasks', '/Create', '/F', '/TN', name, '/XML', file]],
     disable: [['schtasks', '/Delete', '/F', '/TN', name]],
     query: ['schtasks', '/Query', '/TN', name],
-    note: 'It runs while you are logged in. A missed night runs as soon as possible.',
+    note: 'The job only runs while you are logged in. A missed run starts as soon as possible.',
   };
 };
 

@@ -73,7 +73,7 @@ export function hasLauncher({ job }: Timer): boolean {
 export async function setTimer(host: TimerHost, timer: Timer): Promise<TimerPlan> {
   const plan = previewTimer(host, timer);
   if ((timer.system === 'task-scheduler') !== (process.platform === 'win32'))
-    throw new EngineError('refused', `This laptop has no ${timer.system}.`, { hint: 'Leave out --system.' });
+    throw new EngineError('refused', `Scheduler ${timer.system} is not available on this laptop.`, { hint: 'Omit --system.' });
   const before = await removeTimer(host);
   try {
     await install(host, timer);
@@ -101,7 +101,7 @@ export async function removeTimer(host: TimerHost): Promise<Timer | null> {
 
 async function install(host: TimerHost, timer: Timer): Promise<void> {
   const plan = previewTimer(host, timer);
-  withDiskErrors('saving the timer', () => {
+  withDiskErrors('saving the schedule', () => {
     createPrivateFolder(host.dataDir);
     writeFileDurably(statePath(host), JSON.stringify(timer));
     for (const { path, text, encoding } of plan.files) {
@@ -114,7 +114,7 @@ async function install(host: TimerHost, timer: Timer): Promise<void> {
 }
 
 function removeFiles(host: TimerHost, { files }: TimerPlan): void {
-  withDiskErrors('removing the timer', () => {
+  withDiskErrors('removing the schedule', () => {
     for (const path of [...files.map((file) => file.path), statePath(host)]) rmSync(path, { force: true });
   });
 }
@@ -123,8 +123,8 @@ async function editCrontab(host: TimerHost, line: string | null): Promise<void> 
   const listed = await runSystemProgram(host, ['crontab', '-l']);
   // Never treat an unreadable crontab as empty. Overwriting it would delete the user's backup jobs.
   if (!listed.ok && !/no crontab for|can't open .*No such file/iu.test(listed.stderr.text))
-    throw refusal('crontab', listed.how === 'not-started' ? 'it is not installed' : lastErrorLine(listed));
-  if (listed.stdout.text.includes('\uFFFD')) throw refusal('crontab', 'its table is not UTF-8');
+    throw refusal('crontab', listed.how === 'not-started' ? 'not installed' : lastErrorLine(listed));
+  if (listed.stdout.text.includes('\uFFFD')) throw refusal('crontab', 'the crontab is not valid UTF-8');
   const table = replaceCronLine(listed.stdout.text, placeOf(host).name, line);
   await runOrRefuse(host, ['crontab', '-'], Buffer.from(table));
 }
@@ -135,7 +135,7 @@ async function runOrRefuse(host: SystemHost, argv: readonly string[], input?: Ui
 }
 
 function refusal(program: string, why: string): EngineError {
-  return new EngineError('refused', `The timer was not changed, because ${program} failed (${why}).`, {
-    hint: 'Correct that, or choose another timer with --system. To see what to set up by hand, run: blackstart timer set --print',
+  return new EngineError('refused', `The schedule was not changed because ${program} failed (${why}).`, {
+    hint: 'Fix the error, or select another scheduler with --system. For manual setup instructions, run: blackstart timer set --print',
   });
 }

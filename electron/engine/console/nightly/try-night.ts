@@ -26,8 +26,8 @@ const TEMPORARY_PLACE = /[/\\](?:\.mount_[^/]+|appimage_extracted_\w+|_npx|AppTr
 export async function tryNight(host: TimerHost, timer: Timer, channels: ResultChannels): Promise<string[]> {
   const [launcher = ''] = timer.job.argv;
   if (TEMPORARY_PLACE.test(launcher))
-    throw new EngineError('refused', `Blackstart runs from a temporary place, which a timer cannot use: ${launcher}.`, {
-      hint: 'Install it from a package or with npm (on macOS, move it to Applications), and set the timer from there.',
+    throw new EngineError('refused', `Blackstart is running from a temporary location, which a scheduled job cannot use: ${launcher}.`, {
+      hint: 'Install it from a package or with npm (on macOS, move it to Applications), then set up the schedule again.',
     });
   const problems = await runDry(host, timer);
   return [
@@ -36,7 +36,7 @@ export async function tryNight(host: TimerHost, timer: Timer, channels: ResultCh
     ...warnOfWebhook(host, channels),
     ...(await warnOfLingering(host, timer.system)),
     ...(timer.system === 'cron' && isCronStopped()
-      ? ['No running cron was found. Start its service, or the timer will never run.']
+      ? ['No running cron daemon was found. Start the cron service, or the scheduled job will not run.']
       : []),
   ];
 }
@@ -55,20 +55,20 @@ async function runDry(host: TimerHost, timer: Timer): Promise<string[]> {
   const outcome = await runLauncher(host, [...timer.job.argv, '--dry-run', '--json'], nightEnvironment(host, timer));
   const result = attempt(() => DryRunResult.parse(JSON.parse(outcome.stdout.text)));
   if (result !== null) return result.problems;
-  if (outcome.how === 'timed-out') return ['The backups did not answer in time. Check their disks, shares and stores.'];
-  throw new EngineError('refused', `The timer's command does not start (${lastErrorLine(outcome)}).`, {
-    hint: 'It gets your PATH and no other variable of your shell. Correct the PATH, or install Blackstart again.',
+  if (outcome.how === 'timed-out') return ['Timed out while accessing the backups. Check their disks, network shares and object stores.'];
+  throw new EngineError('refused', `The scheduled command failed to start (${lastErrorLine(outcome)}).`, {
+    hint: 'It inherits only PATH from your shell. Fix PATH, or reinstall Blackstart.',
   });
 }
 
 /** Explains why a command that works interactively can fail in the nightly run. */
 function explainNight({ env }: TimerHost, timer: Timer): string {
-  const keyring = runsWithoutLogin(timer) ? ', and without the keyring, which needs a login' : '';
+  const keyring = runsWithoutLogin(timer) ? ', and no keyring (it requires a login)' : '';
   const region =
     (env['AWS_REGION'] ?? env['AWS_DEFAULT_REGION']) === undefined
       ? ''
-      : ' If a store needs the region that your shell sets, write it into the field region of its backup.';
-  return `This was tried as at night: without ssh-agent and the variables of your shell${keyring}.${region}`;
+      : ' If an object store needs the AWS region from your shell, set it in the backup\'s "region" field.';
+  return `This dry run used the nightly environment: no ssh-agent, no shell variables${keyring}.${region}`;
 }
 
 function warnOfWebhook({ env }: TimerHost, { webhookFile, webhookService }: ResultChannels): string[] {
@@ -77,14 +77,14 @@ function warnOfWebhook({ env }: TimerHost, { webhookFile, webhookService }: Resu
   const guess = webhookService === undefined ? guessSelfHostedService(readWebhook(webhookFile).address) : null;
   if (guess !== null)
     warnings.push(
-      `The webhook looks like ${WEBHOOK_SERVICE_NAMES[guess]}, where a bad night would raise no alarm. If it is, name the service (--webhook-service ${guess}).`,
+      `The webhook appears to be ${WEBHOOK_SERVICE_NAMES[guess]}, where a failed run would not trigger an alert. If so, specify the service (--webhook-service ${guess}).`,
     );
   const lost = ['HTTPS_PROXY', 'https_proxy', 'HTTP_PROXY', 'http_proxy', 'NODE_EXTRA_CA_CERTS'].find(
     (name) => (env[name] ?? '') !== '',
   );
   if (lost !== undefined)
     warnings.push(
-      `The timer does not get ${lost}. If the webhook needs it, set it in your crontab or in the environment of your scheduler.`,
+      `The scheduled job does not inherit ${lost}. If the webhook needs it, set it in your crontab or the scheduler's environment.`,
     );
   return warnings;
 }

@@ -75,7 +75,7 @@ const toHealthchecks: Composer = (address, result) => {
     body: formatWithSubject(result, 10_000),
     refusal: {
       answer: /^OK \((?:not found|rate limited)\)/u,
-      problem: 'Healthchecks ignored the result: it has no such check, or got too many requests.',
+      problem: 'Healthchecks ignored the result: the check was not found, or the request was rate limited.',
     },
   };
 };
@@ -130,7 +130,7 @@ const toTeams: Composer = (address, result) => {
       type: 'message',
       attachments: [{ contentType: 'application/vnd.microsoft.card.adaptive', contentUrl: null, content }],
     }),
-    refusal: { answer: /endpoint returned HTTP error/u, problem: 'Teams took the result, but could not post it.' },
+    refusal: { answer: /endpoint returned HTTP error/u, problem: 'Teams accepted the result but failed to post it.' },
   };
 };
 

@@ -20,8 +20,8 @@ export function readWebhook(file: string, service?: WebhookService): Webhook {
     return { address, service: service ?? recogniseService(address) };
   throw new EngineError(
     'refused',
-    text === null ? 'The file of the webhook cannot be read.' : 'The file of the webhook contains no web address.',
-    { hint: 'The address is a secret. Save it as the only line of a file, and name that file with --webhook-file.' },
+    text === null ? 'The webhook file cannot be read.' : 'The webhook file does not contain a valid URL.',
+    { hint: 'The URL is a secret. Save it as the only line of a file, and pass that file with --webhook-file.' },
   );
 }
 
@@ -44,12 +44,12 @@ export async function postWebhook(
     request(address, options, resolve).on('error', reject).end(body);
   })
     .then((response) => findProblem(response, refusal).finally(() => response.destroy()))
-    .catch((thrown: unknown) => `The webhook did not answer (${errorCode(thrown).replace('ABORT_ERR', 'timeout')}).`);
+    .catch((thrown: unknown) => `The webhook did not respond (${errorCode(thrown).replace('ABORT_ERR', 'timeout')}).`);
 }
 
 async function findProblem(response: IncomingMessage, refusal: WebhookRequest['refusal']): Promise<string | null> {
   const status = response.statusCode ?? 0;
-  if (status < 200 || status >= 300) return `The webhook answered with HTTP status ${status}.`;
+  if (status < 200 || status >= 300) return `The webhook returned HTTP ${status}.`;
   if (refusal === undefined) return null;
   let answer = '';
   for await (const chunk of response) {

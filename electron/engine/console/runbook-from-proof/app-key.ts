@@ -42,7 +42,7 @@ export function readAppKeys(written: string): AppKey[] {
   bytes.fill(0);
   const named = variables.filter(({ source, key }) => source.variable === variable && key.length > 0);
   if (named.length > 0) return named;
-  throw new EngineError('not-found', `The file ${file} gives the variable ${variable} no value.`, {
-    hint: 'Check the name after the #. A line that begins with # is a comment.',
+  throw new EngineError('not-found', `Variable ${variable} is not set in ${file}.`, {
+    hint: 'Check the variable name after the #. Lines that start with # are comments.',
   });
 }

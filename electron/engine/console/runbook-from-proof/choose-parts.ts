@@ -15,7 +15,7 @@ import type { ChosenPart } from './plan-parts.ts';
 const ASKED = ['host', 'via', 'rto', 'rpo', 'service', 'works'] as const;
 
 function refuseProblem(subject: string, problem: string | null): void {
-  if (problem !== null) throw new EngineError('usage', `The answer for "${subject}" is invalid.`, { hint: problem });
+  if (problem !== null) throw new EngineError('usage', `Invalid value for "${subject}".`, { hint: problem });
 }
 
 const withSlash = (path: string): string => path.replace(/\/*$/u, '/');
@@ -38,13 +38,13 @@ export function chooseParts(proofs: readonly BackupProof[], answers: SystemAnswe
   for (const answer of answers.parts) {
     const part = offered.find(({ id }) => id === answer.id);
     if (part === undefined)
-      throw new EngineError('usage', `No proof has the part ${answer.id}.`, { hint: 'Prove the backup again.' });
+      throw new EngineError('usage', `Part ${answer.id} was not found in the restore test results.`, { hint: 'Test the backup again.' });
     refuseProblem(part.title, targetProblem(part, answer.to) ?? ownerProblem(part, answer.owner));
     const chosen = { ...part, ...answer };
     const same = ordered.find((other) => replaces(chosen, other) && replaces(other, chosen));
     if (same !== undefined)
       throw new EngineError('usage', `"${same.title}" and "${part.title}" would both replace ${answer.to}.`, {
-        hint: 'Give each a place of its own.',
+        hint: 'Use a different target for each.',
       });
     const inner = ordered.findIndex((other) => replaces(chosen, other));
     ordered.splice(inner < 0 ? ordered.length : inner, 0, chosen);

@@ -62,12 +62,12 @@ export function checkKeepRequest(
 
 function requireKeepable({ backup: { engine }, outcome }: BackupProof): void {
   if (engine === null || !isProven(outcome))
-    throw new EngineError('refused', 'This backup is not proven, so no runbook is saved.', {
-      hint: 'Prove a copy that restores.',
+    throw new EngineError('refused', 'The runbook was not saved because the backup is not verified.', {
+      hint: 'Test a backup that restores successfully, then save.',
     });
   if (engine === 'velero')
-    throw new EngineError('refused', 'A Velero backup can only be restored into a cluster.', {
-      hint: 'Write its runbook with: blackstart runbook new',
+    throw new EngineError('refused', 'A Velero backup can only be restored to a cluster.', {
+      hint: 'To write a runbook for it, run: blackstart runbook new',
     });
 }
 
@@ -97,15 +97,15 @@ async function tryAll(folder: DataFolder, request: KeepRequest, files: SystemFil
   for (const backup of request.backups) {
     const own = parts.filter((part) => isPartOf(part, backup.proof));
     if (answers !== undefined && own.length === 0) continue;
-    request.onStage?.(`Trying the checks on the newest copy of ${backup.proof.backup.name}`);
+    request.onStage?.(`Running checks on the latest backup of ${backup.proof.backup.name}`);
     const holds = own.flatMap(({ only = '.' }) => (only === '.' ? [] : [only]));
     const one = await tryChecks(folder, { ...request, ...backup }, { runbook: files.id, rpo, holds });
     refusePinnedSnapshot(one.proof, one.questions);
     tried.push(one);
   }
   if (request.signal?.aborted !== true) return tried;
-  throw new EngineError('refused', 'It was stopped, and nothing was saved.', {
-    hint: 'Save again when you have the time.',
+  throw new EngineError('refused', 'Saving was cancelled, and nothing was saved.', {
+    hint: 'Save again to retry.',
   });
 }
 
@@ -157,7 +157,7 @@ async function saveAndRehearse(folder: DataFolder, request: KeepRequest, saving:
   const { path, plan, existing, owner: by } = content;
   const untriedOf = ({ worked, untried }: Rehearsed): Untried => ({
     steps: plan.steps.map(({ id }) => id).filter((id) => !worked.has(id)),
-    why: untried ?? 'A rehearsal leaves out what a person does on the real server.',
+    why: untried ?? 'Rehearsals skip manual steps on the production server.',
   });
   let digest = existing === null ? null : hash('sha256', readFileSync(path));
   const save = async (rehearsed: Rehearsed): Promise<void> => {
@@ -168,7 +168,7 @@ async function saveAndRehearse(folder: DataFolder, request: KeepRequest, saving:
       await folder.added.add({ path, digest: folder.added.plan(path).digest, link: true, sign: false, by });
   };
   for (const [file, text] of texts.beside) saveBeside(file, text);
-  const reason = plan.cannotRehearse ?? (request.rehearse === false ? 'The rehearsal was declined.' : null);
+  const reason = plan.cannotRehearse ?? (request.rehearse === false ? 'The rehearsal was skipped on request.' : null);
   const programs = plan.steps.filter(({ modes }) => modes === undefined).map(({ id }) => [id, 0] as const);
   await save(reason === null ? { rehearsal: null, untried: null, worked: new Map(programs) } : notRehearsed(reason));
   if (reason !== null) return notRehearsed(reason);

@@ -21,14 +21,14 @@ function findColumn({ backup, tables }: BackupProof, place: string): { from: str
   const from = /^SELECT count\(\*\) FROM (.+)$/su.exec(table?.query ?? '')?.[1];
   if (table === undefined || from === undefined)
     throw new EngineError('usage', `"${place}" is not a column of an SQL table in this backup.`, {
-      hint: 'Write TABLE.COLUMN, with a table that the proof has counted.',
+      hint: 'Use the format TABLE.COLUMN with a table from the restore test results.',
     });
   const quote = backup.engine === 'mysqldump' ? '`' : '"';
   return { from, column: `${quote}${place.slice(table.name.length + 1).replaceAll(quote, quote + quote)}${quote}` };
 }
 
 export function plantedRowAssertion(proof: BackupProof, place: string, value: string): QueryAssertion {
-  const title = `The planted value is in ${place}`;
+  const title = `Canary value exists in ${place}`;
   if (isFiles(proof)) return { title, query: `read ${place}`, stdout: { contains: value } };
   const { from, column } = findColumn(proof, place);
   const text = value.replace(proof.backup.engine === 'mysqldump' ? /['\\]/gu : /'/gu, '$&$&');
@@ -83,17 +83,17 @@ export async function detectCipher(
       if ((await tryOn(answer)).verdict !== 'opens') continue;
       if (value === undefined || (await tryOn({ ...answer, plain_sha256: hash('sha256', value) })).opened > 0)
         return { ...one, answer: KnownAnswer.parse(answer) };
-      throw new EngineError('bad', 'Nothing was saved: the key opens the stored secret, but it has another value.', {
-        hint: `Check the value, or leave it out. The first ${MOST_VALUES} rows are compared.`,
+      throw new EngineError('bad', 'Nothing was saved: the key decrypts the stored secret, but the value does not match.', {
+        hint: `Check the expected value, or omit it. Only the first ${MOST_VALUES} rows are compared.`,
       });
     }
   }
   const isEnvFile = keys.length > 1;
-  const what = isEnvFile ? 'no variable that was tried from the key file opens' : 'the key does not open';
+  const what = isEnvFile ? 'none of the variables tried from the key file decrypts' : 'the key does not decrypt';
   const first = isEnvFile
-    ? 'Name the variable as FILE#VARIABLE, and check the column.'
+    ? 'Specify the variable as FILE#VARIABLE, and check the column.'
     : 'Check the key file and the column.';
   throw new EngineError('bad', `Nothing was saved: ${what} the stored secrets.`, {
-    hint: `${first} AES-256-GCM, ChaCha20-Poly1305, Fernet and openssl enc (24 characters or more) are recognised. For another format, save without the key and add "app_key" to the backup in the system file.`,
+    hint: `${first} Supported formats are AES-256-GCM, ChaCha20-Poly1305, Fernet and openssl enc (24 characters or more). For other formats, save without the key and add "app_key" to the backup in the system file.`,
   });
 }

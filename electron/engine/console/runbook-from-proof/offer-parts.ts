@@ -50,7 +50,7 @@ function offerDatabases(proof: BackupProof, engine: BackupEngine): Offer[] {
   const databases = offerOnServer(proof, { ...whole, kind });
   if (!isDataFolder(engine)) return databases;
   return [
-    { ...whole, title: `The data folder of ${whole.title}`, kind: 'folder', usual_place: toDatabaseName(name) },
+    { ...whole, title: `Data directory of ${whole.title}`, kind: 'folder', usual_place: toDatabaseName(name) },
     ...databases.map((offer) => ({ ...offer, ticked: false })),
   ];
 }
@@ -65,7 +65,7 @@ function offerOnServer(proof: BackupProof, whole: Omit<Offer, 'usual_place'>): O
   const several = listIn(proof, 'databases').filter((one, index) => index === 0 || !hasServersOwnName(one));
   if (several.length > 0)
     return several.map((database) => ({
-      title: `The database ${database} of ${name}`,
+      title: `Database ${database} from ${name}`,
       kind,
       database,
       usual_place: database,
@@ -94,14 +94,14 @@ function offerFiles(proof: BackupProof): Offer[] {
     .filter((path) => !proof.tree?.parts.some((part) => part.name === path))
     .map((path): Offer => {
       const isFile = !path.endsWith('/');
-      const title = `The ${isFile ? 'file' : 'folder'} ${toOnly(path)} of ${name}`;
+      const title = `${isFile ? 'File' : 'Folder'} ${toOnly(path)} from ${name}`;
       const usual_place = usualPath(path, isFile);
       return { title, kind: 'folder', only: toOnly(path), keeps_others: isFile, usual_place, ticked: true };
     });
   const isOnlyDumps =
     proof.tables.reduce((sum, { part, rows }) => sum + (part === undefined ? rows : 0), 0) <= inner.length;
   const ticked = folders.length === 0 && !(isOnlyDumps && inner.some((one) => one.ticked));
-  return [...inner, ...folders, { title: `All files of ${name}`, kind: 'folder', only: '.', usual_place: '', ticked }];
+  return [...inner, ...folders, { title: `All files from ${name}`, kind: 'folder', only: '.', usual_place: '', ticked }];
 }
 
 /** @param above Path of the containing archive, with a trailing slash. */
@@ -109,7 +109,7 @@ function offerInner(nodes: readonly ProofNode[], above: string, roots: readonly 
   return nodes.flatMap(({ name, title, engine, outcome, parts }): Offer[] => {
     if (engine === undefined || !isProven(outcome) || 'repository' in FORMATS[engine]) return [];
     const path = `${above}${name}`;
-    const offer = { title: `${toOnly(path)} of ${backup} (${title})`, only: toOnly(path) };
+    const offer = { title: `${toOnly(path)} from ${backup} (${title})`, only: toOnly(path) };
     const comesWithFiles = roots.length === 0 || roots.some((root) => root.endsWith('/') && path.startsWith(root));
     const kind = databaseKindOf(engine);
     if (kind === 'sqlite') {

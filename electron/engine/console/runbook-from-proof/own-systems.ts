@@ -57,8 +57,8 @@ export function listOwnSystems(folder: DataFolder): OwnSystem[] {
 export function requireOwnSystem(folder: DataFolder, name: string): SystemFiles {
   const found = findExtendable(folder).find(({ system }) => system === name);
   if (found !== undefined) return found;
-  throw new EngineError('not-found', `No backup can be added to a system ${name} on this laptop.`, {
-    hint: 'Its runbook must be linked and free of errors. Correct that, or make a new system.',
+  throw new EngineError('not-found', `Cannot add a backup to system ${name} on this laptop.`, {
+    hint: 'Its runbook must be linked and have no errors. Fix the runbook, or create a new system.',
   });
 }
 
@@ -76,14 +76,14 @@ export function placeSystem({ library }: DataFolder, name: string, into: string)
   const isThere = (path: string): boolean =>
     withDiskErrors('saving the runbook', () => lstatSync(path, { throwIfNoEntry: false })) !== undefined;
   const taken = Object.values(files).find(isThere);
-  if (taken !== undefined) throw new EngineError('refused', `The file ${taken} already exists.`, { hint });
+  if (taken !== undefined) throw new EngineError('refused', `File ${taken} already exists.`, { hint });
   const owner = library.list().find((entry) => entry.id === id && entry.path !== files.path);
   if (owner !== undefined)
-    throw new EngineError('refused', `The runbook ${id} already exists: ${owner.path}.`, { hint });
+    throw new EngineError('refused', `Runbook ${id} already exists: ${owner.path}.`, { hint });
   // The new system file would shadow the existing one for its runbooks.
   const other = findSystem(system, readBesideOnDisk(files.path)).system;
   if (other !== null)
-    throw new EngineError('refused', `The file ${basename(other.file)} in ${into} already describes ${system}.`, {
+    throw new EngineError('refused', `System ${system} is already defined by ${basename(other.file)} in ${into}.`, {
       hint,
     });
   return { system, id, ...files, existing: null };

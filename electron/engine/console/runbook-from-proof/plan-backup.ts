@@ -40,13 +40,13 @@ function addKey(plan: SystemPlan, tried: TriedBackup, name: string, stored: stri
   if (!isEncrypted(tried)) return { key: undefined, passphraseFor: null };
   const { source, cipher } = tried.proof.backup;
   const { key_file: keyFile, passphrase_file: file, passphrase_env: env } = source;
-  const prompt = 'Passphrase of the backup';
+  const prompt = 'Backup passphrase';
   const passphrase: SecretSpec =
     file === undefined
       ? { sources: [...(env === undefined ? [] : [{ env }]), { keychain: `backup/${stored}` }, 'prompt'], prompt }
       : inFile(file, prompt);
   const binary = cipher?.kind === 'openpgp' ? { binary: true } : {};
-  const spec = keyFile === undefined ? passphrase : { ...inFile(keyFile, 'Key of the backup'), ...binary };
+  const spec = keyFile === undefined ? passphrase : { ...inFile(keyFile, 'Backup key'), ...binary };
   const key = plan.share('secrets', BACKUP_SECRET, spec, name);
   if (keyFile === undefined) return { key, passphraseFor: key };
   const passphraseFor = hasPassphrase(tried) ? `${key}_passphrase` : null;
@@ -84,7 +84,7 @@ export function addBackup(
   const { key, passphraseFor } = addKey(plan, tried, wanted, stored ?? `${system}-${wanted}`);
   const { endpoint, region, credentials, stanza } = proof.backup.source;
   const secret =
-    appKey && plan.share('secrets', APP_SECRET, inFile(appKey.file, 'Key of the application', appKey.variable), wanted);
+    appKey && plan.share('secrets', APP_SECRET, inFile(appKey.file, 'Application key', appKey.variable), wanted);
   const { rows, assert } = demandsOf(tried);
   const texts = {
     at: proof.backup.pattern,

@@ -22,13 +22,13 @@ export const asProse = (text: string): string =>
 
 /** Parameters of a generated runbook. Do not rename them, because users' scripts depend on the names. */
 const POSTGRES_SERVER = {
-  host: { type: 'host', default: 'localhost', confirm: true, prompt: 'Server to restore onto' },
-  port: { type: 'int', default: 5432, prompt: 'Its port' },
+  host: { type: 'host', default: 'localhost', confirm: true, prompt: 'Target server' },
+  port: { type: 'int', default: 5432, prompt: 'Port' },
   user: {
     type: 'string',
     default: 'postgres',
     pattern: '^[\\w.@-]+$',
-    prompt: 'Its superuser (password from ~/.pgpass)',
+    prompt: 'Superuser (password from ~/.pgpass)',
   },
 } as const;
 const MYSQL_LOGIN = {
@@ -36,12 +36,12 @@ const MYSQL_LOGIN = {
   confirm: true,
   prompt: 'Option file with host, user and password under [client]',
 } as const;
-const MONGODB_SERVER = { type: 'url', confirm: true, prompt: 'Server to restore onto' } as const;
+const MONGODB_SERVER = { type: 'url', confirm: true, prompt: 'Target server' } as const;
 const NEW_FOLDER = {
   type: 'string',
   pattern: '^(/|[A-Za-z]:)',
   confirm: true,
-  prompt: 'Full path of a new folder to restore into',
+  prompt: 'Absolute path of a new target folder',
 } as const;
 
 /** A backup that is too large for this laptop has no measured restore time, so assume a slow disk (10 MB/s). */
@@ -70,12 +70,12 @@ const START_SERVER = {
   id: 'start',
   title: 'Start PostgreSQL',
   prose:
-    'The WAL has been replayed. Give the folder to the account of PostgreSQL. Check postgresql.conf and pg_hba.conf, above all archive_command.',
+    'WAL replay is complete. Make the PostgreSQL user the owner of the data directory. Review postgresql.conf and pg_hba.conf, especially archive_command.',
 };
 const LOAD_BY_HAND = {
   id: 'load',
-  title: 'Load it into its program',
-  prose: 'The output of the step before names the stock commands. Replace this step with yours.',
+  title: 'Load the backup',
+  prose: 'The output of the previous step lists the standard commands. Replace this step with your own.',
 };
 
 /**
@@ -85,11 +85,11 @@ const LOAD_BY_HAND = {
 function addFollowUp({ plan }: Setting, { proof }: PlannedBackup, { kind }: SystemPart, place: string): void {
   const { engine } = proof.backup;
   if (kind === 'mongodb')
-    plan.cannotRehearse ??= 'A rehearsal has no temporary MongoDB. Name a test server under rehearsal.places.';
+    plan.cannotRehearse ??= 'Rehearsals do not provide a temporary MongoDB server. Specify a test server under rehearsal.places.';
   if (kind !== 'folder' || engine === null || FORMATS[engine].content === FILES) return;
   const step = isDataFolder(engine)
-    ? { ...START_SERVER, confirm: `I started PostgreSQL on the place ${place}, and it accepts connections.` }
-    : { ...LOAD_BY_HAND, confirm: `I loaded the backup from the place ${place}, and checked what came back.` };
+    ? { ...START_SERVER, confirm: `I started PostgreSQL on target ${place}, and it accepts connections.` }
+    : { ...LOAD_BY_HAND, confirm: `I loaded the backup from target ${place} and checked the restored data.` };
   plan.addStep({ ...step, kind: 'manual', budget: '15m', modes: { rehearsal: 'simulate' } }, place);
 }
 
@@ -109,10 +109,10 @@ function placeOf({ kind, to, owner: typed }: ChosenPart, on: string | undefined)
 
 function neverReplaces({ kind }: SystemPart, isWholeServer = false): string {
   const obstacles = {
-    ...{ postgres: 'the database exists', mysql: 'the database exists', mongodb: 'its collections have documents' },
-    ...{ sqlite: 'the file exists', folder: 'the folder holds anything' },
+    ...{ postgres: 'the database already exists', mysql: 'the database already exists', mongodb: 'the collections already contain documents' },
+    ...{ sqlite: 'the file already exists', folder: 'the folder is not empty' },
   };
-  return `This fails if ${isWholeServer ? 'the server has data' : obstacles[kind]}, so nothing is overwritten.`;
+  return `To avoid overwriting data, this step fails if ${isWholeServer ? 'the server already contains data' : obstacles[kind]}.`;
 }
 
 /**
@@ -124,11 +124,11 @@ export function addChosenPart(setting: Setting, backup: PlannedBackup, part: Cho
   const typed = placeOf(part, on);
   const wanted = nameOfPart(part, backup.name);
   const place = plan.share('places', wanted, Place.parse(fillNestedTemplates(typed, escapeTemplate)));
-  const kept = part.keeps_others === true ? 'A file of the same name' : 'What is there';
+  const kept = part.keeps_others === true ? 'Any file with the same name' : 'Existing data';
   const replaces = part.kind !== 'mongodb';
   plan.addStep({
     title: `Restore ${wanted}`,
-    prose: `${asProse(part.title)}. ${replaces ? `${kept} is replaced, and kept under another name.` : neverReplaces(part)}`,
+    prose: `${asProse(part.title)}. ${replaces ? `${kept} is replaced, and the original is kept under a different name.` : neverReplaces(part)}`,
     id: `restore-${wanted}`,
     kind: 'restore',
     backup: backupOfPart(setting, backup, part),
@@ -147,7 +147,7 @@ function addCopyValue({ plan }: Setting, { name, proof: { backup, copy } }: Plan
     return value('snapshot', { type: 'string', default: 'latest', prompt: `Snapshot of ${name} to restore` });
   if (backup.pattern.includes('://')) return undefined;
   const type = isFolder(copy.at ?? backup.pattern) ? 'directory' : 'file';
-  return value('backup', { type, default: '', prompt: `Copy of ${name} to restore, if not the newest` });
+  return value('backup', { type, default: '', prompt: `Backup of ${name} to restore (default: latest)` });
 }
 
 /** A multi-database dump is restored in one step, including the server's roles or users. */
@@ -172,7 +172,7 @@ function newPlace({ plan, system, into }: Setting, backup: PlannedBackup, part: 
   const known = escapeTemplate(part.database ?? backup.database ?? usual);
   const database = isWholeServer(backup.proof)
     ? known
-    : own('database', { type: 'string', default: known, confirm: true, prompt: 'Name of the new database' });
+    : own('database', { type: 'string', default: known, confirm: true, prompt: 'New database name' });
   if (part.kind === 'mysql') {
     const login = { ...MYSQL_LOGIN, default: escapeTemplate(join(homedir(), '.my.cnf')) };
     return { mysql: database, options: shared('login', login) };

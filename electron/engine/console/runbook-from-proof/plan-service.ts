@@ -41,7 +41,7 @@ export function addHost(plan: SystemPlan, { host: typed, via, sudo }: SystemAnsw
 
 function switchService(plan: SystemPlan, service: string, host: string | undefined): [PlannedStep, PlannedStep] {
   const [stop, start] = [
-    { title: 'Stop the application', prose: 'Nothing may write while the data is replaced.', id: 'stop' },
+    { title: 'Stop the application', prose: 'Prevent writes while the data is being replaced.', id: 'stop' },
     { title: 'Start the application', id: 'start' },
   ];
   const [first, ...rest] = splitList(service).map(escapeTemplate);
@@ -86,7 +86,7 @@ function audienceOf(notify: string): Audience {
     const kind = channelOf(address);
     return kind === null ? [] : [{ kind, address }];
   });
-  const title = words.filter((word) => channelOf(word) === null).join(', ') || 'The team';
+  const title = words.filter((word) => channelOf(word) === null).join(', ') || 'Team';
   return { id: 'team', title, channels: channels.length === 0 ? ['phone'] : channels };
 }
 
@@ -99,14 +99,14 @@ export function planService(
 ): ServicePlan {
   const [stop, start] = switchService(plan, answers.service, host);
   const works = worksOf(answers, host);
-  const look = { title: 'See that it works', id: WORKS };
-  const confirm = 'I logged in and opened something that was there before the outage.';
+  const look = { title: 'Run the health check', id: WORKS };
+  const confirm = 'I logged in and opened data that existed before the incident.';
   const notify: PlannedStep = {
-    title: 'Notify people',
+    title: 'Announce the recovery',
     id: 'notify',
     kind: 'notify',
     audience: 'team',
-    template: `${name} is back. What was changed after the restored copy was made is lost.`,
+    template: `${name} has been restored. Changes made after the restored backup was created are lost.`,
     budget: '5m',
     modes: LIVE_ONLY,
   };

@@ -114,8 +114,8 @@ export function toAssertions({ backup, tables }: BackupProof, checks: readonly P
     const query = { rows: table?.query, 'entry-age': table?.newest?.query, tables: dialect?.tableCount }[check.kind];
     const title = describeCheck(check);
     if (query === undefined)
-      throw new EngineError('usage', `The check "${title}" does not fit this backup.`, {
-        hint: 'Name a table that the proof has counted.',
+      throw new EngineError('usage', `Check "${title}" does not apply to this backup.`, {
+        hint: 'Specify a table from the restore test results.',
       });
     return [
       {

@@ -14,18 +14,18 @@ export function refusePinnedSnapshot(
   if (stanza !== undefined && stanza !== evidence['host'] && isDated(stanza))
     throw new EngineError(
       'refused',
-      `Nothing was saved: the name ${stanza} changes with the date, so a runbook could not restore the newest snapshot.`,
+      `Nothing was saved: the name ${stanza} changes with the date, so a runbook could not restore the latest snapshot.`,
       {
-        hint: 'Give --stanza a host or a fixed tag (restic backup --tag) that only these snapshots have, or back up under a name without a date.',
+        hint: 'Set --stanza to a host or fixed tag (restic backup --tag) that is unique to these snapshots, or remove the date from the backup name.',
       },
     );
   const dated = [...assert, ...(key === undefined ? [] : [key])].find(({ query }) => isDated(query));
   if (hasDatedPath && dated !== undefined)
     throw new EngineError(
       'refused',
-      `Nothing was saved: the check "${dated.query}" has a date in its path, so it fits only this snapshot.`,
+      `Nothing was saved: the path in check "${dated.query}" contains a date, so it only matches this snapshot.`,
       {
-        hint: 'Leave out this check, or back up under a name without a date.',
+        hint: 'Remove this check, or remove the date from the backup name.',
       },
     );
 }

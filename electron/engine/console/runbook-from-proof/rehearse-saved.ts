@@ -36,7 +36,7 @@ export async function rehearseSaved(folder: DataFolder, request: RehearsalReques
   try {
     return await rehearse(folder, request);
   } catch (thrown) {
-    if (thrown instanceof EngineError) return notRehearsed(`The rehearsal could not start. ${describeError(thrown)}`);
+    if (thrown instanceof EngineError) return notRehearsed(`The rehearsal failed to start. ${describeError(thrown)}`);
     throw thrown;
   }
 }
@@ -45,7 +45,7 @@ async function rehearse(
   { runs, people, dataDir, library }: DataFolder,
   { path, by, typed, signal }: RehearsalRequest,
 ): Promise<Rehearsed> {
-  const abort = { reason: 'The first rehearsal of a saved runbook did not reach its end', by };
+  const abort = { reason: 'The initial rehearsal of the saved runbook did not complete', by };
   // Confirming automatically is safe, because a rehearsal only restores to temporary targets and sandboxes.
   const restores = library.find(path).runbook.steps.filter(({ block }) => stageOrderOf(block) !== undefined);
   const answers = {

@@ -84,8 +84,8 @@ export async function tryChecks(
     const [named] = names;
     if (named === undefined || proof.outcome === 'unknown') throw notRestored(proof);
     if (proof.checks.some(({ title, ok }) => !ok && title === planted[0]?.title))
-      throw new EngineError('bad', `Nothing was saved: the planted value is not in ${knownSecret?.place ?? ''}.`, {
-        hint: 'Check the place and the value. A row that you plant today is only in the next backup.',
+      throw new EngineError('bad', `Nothing was saved: the canary value was not found in ${knownSecret?.place ?? ''}.`, {
+        hint: 'Check the location and the value. A row that you add today only appears in the next backup.',
       });
     // The runbook must find its backups with the same pattern that was tested here.
     return {
@@ -115,14 +115,14 @@ function ageBelowRpo(checks: readonly ProposedCheck[], rpo: string | null): stri
 }
 
 function notRestored({ summary }: BackupProof): EngineError {
-  return new EngineError('bad', `Nothing was saved. ${summary}`, { hint: 'Prove the newest copy again, then save.' });
+  return new EngineError('bad', `Nothing was saved. ${summary}`, { hint: 'Test the latest backup again, then save.' });
 }
 
 function plantedRow(proof: BackupProof, secret: KnownSecret | undefined): NonNullable<BackupSpec['assert']> {
   if (secret === undefined || secret.key_file !== undefined) return [];
   if (secret.value !== undefined) return [plantedRowAssertion(proof, secret.place, secret.value)];
-  throw new EngineError('usage', `Nothing says what ${secret.place} must hold.`, {
-    hint: 'Give the planted value, or the file of the key that opens it.',
+  throw new EngineError('usage', `No expected value was provided for ${secret.place}.`, {
+    hint: 'Provide the canary value, or the key file that decrypts it.',
   });
 }
 
@@ -153,7 +153,7 @@ async function findKey(
     if (stored === undefined) throw notRestored(proof);
     if (stored === '')
       throw new EngineError('bad', `Nothing was saved: the backup has no value in ${secret.place}.`, {
-        hint: 'Check the name of the column or file.',
+        hint: 'Check the column or file name.',
       });
     const { answer, key, source } = await detectCipher(
       { stored, keys, value: secret.value, now: Date.parse(proof.ended_at) },

@@ -35,6 +35,6 @@ export function requireWritable(label: string, value: unknown): void {
   const bad = findBadCharacter(value, ['control', 'bidi', 'invisible']);
   if (bad !== null)
     throw new EngineError('refused', `Nothing was saved: ${label}, "${value}", contains ${describeCharacter(bad)}.`, {
-      hint: 'Give a value without this character, and save again.',
+      hint: 'Remove the character and save again.',
     });
 }

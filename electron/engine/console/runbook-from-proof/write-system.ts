@@ -42,7 +42,7 @@ const FORMER_VALUES = ['work', 'keyring'];
 
 /** Written as a comment on the `draft` line, so deleting that line removes it too. */
 const TO_FINISH =
-  'Add `targets: { rto: 1h, rpo: 24h }`, the steps that start your application, and whom to notify. Then delete this line.';
+  'Add `targets: { rto: 1h, rpo: 24h }`, the steps that start your application, and who to notify. Then delete this line.';
 
 function formatSteps(steps: readonly PlannedStep[], untried: Untried | null): string[] {
   const first = steps.find(({ id }) => untried?.steps.includes(id));
@@ -57,7 +57,7 @@ function formatSteps(steps: readonly PlannedStep[], untried: Untried | null): st
 
 function newRunbook(content: SystemContent, untried: Untried | null): string {
   const { id, name, system, plan, asked, systemPath } = content;
-  const scenario = `The data of ${name} is lost. Its backups are still there.`;
+  const scenario = `${name} has lost its data. The backups are still available.`;
   const draft = asked === null ? true : undefined;
   const steps =
     asked === null
@@ -68,11 +68,11 @@ function newRunbook(content: SystemContent, untried: Untried | null): string {
       /^draft: true$/mu,
       `$& # ${TO_FINISH}`,
     ),
-    `The backups, their checks and the places stand in \`${basename(systemPath)}\`.`,
-    'A server that was lost needs its programs and accounts first: this runbook brings back the data.',
+    `Backups, checks and targets are defined in \`${basename(systemPath)}\`.`,
+    'This runbook only restores data. If the server was lost, install its software and create its user accounts first.',
     '## Restore',
     ...formatSteps(steps, untried),
-    ...(asked === null ? [] : ['## Who must know', formatBlock('audience', asked.service.audience)]),
+    ...(asked === null ? [] : ['## Notifications', formatBlock('audience', asked.service.audience)]),
   ];
   return `${parts.join('\n\n')}\n`;
 }
@@ -93,7 +93,7 @@ function formerFile({ id, plan }: SystemContent): string {
   );
   const removed = FORMER_STEPS.filter((step) => !plan.steps.some((one) => one.id === step));
   const names = formatYaml({ unused_values: Object.fromEntries(unused), runbooks: { [id]: { removed } } });
-  return `# Names that runbooks of earlier versions had. Without scripts that use them, you can delete this file.\n${names}\n`;
+  return `# Names used by runbooks from earlier versions. You can delete this file if no scripts depend on them.\n${names}\n`;
 }
 
 function parseWith({ path }: SystemFiles, beside: SystemTexts['beside'], text: string): ParsedRunbook {
@@ -123,8 +123,8 @@ function extendRunbook(content: SystemContent, beside: SystemTexts['beside']): S
     const isAwaited = runbook?.steps.some(({ needs }) => needs.includes(plan.steps.at(-1)?.id ?? '')) !== false;
     if (isAwaited) return (untried) => write(untried) ?? text;
   }
-  throw new EngineError('refused', `Nothing was saved: it is not clear where ${path} should restore this backup.`, {
-    hint: 'Make a new system of it, and call its runbook from that one.',
+  throw new EngineError('refused', `Nothing was saved: cannot determine where to add the restore step in ${path}.`, {
+    hint: 'Save the backup as a new system, and call its runbook from the existing one.',
   });
 }
 

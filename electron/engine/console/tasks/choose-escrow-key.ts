@@ -56,7 +56,7 @@ export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Pr
   try {
     const before = requireKeyPlace(host, choice);
     if (choice.backups !== null && !isAbsolute(choice.backups.at) && !choice.backups.at.includes('://'))
-      throw new EngineError('usage', `"${choice.backups.at}" is not a full path.`, { hint: 'Write the full path.' });
+      throw new EngineError('usage', `"${choice.backups.at}" is not an absolute path.`, { hint: 'Specify an absolute path.' });
     const { secret, made } = await obtainSecret(host, choice, before);
     requirePrintableSize(secret);
     const place = choice.backups ?? placeOfKey(before);
@@ -64,7 +64,7 @@ export async function chooseEscrowKey(folder: DataFolder, choice: KeyChoice): Pr
     const backup = place === null ? null : await recognise(folder, place, secret, isInUse);
     const warnings = place !== null && isInUse ? await requireOpens(host, place, secret) : [];
     if (backup === null)
-      warnings.push('Blackstart has not seen a backup, so the sheets give only general commands to restore one.');
+      warnings.push('Blackstart has not seen a backup, so the share sheets only include generic restore commands.');
     return {
       key: choice.key,
       as: choice.as,
@@ -88,12 +88,12 @@ export function requireKeyPlace(
 ): RegisteredKey | null {
   if (!EscrowKeyId.safeParse(key).success)
     throw new EngineError('usage', `"${key}" is not a valid key id.`, {
-      hint: 'Use at most 64 letters, digits and "-", for example workshop.',
+      hint: 'Use up to 64 letters, digits and hyphens, for example "workshop".',
     });
   if (as !== 'new') return requireKey(host.registerState(), key);
   if (!host.registerState().keys.has(key)) return null;
-  throw new EngineError('refused', `The key "${key}" is already escrowed.`, {
-    hint: 'Choose another id. Or split this key again (--reshare), or replace it with a new one (--rotate).',
+  throw new EngineError('refused', `Key "${key}" is already escrowed.`, {
+    hint: 'Choose another id, split this key again (--reshare), or replace it with a new key (--rotate).',
   });
 }
 
@@ -104,15 +104,15 @@ async function obtainSecret(
 ): Promise<Pick<ChosenKey, 'secret' | 'made'>> {
   if ('generate' in from) {
     if (as === 'reshare')
-      throw new EngineError('usage', 'Splitting again keeps the key, so no new one is made.', {
-        hint: 'Give the old sheets or the key. To replace the key, use --rotate.',
+      throw new EngineError('usage', 'Resharing keeps the existing key and cannot generate a new one.', {
+        hint: 'Provide the old share sheets or the key. To replace the key, use --rotate.',
       });
     const made = await generateKey(from.generate);
     return { secret: Buffer.from(made.key), made: { kind: from.generate, recipient: made.recipient } };
   }
   if ('shares' in from) {
     if (as !== 'reshare')
-      throw new EngineError('usage', 'Old shares give the key only when it is split again.', {
+      throw new EngineError('usage', 'Existing shares can only be used for resharing.', {
         hint: 'Add --reshare.',
       });
     return { secret: await fromOldShares(host, key, from.shares), made: null };
@@ -121,12 +121,12 @@ async function obtainSecret(
   if (before === null) return { secret, made: null };
   const same = await findEnrolledSpelling(host, before, [secret, Buffer.from(from.given)]);
   if (as === 'reshare' && same === null)
-    throw new EngineError('refused', `This is not the key that is enrolled as ${key}.`, {
-      hint: 'Give that key or its old sheets. To replace it with this key, use --rotate.',
+    throw new EngineError('refused', `This key does not match the enrolled key ${key}.`, {
+      hint: 'Provide the enrolled key or its old share sheets. To replace it with this key, use --rotate.',
     });
   if (as === 'rotate' && same !== null)
-    throw new EngineError('refused', `This is the key that is enrolled as ${key} already.`, {
-      hint: 'Give the new key. To print new sheets of the same key, use --reshare.',
+    throw new EngineError('refused', `This key is already enrolled as ${key}.`, {
+      hint: 'Provide the new key. To print new share sheets for the same key, use --reshare.',
     });
   return { secret: same ?? secret, made: null };
 }
@@ -136,7 +136,7 @@ async function fromOldShares(host: EscrowRegisterHost, key: string, shares: read
   const done = await obtainVerifiedKey(
     host,
     { key, brought: { shares: joinPages(shares) }, trials: [], purpose: 'transfer', operator: null, network },
-    { secret: key, for: 'splitting it again' },
+    { secret: key, for: 'resharing' },
     false,
   );
   if (done.key !== null) return Buffer.from(done.key.buffer, done.key.byteOffset, done.key.length);
@@ -145,9 +145,9 @@ async function fromOldShares(host: EscrowRegisterHost, key: string, shares: read
     .map(({ label, detail }) => ` ${label}: ${toSentence(detail)}`);
   throw new EngineError(
     'bad',
-    `The old shares do not make the key: ${done.record.quorum?.detail ?? ''}.${faults.join('')}`,
+    `The old shares do not reconstruct the key: ${done.record.quorum?.detail ?? ''}.${faults.join('')}`,
     {
-      hint: 'Give enough shares that are in use now, or the key itself.',
+      hint: 'Provide a quorum of current shares, or the key itself.',
     },
   );
 }
@@ -190,7 +190,7 @@ async function recognise(
     if (!(thrown instanceof EngineError)) throw thrown;
     if (!isInUse || thrown.code !== 'not-found') return null;
     throw new EngineError('not-found', thrown.message, {
-      hint: 'Check the place, and that it is mounted. Or say that no backup was made with this key yet (--unused-key).',
+      hint: 'Check that the location is correct and mounted. If no backup uses this key yet, add --unused-key.',
       cause: thrown,
     });
   }
@@ -204,12 +204,12 @@ async function requireOpens({ backups }: EscrowRegisterHost, place: BackupsPlace
   const { copies } = await backups.tryKey(place, ['newest'], { secret });
   const refused = copies.find(({ verdict }) => verdict === 'refused');
   if (refused !== undefined && !copies.some(({ verdict }) => verdict === 'opens'))
-    throw new EngineError('bad', `This key does not open ${refused.name}: ${toSentence(refused.detail)}`, {
-      hint: 'Nothing was printed. Give the right key, or say that no backup was made with it yet (--unused-key).',
+    throw new EngineError('bad', `The key does not decrypt ${refused.name}: ${toSentence(refused.detail)}`, {
+      hint: 'Nothing was printed. Provide the correct key, or add --unused-key if no backup uses this key yet.',
     });
   return copies
     .filter(({ verdict }) => verdict !== 'opens')
-    .map(({ name, detail }) => `The key has not opened ${name}: ${toSentence(detail)}`);
+    .map(({ name, detail }) => `The key was not verified against ${name}: ${toSentence(detail)}`);
 }
 
 function kindOf(secret: Buffer): KeyKind {

@@ -38,26 +38,26 @@ export async function closeOutage(
   const runs = incidents.runs(id);
   const open = runs.find(({ finished_at }) => finished_at === null);
   if (open !== undefined && reason === undefined)
-    throw new EngineError('waiting', `The recovery “${open.title}” has not ended.`, {
-      hint: 'Finish it or stop it first.',
+    throw new EngineError('waiting', `Recovery “${open.title}” is still in progress.`, {
+      hint: 'Finish or abort it first.',
     });
   const person = people.findNamed(by);
   const name = person?.name ?? by;
   if (passphrase !== undefined) await people.unlock(person?.id ?? by, passphrase);
   const works_at = parseIncidentTime(
-    'The time since when it works',
+    'Service restored at',
     answers.works_at ?? undefined,
     options.clock.now(),
   );
   if (works_at !== null && Date.parse(works_at) < Date.parse(outage_at))
-    throw new EngineError('usage', 'The system cannot work again before the outage began.', {
-      hint: 'Give a later time.',
+    throw new EngineError('usage', 'The service restoration time is earlier than the incident start.', {
+      hint: 'Enter a later time.',
     });
   const offers = listKeepOffers(runs).filter((offer) => keep.includes(offer.id));
   const unsigned: string[] = [];
   for (const [runbook, own] of Map.groupBy(offers, (offer) => offer.runbook))
     if (!(await keepInRunbook(folder, runbook, own, runs, name)))
-      unsigned.push(`The changed runbook ${runbook} is not signed yet.`);
+      unsigned.push(`Runbook ${runbook} was updated but is not signed yet.`);
   const kept = [...describeKept(offers), ...unsigned].slice(-12);
   const last = runs.at(-1);
   const items = answers.open.flatMap(({ title, owner, due }): NewActionItem[] =>
@@ -129,8 +129,8 @@ async function keepInRunbook(
 }
 
 function refuseIncluded(step: string): never {
-  throw new EngineError('refused', `The step ${step} stands in an included file, so no step is added before it.`, {
-    hint: 'Leave that command out, and add it in your editor.',
+  throw new EngineError('refused', `Cannot insert a step before ${step} because it is in an included file.`, {
+    hint: 'Deselect that command and add it to the runbook manually.',
   });
 }
 
@@ -163,6 +163,6 @@ function formatKeptStep(
         ? { kind: 'sql', on, query: text }
         : { kind: 'run', on, run: onServer };
   const title = escapeTemplate(escapeMarkdown(shorten(typed.split('\n')[0] ?? '', 60)));
-  const why = [`${by} needed this in the outage of ${at.slice(0, 10)}.`, ...cautions].join(' ');
+  const why = [`${by} ran this command during the incident on ${at.slice(0, 10)}.`, ...cautions].join(' ');
   return `### Run: ${title}\n\n${escapeTemplate(escapeMarkdown(why))}\n\n${formatBlock('step', { id, ...work, budget: '1m' })}`;
 }

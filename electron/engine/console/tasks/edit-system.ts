@@ -15,7 +15,7 @@ import type { DataFolder } from '../data-folder/open-data-folder.ts';
 import { findPlannedRehearsal } from '../drill/due-drills.ts';
 import { defaultsOf, followHost, withAddress, WORKS_ADDRESS } from '../../runbooks/format/system/works-address.ts';
 
-const invalid = (message: string, hint = 'Correct it.'): EngineError => new EngineError('usage', message, { hint });
+const invalid = (message: string, hint = 'Correct the value and try again.'): EngineError => new EngineError('usage', message, { hint });
 
 /** Returns whether the system is signed after the edit. */
 export async function editSystem(
@@ -28,7 +28,7 @@ export async function editSystem(
   const planned = drill_every === undefined ? undefined : findPlannedRehearsal(entries);
   const entry = planned?.entry ?? entries.find(({ runbook }) => runbook.system !== undefined) ?? entries[0];
   if (entry === undefined)
-    throw new EngineError('not-found', `There is no system ${system}.`, { hint: 'Add its runbook first.' });
+    throw new EngineError('not-found', `System ${system} not found.`, { hint: 'Add its runbook first.' });
   const files = new OwnFiles(folder, entry);
   for (const [which, typed = ''] of Object.entries(targets)) if (typed !== '') setTarget(files, which, typed);
   for (const [name, value] of Object.entries(values)) setUsualValue(files, name, value);
@@ -42,7 +42,7 @@ export async function editSystem(
 function setTarget(files: OwnFiles, which: string, typed: string): void {
   const { system } = files.runbook;
   const duration = parseTypedDuration(typed);
-  if (duration === null) throw invalid(`"${typed}" is no length of time.`, 'Write it as 90 min, 4 h or 2 days.');
+  if (duration === null) throw invalid(`"${typed}" is not a valid duration.`, 'Use a value such as 90 min, 4 h or 2 days.');
   let isOwn = system === undefined;
   files.edit(files.runbookFile, (text) =>
     withFrontMatter(text, (front) => {
@@ -57,7 +57,7 @@ function setTarget(files: OwnFiles, which: string, typed: string): void {
 function setDrillPeriod(files: OwnFiles, index: number | undefined, typed: string): void {
   const every = parseTypedPeriod(typed);
   if (every === null)
-    throw invalid(`"${typed}" is no period of a day or more.`, 'Write it as 2 weeks, 3 months or 1 year.');
+    throw invalid(`"${typed}" is not a valid interval of at least one day.`, 'Use a value such as 2 weeks, 3 months or 1 year.');
   files.edit(files.runbookFile, (text) =>
     withFrontMatter(text, (front) =>
       index === undefined
@@ -74,9 +74,9 @@ function setDrillPeriod(files: OwnFiles, index: number | undefined, typed: strin
 export function setUsualValue(files: OwnFiles, name: string, value: string): void {
   const { front, system } = withOpenValues(files.runbook);
   const param = front.params?.[name];
-  if (param === undefined) throw invalid(`The runbook ${front.id} has no value ${name}.`);
+  if (param === undefined) throw invalid(`Runbook ${front.id} has no parameter ${name}.`);
   const problem = paramValueProblem(param, value);
-  if (problem !== null) throw invalid(`The value ${name} is invalid: ${problem}.`);
+  if (problem !== null) throw invalid(`Invalid value for parameter ${name}: ${problem}.`);
   if (value === String(param.default)) return;
   for (const [follower, moved] of Object.entries(followHost({ system }, defaultsOf(front), { [name]: value })))
     setUsualValue(files, follower, moved);
@@ -155,9 +155,9 @@ function setContact(files: OwnFiles, { name, phone, email }: NonNullable<SystemE
   if (named !== undefined || isRemoved) return;
   const audience = formatBlock('audience', {
     id: 'contacts',
-    title: 'Whom to tell',
+    title: 'Contacts',
     channels: ['phone', 'email'],
     people: `${file}#${group}`,
   });
-  files.edit(files.runbookFile, (text) => `${text.trimEnd()}\n\n## Whom to tell\n\n${audience}\n`);
+  files.edit(files.runbookFile, (text) => `${text.trimEnd()}\n\n## Contacts\n\n${audience}\n`);
 }

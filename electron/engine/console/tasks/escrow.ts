@@ -50,8 +50,8 @@ export interface FinishedEnrolment extends EnrolmentResult {
 export async function enrollEscrowKey(host: EscrowRegisterHost, request: EnrolmentRequest): Promise<FinishedEnrolment> {
   try {
     if (request.backups !== undefined && request.scheme === 'kms-wrapped')
-      throw new EngineError('usage', 'A key that a key service wrapped cannot be tried on a backup offline.', {
-        hint: 'Leave out --backups.',
+      throw new EngineError('usage', 'A KMS-wrapped key cannot be tested against a backup offline.', {
+        hint: 'Omit --backups.',
       });
     if (request.backups !== undefined) await requireBackups(host, request.backups);
     const enrolled = await enrollByScheme(host, request).catch((thrown: unknown) => {
@@ -82,11 +82,11 @@ export async function enrollEscrowKey(host: EscrowRegisterHost, request: Enrolme
  */
 export async function requireBackups(host: EscrowRegisterHost, at: string): Promise<void> {
   if (!isAbsolute(at) && !at.includes('://'))
-    throw new EngineError('usage', `"${at}" is not a full path.`, { hint: 'Write the full path of the backup.' });
+    throw new EngineError('usage', `"${at}" is not an absolute path.`, { hint: 'Specify the absolute path of the backup.' });
   const { backups, obstacles } = await host.backups.findBackups({ at });
   if (backups.length === 0)
     throw new EngineError('not-found', toSentence(obstacles[0] ?? `No backup was found in ${at}`), {
-      hint: 'Nothing was enrolled. Name another backup, or none.',
+      hint: 'Nothing was enrolled. Specify a different backup, or omit it.',
     });
 }
 
@@ -108,7 +108,7 @@ async function tryAtEnrolment(
     purpose: 'routine',
     operator: null,
     network: null,
-    deviations: [`The key was tried at its enrolment, by ${by}, without witnesses`],
+    deviations: [`The key was tested by ${by} during enrollment, without witnesses`],
   });
   return record;
 }
@@ -120,7 +120,7 @@ function areGfsplitShares({ scheme, shares }: EnrolmentRequest): boolean {
 /** gfsplit shares look like random bytes and can only be recognised by their file names. */
 function namingGfsplit(request: EnrolmentRequest, thrown: unknown): unknown {
   if (!(thrown instanceof EngineError) || thrown.code !== 'refused' || !areGfsplitShares(request)) return thrown;
-  return new EngineError('refused', `${request.shares[0]?.label ?? ''} is not of the scheme ${request.scheme}.`, {
+  return new EngineError('refused', `${request.shares[0]?.label ?? ''} is not a valid share for scheme ${request.scheme}.`, {
     hint: `${capitalize(GFSPLIT_SHARE)}.`,
   });
 }
@@ -134,8 +134,8 @@ async function enrollByScheme(host: EscrowRegisterHost, request: EnrolmentReques
   }
   const [file] = shares;
   if (file === undefined || shares.length > 1)
-    throw new EngineError('usage', `A key held as ${scheme} is one file; ${shares.length} were given.`, {
-      hint: 'Choose the file of the key.',
+    throw new EngineError('usage', `Expected one file for a key of type ${scheme}, but found ${shares.length}.`, {
+      hint: 'Select only the key file.',
     });
   if (scheme !== 'kms-wrapped')
     return enrollWholeKey(host, request, {
@@ -145,7 +145,7 @@ async function enrollByScheme(host: EscrowRegisterHost, request: EnrolmentReques
       publicKey: request.publicKey,
     });
   if (kms !== undefined) return enrollKmsKey(host, request, file.bytes, kms);
-  throw new EngineError('refused', `A key held as ${scheme} can only be enrolled on the command line.`, {
+  throw new EngineError('refused', `A key of type ${scheme} can only be enrolled from the command line.`, {
     hint: 'For help, run: blackstart escrow enroll --help',
   });
 }

@@ -49,11 +49,11 @@ function toPaperKey({ key, versions, alarms }: EscrowKeyView): PaperKey[] {
 function doubtOf({ version, quorum, sheets }: KeyVersionView, alarms: readonly EscrowAlarm[]): string | null {
   const has = (kind: EscrowAlarm['kind'], severity: EscrowAlarm['severity']): boolean =>
     alarms.some((one) => one.kind === kind && one.severity === severity && (one.version ?? version) === version);
-  if (has('key-wrong', 'bad')) return 'its shares did not rebuild the enrolled key';
-  if (has('silent-rotation', 'bad')) return 'it does not open one of the newest backups';
+  if (has('key-wrong', 'bad')) return 'its shares did not reconstruct the enrolled key';
+  if (has('silent-rotation', 'bad')) return 'it does not decrypt one of the latest backups';
   if (quorum.verified.length < quorum.threshold)
-    return quorum.total === 1 ? 'that copy is not verified' : 'too few of its shares are verified';
-  return has('never-proven', 'warning') || sheets?.is_proven === false ? 'it has not opened a backup yet' : null;
+    return quorum.total === 1 ? 'the escrowed copy is not verified' : 'too few of its shares are verified';
+  return has('never-proven', 'warning') || sheets?.is_proven === false ? 'it has not decrypted a backup yet' : null;
 }
 
 /**
@@ -63,16 +63,16 @@ function doubtOf({ version, quorum, sheets }: KeyVersionView, alarms: readonly E
 export function sayWhereKept({ journal, library }: DataFolder, said: Whereabouts): void {
   const runbooks = library.inUse.runbooks().filter(({ front }) => front.system === said.system);
   if (runbooks.length === 0)
-    throw new EngineError('not-found', `There is no system ${said.system} on this laptop.`, {
-      hint: 'To see the systems, run: blackstart status',
+    throw new EngineError('not-found', `System ${said.system} was not found on this laptop.`, {
+      hint: 'To list systems, run: blackstart status',
     });
   const secrets = new Set(runbooks.flatMap(({ front }) => Object.keys(front.secrets ?? {})));
   if (!secrets.has(said.secret))
-    throw new EngineError('not-found', `The system ${said.system} has no secret ${said.secret}.`, {
+    throw new EngineError('not-found', `System ${said.system} has no secret ${said.secret}.`, {
       hint:
         secrets.size === 0
-          ? 'Name another system: this one needs no secret.'
-          : `Name one of its secrets: ${[...secrets].join(', ')}.`,
+          ? 'This system uses no secrets. Specify another system.'
+          : `Use one of: ${[...secrets].join(', ')}.`,
     });
   saveWhereabouts(journal, said);
 }

@@ -17,8 +17,8 @@ export async function proveOfferedCopy(
   const { runbook } = folder.library.find(id);
   const own = backupsOf(folder, runbook).find((one) => one.check.id === check);
   if (own === undefined)
-    throw new EngineError('refused', 'The runbook has no check of this backup.', {
-      hint: 'Prove the copy by its path.',
+    throw new EngineError('refused', 'The runbook has no check for this backup.', {
+      hint: 'Test the backup by its path instead.',
     });
   const { at, endpoint, region, credentials, database, stanza, cipher } = own.check;
   return withRunbookSecrets(folder, runbook, async (secrets) => {
@@ -29,7 +29,7 @@ export async function proveOfferedCopy(
     );
     const found = backup.copies.find(({ name }) => name === copy);
     if (found === undefined)
-      throw new EngineError('not-found', `The copy ${copy} is not at ${at}.`, { hint: 'Prove it by its path.' });
+      throw new EngineError('not-found', `Backup ${copy} was not found at ${at}.`, { hint: 'Test the backup by its path instead.' });
     return proveCopy(
       folder,
       own,

@@ -56,7 +56,7 @@ export async function compareTwoCopies(
 export function requireTable({ tables }: BackupProof, name: string): CountedTable {
   const table = tables.find((one) => one.name === name);
   if (table !== undefined) return table;
-  throw new EngineError('usage', `The backup has no table ${name}.`, { hint: 'Write its name as the proof lists it.' });
+  throw new EngineError('usage', `Table ${name} was not found in the backup.`, { hint: 'Use the name shown in the restore test results.' });
 }
 
 /** @param table If set, only checks that this table has rows, instead of running the runbook's checks. */
@@ -68,8 +68,8 @@ export async function findSinceWhen(
   const { copies, source, engine } = request.backup;
   const [newest] = copies;
   if (newest === undefined || copies.length === 1)
-    throw new EngineError('usage', `There are no older copies at ${source.at}.`, {
-      hint: 'Name the folder that holds the copies.',
+    throw new EngineError('usage', `No older backups were found at ${source.at}.`, {
+      hint: 'Specify the folder that contains the backups.',
     });
   const own = table === undefined ? findOwnBackup(folder, request.backup, request.runbook) : null;
   const assert = table && [{ title: `${table.name} is not empty`, query: table.query, number: { min: 1 } }];
@@ -90,7 +90,7 @@ export async function findSinceWhen(
       return {
         ...found,
         answer: 'broken',
-        summary: `The newest copy is good, but no copy came after it. ${age.summary}`,
+        summary: `The latest backup is good, but no newer backup has been created. ${age.summary}`,
       };
   }
   return found;

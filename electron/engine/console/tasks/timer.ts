@@ -29,12 +29,12 @@ export interface TimerRequest extends NightlyOptions {
 export function resolveChannels(typed: ResultChannels, resolve: (path: string) => string): ResultChannels {
   const { prometheus, mail, webhookFile, webhookService, onlyProblems } = typed;
   if (webhookService !== undefined && webhookFile === undefined)
-    throw new EngineError('usage', 'A service is named, but no webhook.', {
-      hint: 'Save its address in a file, and name that file with --webhook-file.',
+    throw new EngineError('usage', 'A webhook service was specified without a webhook.', {
+      hint: 'Save the webhook URL in a file, and pass that file with --webhook-file.',
     });
   if (webhookFile?.includes('://') === true)
-    throw new EngineError('usage', 'The address of a webhook is a secret, and others can see a command line.', {
-      hint: 'Save it in a file, and name that file.',
+    throw new EngineError('usage', 'A webhook URL is a secret, and command-line arguments are visible to other users.', {
+      hint: 'Save the URL in a file, and pass that file instead.',
     });
   return {
     mail,
@@ -82,8 +82,8 @@ export async function setNightlyTimer(
   for (const file of [request.devicePassphraseFile, request.vaultPassphraseFile])
     if (file !== undefined && !isFile(file))
       // Omit the path from the message, because users sometimes pass the passphrase itself.
-      throw new EngineError('refused', 'The file with the passphrase does not exist.', {
-        hint: 'Save the passphrase in a file that only you can read, and name that file.',
+      throw new EngineError('refused', 'The passphrase file does not exist.', {
+        hint: 'Save the passphrase in a file that only you can read, and pass that file.',
       });
   const timer = await composeTimer(host, request);
   previewTimer(host, timer); // Rejects an invalid time before the slow dry run.

@@ -19,7 +19,7 @@ export function resolveTypedPath(typed: string): string {
 }
 
 function resolveSource({ at, key_file, credentials, ...rest }: BackupSource): BackupSource {
-  if (at.trim() === '') throw new EngineError('usage', 'No backup is named.', { hint: 'Enter its path or address.' });
+  if (at.trim() === '') throw new EngineError('usage', 'No backup was specified.', { hint: 'Enter a path or URL.' });
   return {
     ...rest,
     at: resolveTypedPath(at),
@@ -67,7 +67,7 @@ export class BackupOpener {
       const backup = await this.#proofs.recognise(source, { passphrase, signal });
       if (backup.needs !== null)
         throw new EngineError('waiting', toSentence(backup.summary), {
-          hint: 'Open the backup again, with its passphrase or key.',
+          hint: 'Open the backup again and provide its passphrase or key.',
         });
       return await work({ backup, passphrase });
     } finally {

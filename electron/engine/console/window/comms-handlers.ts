@@ -39,7 +39,7 @@ export function commsHandlers(host: CommsHandlerDeps) {
         throw new EngineError(
           'not-found',
           path === undefined ? 'No runbook uses a contacts file.' : `No runbook uses the contacts file ${path}.`,
-          { hint: 'Name the contacts file in a runbook.' },
+          { hint: 'Reference the contacts file in a runbook.' },
         );
       return { html: renderCallTree(wanted, new Date(host.clock.now())) };
     },
@@ -62,12 +62,12 @@ function audienceOf(
 ): { audience: Audience; runbook: Runbook; folder: string } {
   const scope = step === null ? '' : runState.steps.get(step)?.plan.scope;
   if (scope === undefined)
-    throw new EngineError('not-found', `This run has no step "${step ?? ''}".`, { hint: 'Choose a step of this run.' });
+    throw new EngineError('not-found', `Step "${step ?? ''}" was not found in this run.`, { hint: 'Select a step from this run.' });
   const runbook = runbookOf(runState.plan, scope);
   const audience = runbook.audiences.find((one) => one.id === id);
   if (audience === undefined)
-    throw new EngineError('not-found', `The runbook ${runbook.front.id} has no audience "${id}".`, {
-      hint: 'Choose an audience of this runbook.',
+    throw new EngineError('not-found', `Runbook ${runbook.front.id} has no audience "${id}".`, {
+      hint: 'Select an audience from this runbook.',
     });
   return { audience, runbook, folder: findFrozenRunbook(runState, scope).folder };
 }
@@ -111,7 +111,7 @@ async function writeMessage(
   try {
     writeFileSync(path, bytes);
   } catch (cause) {
-    throw new EngineError('disk', `The message could not be written to ${path}.`, {
+    throw new EngineError('disk', `Failed to write the message to ${path}.`, {
       hint: hintForWriting(cause),
       cause,
     });

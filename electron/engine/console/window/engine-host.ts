@@ -57,5 +57,5 @@ function serve(channel: ShellChannel): void {
 
 endOnUnhandledRejection();
 const channel = openShellChannel();
-if (channel === null) throw new Error('the engine process is started by the console');
+if (channel === null) throw new Error('the engine process must be started by the Electron shell');
 serve(channel);

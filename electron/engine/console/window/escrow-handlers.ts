@@ -144,10 +144,10 @@ export class EscrowHandlers {
 
   #start(request: ConstructorParameters<typeof Ceremony>[1]): CeremonyView {
     if (this.#ceremony !== null && !this.#ceremony.isOver)
-      throw new EngineError('refused', 'Another ceremony is already open.', {
-        hint: 'Finish it, or end it with a reason.',
+      throw new EngineError('refused', 'Another key ceremony is in progress.', {
+        hint: 'Finish it, or abort it with a reason.',
       });
-    this.#ceremony?.abort('another ceremony began');
+    this.#ceremony?.abort('another ceremony was started');
     this.#ceremony = new Ceremony(this.#host, request);
     this.#publishView();
     return this.#ceremony.view();
@@ -155,7 +155,7 @@ export class EscrowHandlers {
 
   #current(id: string): Ceremony {
     if (this.#ceremony?.id !== id)
-      throw new EngineError('not-found', `The ceremony ${id} is not open.`, { hint: 'Start a new ceremony.' });
+      throw new EngineError('not-found', `Key ceremony ${id} is not in progress.`, { hint: 'Start a new ceremony.' });
     return this.#ceremony;
   }
 

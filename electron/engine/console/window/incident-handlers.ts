@@ -41,7 +41,7 @@ export function incidentHandlers(folder: DataFolder, changed: () => void) {
 
 function refuseDrill(runbooks: readonly string[]): void {
   if (runbooks.includes(FIRST_DRILL_ID))
-    throw new EngineError('refused', 'The First drill has its own data folder, so it cannot be part of an incident.', {
-      hint: 'Use the runbooks of your own systems.',
+    throw new EngineError('refused', 'The demo cannot be part of an incident because it uses a separate data folder.', {
+      hint: 'Select runbooks for your own systems.',
     });
 }

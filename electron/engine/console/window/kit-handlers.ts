@@ -23,12 +23,12 @@ class KitImport {
   async import(request: Request): Promise<InstalledKit> {
     const live = this.#folders.liveRuns().map(({ id }) => id);
     if (live.length > 0)
-      throw new EngineError('refused', `The kit cannot change while a run is open (${live.join(', ')}).`, {
+      throw new EngineError('refused', `Cannot import a recovery kit while a run is in progress (${live.join(', ')}).`, {
         hint: 'Finish the run first, then import the kit.',
       });
     if (this.#now !== null)
-      throw new EngineError('refused', 'Another kit import is running.', {
-        hint: 'Wait until it has finished, or stop it first.',
+      throw new EngineError('refused', 'Another kit import is in progress.', {
+        hint: 'Wait for it to finish, or cancel it.',
       });
     const stop = new AbortController();
     const done = this.#folders.real.kits.import({

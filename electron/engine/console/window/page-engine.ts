@@ -291,7 +291,7 @@ export class ConsoleEngine implements PageEngine {
         this.#publisher.emit({
           event: 'notice',
           level: 'attention',
-          text: `The key of this laptop is locked: ${locked}. Runs continue, but are not signed. Unlock the key under This laptop.`,
+          text: `The device key is locked: ${locked}. Runs will continue but will not be signed. Unlock the key in Settings.`,
         });
     } catch (thrown) {
       if (!this.#closing.signal.aborted)
@@ -338,14 +338,14 @@ export class ConsoleEngine implements PageEngine {
     const { guards, locked } = journal.device;
     return [
       {
-        title: 'Runbooks signed',
+        title: 'Signed runbooks',
         value: `${signed} of ${entries.length}`,
         state: signed > 0 && signed === entries.length ? 'good' : 'due',
       },
-      { title: 'People enrolled', value: String(people), state: people >= 2 ? 'good' : 'due' },
-      { title: 'Disk free', value: formatBytes(bavail * bsize), state: bavail * bsize > 10e9 ? 'good' : 'due' },
+      { title: 'Enrolled people', value: String(people), state: people >= 2 ? 'good' : 'due' },
+      { title: 'Free disk space', value: formatBytes(bavail * bsize), state: bavail * bsize > 10e9 ? 'good' : 'due' },
       {
-        title: 'Signing key',
+        title: 'Device key',
         value:
           locked !== null
             ? 'locked'

@@ -76,7 +76,7 @@ export function proveHandlers(folder: DataFolder, publisher: EventPublisher) {
       const proof = proofs.get(id);
       worker.start({ task: 'search', ...about(proof) }, async (task) => {
         let restores = 0;
-        const onChecked = (): void => task.onStage(`Restore ${(restores += 1)} of the search`);
+        const onChecked = (): void => task.onStage(`Bisecting: restore ${(restores += 1)}`);
         onChecked();
         const emptied = table === null ? undefined : requireTable(proof, table);
         searches.set(id, { ...(await findSinceWhen(folder, { ...task, by: proof.by, onChecked }, emptied)), table });

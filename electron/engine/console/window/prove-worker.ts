@@ -42,7 +42,7 @@ export class ProveWorker {
   ): void {
     if (this.#activity !== null && this.#activity.state !== 'ended')
       throw new EngineError('refused', `${this.#activity.name} is still being restored.`, {
-        hint: 'Wait for its end, or stop it.',
+        hint: 'Wait for the restore to finish, or cancel it.',
       });
     this.#stop = new AbortController();
     const { signal } = this.#stop;

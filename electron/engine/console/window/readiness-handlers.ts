@@ -76,8 +76,8 @@ export function keepSecret(cache: SecretCache, plan: CheckPlan, name: string, va
   const { front } = withCalledSecrets(plan);
   const spec = front.secrets?.[name];
   if (spec === undefined)
-    throw new EngineError('not-found', `The runbook ${front.id} has no secret ${name}.`, {
-      hint: 'Choose a secret of this runbook.',
+    throw new EngineError('not-found', `Runbook ${front.id} has no secret ${name}.`, {
+      hint: 'Select a secret from this runbook.',
     });
   cache.keep(front.id, name, spec, value, source);
 }

@@ -68,7 +68,7 @@ export class RealAndDrillFolders {
   ofRun(run: string): DataFolder {
     const found = this.findRun(run);
     if (found === null)
-      throw new EngineError('not-found', `There is no run ${run}.`, { hint: 'To see all runs, run: blackstart runs' });
+      throw new EngineError('not-found', `Run ${run} not found.`, { hint: 'To list runs, run: blackstart runs' });
     return found;
   }
 

@@ -33,8 +33,8 @@ function replicationHandlers({ real, onReplication, closing, underWay }: RecordH
     'record.replications': () => ({ replications: real.record.replications(), running: stop !== null }),
     'record.replicate': async (request) => {
       if (stop !== null)
-        throw new EngineError('refused', 'The record is already being copied.', {
-          hint: 'Wait until it has finished, or stop it first.',
+        throw new EngineError('refused', 'Audit log replication is already in progress.', {
+          hint: 'Wait for it to finish, or cancel it.',
         });
       stop = new AbortController();
       try {
@@ -60,8 +60,8 @@ export function recordHandlers(host: RecordHandlerDeps) {
   const own = (run: string): DataFolder => {
     const folder = folderOfRun(run);
     if (folder === null)
-      throw new EngineError('not-found', `Run ${run} is not from this laptop.`, {
-        hint: 'Complete and sign the report on the laptop that carried out the run.',
+      throw new EngineError('not-found', `Run ${run} was not executed on this laptop.`, {
+        hint: 'Complete and sign the report on the laptop that executed the run.',
       });
     return folder;
   };
@@ -73,7 +73,7 @@ export function recordHandlers(host: RecordHandlerDeps) {
       return folder === null ? real.imported.verification(run ?? '') : folder.record.verify(anchors ?? []);
     },
     'record.checkpoint': () => ({
-      ...real.journal.checkpoint('asked for in the window'),
+      ...real.journal.checkpoint('requested from the window'),
       at: new Date(clock.now()).toISOString(),
     }),
     'record.export': async ({ run, path }) => own(run).record.exportRun(run, path),
@@ -103,8 +103,8 @@ async function matchAny({ folders }: RecordHandlerDeps, text: string): Promise<R
   }
   const [best] = [...matches.filter(({ answer }) => answer !== 'other-record'), ...matches];
   if (best === undefined)
-    throw new EngineError('not-found', 'There is no record here.', {
-      hint: 'The record begins with the first run or check.',
+    throw new EngineError('not-found', 'No audit log exists yet.', {
+      hint: 'Start a run or a check to create it.',
     });
   return best;
 }
@@ -112,5 +112,5 @@ async function matchAny({ folders }: RecordHandlerDeps, text: string): Promise<R
 function paperText(text: string | undefined, path: string | undefined): string {
   if (text !== undefined && path === undefined) return text;
   if (path !== undefined && text === undefined) return readPrintedCheckpoint(readNamedFile(path, SIZE_LIMITS.picture));
-  throw new EngineError('usage', 'Give the words or a file, not both.', { hint: 'Remove one of them.' });
+  throw new EngineError('usage', 'Provide either the checkpoint words or a file, not both.', { hint: 'Remove one of them.' });
 }

@@ -51,7 +51,7 @@ export async function callHandler<M extends MethodName>(
   if (read.success) return around(method, read.data, () => handler(read.data));
   const issue = read.error.issues[0];
   throw new EngineError('usage', `Invalid parameters (${[issue?.path.join('.'), issue?.message].join(' ').trim()}).`, {
-    hint: 'Correct what you entered, then try again.',
+    hint: 'Correct your input and try again.',
   });
 }
 
@@ -72,7 +72,7 @@ export function servePage(port: Port, closed: AbortSignal, engine: PageEngine): 
     if (inFlight >= MAX_IN_FLIGHT) {
       post({
         id,
-        error: { code: 'usage', message: 'Too many requests at once.', hint: 'Wait a moment, then try again.' },
+        error: { code: 'usage', message: 'Too many concurrent requests.', hint: 'Wait a moment, then try again.' },
       });
       return;
     }
@@ -96,8 +96,8 @@ export function servePage(port: Port, closed: AbortSignal, engine: PageEngine): 
 
 async function reply(engine: PageEngine, method: string, params: unknown): Promise<unknown> {
   if (!isMethod(method))
-    throw new EngineError('not-found', `There is no method "${method.slice(0, 64)}".`, {
-      hint: 'Close the window and open it again.',
+    throw new EngineError('not-found', `Unknown method "${method.slice(0, 64)}".`, {
+      hint: 'Close and reopen the window.',
     });
   return callHandler(engine.handlers, method, params, engine.around);
 }

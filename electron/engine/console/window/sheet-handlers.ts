@@ -80,9 +80,9 @@ export class SheetHandlers {
     if (this.#printed === null || this.#isEnrolled)
       throw new EngineError(
         'refused',
-        this.#isEnrolled ? 'These sheets are enrolled already.' : 'The sheets were not printed yet.',
+        this.#isEnrolled ? 'These share sheets are already enrolled.' : 'The share sheets have not been printed yet.',
         {
-          hint: 'Print the sheets, then read each one back.',
+          hint: 'Print the share sheets, then read back each one.',
         },
       );
     await draft.enroll();
@@ -136,8 +136,8 @@ export class SheetHandlers {
 }
 
 function notInMemory(): EngineError {
-  return new EngineError('refused', 'The key and its sheets are not in memory any more.', {
-    hint: 'Leave this page, and choose the key again. If the sheets are enrolled, split the key again.',
+  return new EngineError('refused', 'The key and its share sheets are no longer in memory.', {
+    hint: 'Leave this page and select the key again. If the share sheets are already enrolled, split the key again.',
   });
 }
 

@@ -48,7 +48,7 @@ function openFailures(tests: readonly RecordedTest[]): Gap[] {
     .map((test) => ({
       kind: test.kind,
       system: test.system,
-      text: `“${test.title}” failed on ${dayOf(test)}, and no later test of it passed.`,
+      text: `“${test.title}” failed on ${dayOf(test)} and did not pass a later test.`,
     }));
 }
 
@@ -75,7 +75,7 @@ function missedDrills(runbook: Runbook, passed: readonly RecordedTest[], { from,
       : {
           kind,
           system: front.system,
-          text: `“${title}” is due every ${every}. None passed between ${spans.join(', or ')}.`,
+          text: `“${title}” is due every ${every}. No test passed between ${spans.join(', or between ')}.`,
         };
   });
 }

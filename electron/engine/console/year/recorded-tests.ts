@@ -25,9 +25,9 @@ export const KIND_OF_DRILL = {
   escrow: 'key',
 } as const satisfies Record<string, TestKind>;
 
-const RUN_TITLES = { live: 'Live recovery', rehearsal: 'Rehearsal', tabletop: 'Tabletop' };
+const RUN_TITLES = { live: 'Live recovery', rehearsal: 'Rehearsal', tabletop: 'Tabletop exercise' };
 const NOBODY = 'not recorded';
-const NO_SYSTEM = 'no system named';
+const NO_SYSTEM = 'no system specified';
 const ProofStarted = z.object({
   id: z.string(),
   name: z.string(),
@@ -94,11 +94,11 @@ function restores({ folder, own, exampleIds }: Sources): RecordedTest[] {
       kind: 'restore',
       system: systemOf(runbookOf.get(at)) ?? name,
       subject: isOlder ? `${at} ${copy}` : at,
-      title: `Restore of ${copy}${proof?.choice.by === 'auditor' ? ', chosen by the auditor' : ''}`,
+      title: `Restore of ${copy}${proof?.choice.by === 'auditor' ? ', selected by the auditor' : ''}`,
       at: wall,
       by,
       result: resultOf(proof?.outcome, proof?.level),
-      detail: proof?.summary ?? 'The record has no result of it.',
+      detail: proof?.summary ?? 'The audit log has no result for this test.',
       reference: `proof ${id}`,
       not_counted: isOfManual(at) || exampleIds.has(runbookOf.get(at) ?? '') ? 'example' : null,
     };
@@ -176,7 +176,7 @@ function keyVerifications(folder: DataFolderReader): RecordedTest[] {
     kind: 'key',
     system: key,
     subject: key,
-    title: `Verification of the key ${key}`,
+    title: `Verification of key ${key}`,
     at,
     by: signatures.map(({ name }) => name).join(', ') || NOBODY,
     result: ok ? 'passed' : 'failed',
@@ -195,7 +195,7 @@ function ofHistory({ front }: Runbook): RecordedTest[] {
     at: `${date}T00:00:00.000Z`,
     by: NOBODY,
     result: 'inconclusive',
-    detail: `The runbook says: ${status}`,
+    detail: `Status entered in the runbook: ${status}`,
     reference: `runbook ${front.id}`,
     not_counted: 'entered in a runbook',
   }));

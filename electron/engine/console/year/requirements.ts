@@ -6,10 +6,10 @@ const CLAUSES: readonly (readonly [TestKind, string, string, string])[] = [
   ['restore', 'NIS2', 'Art. 21(2)(c); Annex 4.2.6', 'Test the recovery of backups regularly'],
   ['restore', 'ISO 27001', 'A.8.13', 'Keep backups and test them regularly'],
   ['restore', 'SOC 2', 'A1.3', 'Test that backup data is intact and complete'],
-  ['recovery', 'DORA', 'Art. 11(6)(a)', 'Test recovery plans at least yearly'],
+  ['recovery', 'DORA', 'Art. 11(6)(a)', 'Test recovery plans at least annually'],
   ['recovery', 'NIS2', 'Art. 21(2)(c); Annex 4.1.4', 'Test the disaster recovery plan'],
   ['recovery', 'ISO 27001', 'A.5.30', 'Test ICT readiness for business continuity'],
-  ['recovery', 'SOC 2', 'A1.3', 'Test the procedures of the recovery plan'],
+  ['recovery', 'SOC 2', 'A1.3', 'Test the recovery plan procedures'],
   ['exercise', 'DORA', 'Art. 11(6)(b)', 'Test the crisis communication plans'],
   ['exercise', 'NIS2', 'Art. 21(2)(c); Annex 4.3.4', 'Test the crisis management plan'],
 ];
@@ -29,6 +29,6 @@ export const TEST_NAMES: Readonly<Record<TestKind, string>> = {
 };
 
 export const NO_CLAIM =
-  'This lists the tests recorded on one laptop. It is not a statement of compliance: your auditor decides which requirements apply and whether the tests are enough.';
+  'This report lists the tests recorded on one laptop. It is not a statement of compliance. Your auditor determines which requirements apply and whether the tests are sufficient.';
 export const EDITIONS =
-  'DORA: Regulation (EU) 2022/2554. NIS2: Directive (EU) 2022/2555; the Annex is that of Regulation (EU) 2024/2690, which binds only certain digital providers. ISO/IEC 27001:2022. SOC 2: Trust Services Criteria.';
+  'DORA: Regulation (EU) 2022/2554. NIS2: Directive (EU) 2022/2555; "Annex" refers to Regulation (EU) 2024/2690, which applies only to certain digital providers. ISO/IEC 27001:2022. SOC 2: Trust Services Criteria.';

@@ -43,30 +43,30 @@ export function signYearPage(journal: Journal, year: YearReport): string {
     same.map(({ system }) => system).join(', '),
     text,
   ]);
-  const gapTable = (rows: string[][]): Element => renderTable(['System', 'What is missing'], rows, 'gaps');
+  const gapTable = (rows: string[][]): Element => renderTable(['System', 'Gap'], rows, 'gaps');
   const moreGaps = gaps.slice(MOST_GAPS);
   const body = [
     sheetHeader(title, summariseYear(year)),
     h('p.finding', NO_CLAIM),
     section('Requirements and tests', [
       renderTable(
-        ['Test', 'Asked for by', 'In this period'],
+        ['Test', 'Required by', 'Results in this period'],
         REQUIRED_KINDS.map((kind) => requirementRow(year, kind)),
         'clauses',
       ),
       h('p.quiet.editions', EDITIONS),
     ]),
-    section('When tests passed (✓) and failed (×)', [monthTable(year)]),
+    section('Passed (✓) and failed (×) tests over time', [monthTable(year)]),
     section('Gaps', [
       gaps.length === 0
-        ? h('p', 'None was found for the systems that this laptop knows.')
+        ? h('p', 'No gaps were found for the systems on this laptop.')
         : gapTable(gaps.slice(0, MOST_GAPS)),
-      ...(moreGaps.length === 0 ? [] : [h('p.bad', `${moreGaps.length} more on the next sheet.`)]),
+      ...(moreGaps.length === 0 ? [] : [h('p.bad', `${moreGaps.length} more on the next page.`)]),
     ]),
   ];
   const appendix = [
-    ...(moreGaps.length === 0 ? [] : [section('More gaps', [gapTable(moreGaps)])]),
-    ...testList('The tests', year.tests.filter(isCounted)),
+    ...(moreGaps.length === 0 ? [] : [section('Gaps (continued)', [gapTable(moreGaps)])]),
+    ...testList('Tests', year.tests.filter(isCounted)),
     ...testList(
       'Not counted',
       year.tests.filter((test) => !isCounted(test)),
@@ -86,19 +86,19 @@ function requirementRow({ requirements, tests, gaps }: YearReport, kind: TestKin
     h('p', [
       renderStatus(
         open === 0
-          ? statusMark('good', 'Each system at least once')
+          ? statusMark('good', 'All systems tested')
           : statusMark('bad', pluralize(open, 'gap', 'gaps')),
       ),
     ]),
     h(
       'p',
       last === undefined
-        ? 'No test'
+        ? 'No tests'
         : `${held.filter(({ result }) => result === 'passed').length} of ${held.length} passed`,
     ),
     ...(last === undefined
       ? []
-      : [h('p.quiet', `Last: ${dayOf(last)}, ${last.result}`), h('p.quiet', `By: ${last.by}`)]),
+      : [h('p.quiet', `Latest: ${dayOf(last)}, ${last.result}`), h('p.quiet', `By: ${last.by}`)]),
   ];
   return [capitalize(TEST_NAMES[kind]), h('div', clauses), h('div', found)];
 }
@@ -137,7 +137,7 @@ function testList(title: string, tests: readonly RecordedTest[]): Element[] {
     if (test === undefined) return [];
     const last = later.at(-1);
     const what = [
-      h('p', last === undefined ? test.title : `${test.title}, and ${later.length} more until ${dayOf(last)}`),
+      h('p', last === undefined ? test.title : `${test.title}, and ${later.length} more up to ${dayOf(last)}`),
       h('p.quiet', `${test.detail} (${test.reference})`),
     ];
     return [
@@ -152,5 +152,5 @@ function testList(title: string, tests: readonly RecordedTest[]): Element[] {
   });
   return rows.length === 0
     ? []
-    : [section(title, [renderTable(['Day (UTC)', 'System', 'Test', 'By', 'Result'], rows, 'tests')])];
+    : [section(title, [renderTable(['Date (UTC)', 'System', 'Test', 'By', 'Result'], rows, 'tests')])];
 }

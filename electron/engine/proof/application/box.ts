@@ -45,8 +45,8 @@ export function pathInCopy(copy: string, rest: string): string {
     if (within !== null) return join(copy, within);
     throw new EngineError(
       'bad',
-      `${rest || copy} is a link that leaves the restored files, so the application does not get it.`,
-      { hint: 'Back up what the link leads to, as a place of its own.' },
+      `${rest || copy} is a symlink that points outside the restored files, so it is not available to the application.`,
+      { hint: 'Back up the file or folder that it points to as a separate target.' },
     );
   }, copy);
 }

@@ -46,17 +46,17 @@ export function commandBox(order: Order): Box {
     port: order.address === null ? null : (order.port ?? livePortOf(order)),
     async check() {
       const missing = order.reads.find((path) => !existsSync(path));
-      if (missing !== undefined) throw new Lacking(`The path ${missing} on this laptop, which the application reads.`);
+      if (missing !== undefined) throw new Lacking(`Path ${missing} on this laptop, which the application reads.`);
       const tried = await askProgram([...bwrap, ...readOnly(shown, []), '--', 'true'], { PATH: SYSTEM_PATH });
       if (tried.status !== 0)
-        throw new Lacking(`A laptop on which bubblewrap works. Here it says: ${lastLineOf(tried)}`);
+        throw new Lacking(`A working bubblewrap installation. Error: ${lastLineOf(tried)}`);
     },
     async start() {
       const mounts = [...writeOwnFiles(order, user, home), ...(await takeOver(files, order))];
       const bound = mounts.flatMap(({ from, to }) => ['--bind', from, to]);
       inside = [...bwrap, ...readOnly(shown, mounts), ...bound, '--chdir', resolve(home, order.cwd ?? ''), '--'];
       running = startAttached([...inside, ...order.argv], env);
-      return { ended: running.ended.then((status) => `${order.argv[0] ?? ''} ended with exit status ${status}.`) };
+      return { ended: running.ended.then((status) => `${order.argv[0] ?? ''} exited with status ${status}.`) };
     },
     run: (argv) => askProgram([...inside, ...argv], env),
     async stop() {
@@ -75,7 +75,7 @@ function findOnLaptop(name: string, order: Order, files: readonly Mount[]): stri
   if (name.includes('/') && isRestored) return [];
   const path = findProgramPath(name, order.tools);
   if (path === null)
-    throw new Lacking(`The program ${name} on this laptop. Install it, or put it into the toolbox of the kit.`);
+    throw new Lacking(`Program ${name} on this laptop. Install it, or add it to the kit's toolbox.`);
   return [path];
 }
 
@@ -138,7 +138,7 @@ async function takeOver(files: readonly Mount[], { tools }: Order): Promise<Moun
   const tops = files.filter(({ from }) => !files.some((other) => (restBelow(other.from, from) ?? '') !== ''));
   for (const { from, to } of tops) {
     if (!existsSync(pathInCopy(from, '')))
-      throw new EngineError('bad', `Nothing was restored to ${to}.`, { hint: 'Restore it in an earlier step.' });
+      throw new EngineError('bad', `Nothing was restored to ${to}.`, { hint: 'Add an earlier step that restores it.' });
     for (const outer of tops) pathInCopy(outer.from, restBelow(outer.to, to) ?? '');
     await askProgram(['chown', '-hR', '0:0', from], tools);
   }

@@ -108,26 +108,26 @@ export class ComposeBox implements Box {
 
   async check(): Promise<void> {
     const [first] = this.#services;
-    if (first === undefined) throw new Lacking('A service in the Compose file besides the database.');
+    if (first === undefined) throw new Lacking('At least one service other than the database in the Compose file.');
     await this.#removeLeftovers();
     for (const { name, image } of this.#services) {
       if (image === undefined)
-        throw new Lacking(`An image for the service ${name} in the Compose file. Nothing is built.`);
+        throw new Lacking(`An image for service ${name} in the Compose file. Building images is not supported.`);
       if ((await this.#ask('image', 'exists', '--', this.#fill(image))).status !== 0)
-        throw new Lacking(`The image ${this.#fill(image)} on this laptop. Get it with podman pull or podman load.`);
+        throw new Lacking(`Image ${this.#fill(image)} on this laptop. Add it with podman pull or podman load.`);
     }
     this.#remove = this.#removeAtEnd(this.#name, []);
     const made = await this.#ask('create', ...this.#isolation('trial'), ...this.#program(first));
     const tried = made.status === 0 ? await this.#ask('init', `${this.#name}-trial`) : made;
     await this.stop();
     if (tried.status !== 0)
-      throw new Lacking(`A Podman that can start the service ${first.name}. Here it says: ${lastLineOf(tried)}`);
+      throw new Lacking(`A Podman installation that can start service ${first.name}. Error: ${lastLineOf(tried)}`);
   }
 
   /** Removes containers and volumes left behind by a power failure. */
   async #removeLeftovers(): Promise<void> {
     const containers = await this.#ask('ps', '--all', '--format={{.Names}}');
-    if (containers.status !== 0) throw new Lacking(`A Podman that works. Here it says: ${lastLineOf(containers)}`);
+    if (containers.status !== 0) throw new Lacking(`A working Podman installation. Error: ${lastLineOf(containers)}`);
     const names = `${containers.stdout}\n${(await this.#ask('volume', 'ls', '--quiet')).stdout}`;
     for (const [name, pid, startTime = ''] of names.matchAll(
       new RegExp(String.raw`^${PREFIX}-(\d+)-(\d+)(?=-)`, 'gmu'),
@@ -148,14 +148,14 @@ export class ComposeBox implements Box {
     for (const copy of copies) await askProgram(['chmod', '-R', 'a+rwX,ug-s', pathInCopy(copy, '')], tools);
     for (const service of this.#services) await this.#startService(service, commands, []);
     const front = this.#ends.get(this.#front?.name ?? '');
-    const ended = front?.then((status) => `The service ${this.#front?.name ?? ''} ended with exit status ${status}.`);
-    return { ended: ended ?? Promise.all(this.#ends.values()).then(() => 'All services have ended.') };
+    const ended = front?.then((status) => `Service ${this.#front?.name ?? ''} exited with status ${status}.`);
+    return { ended: ended ?? Promise.all(this.#ends.values()).then(() => 'All services have exited.') };
   }
 
   #commandOf(service: ComposeService): string[] {
     const { folder } = this.#order;
     const leaveOut = (what: string): void =>
-      void process.stdout.write(`Left out of the service ${service.name}: ${what}.\n`);
+      void process.stdout.write(`Skipped for service ${service.name}: ${what}.\n`);
     for (const field of service.leftOut) leaveOut(field);
     const envFile = join(folder, `${service.name}.env`);
     writeFileSync(envFile, environmentOf(service, this.#order, leaveOut), { mode: 0o600 });
@@ -192,8 +192,8 @@ export class ComposeBox implements Box {
     const ended = this.#ends.get(name);
     if (ended === undefined) return;
     if (condition === 'service_completed_successfully' && (await ended) !== 0)
-      throw new EngineError('bad', `The service ${name} failed, and others wait for it.`, {
-        hint: 'Look at what it printed above.',
+      throw new EngineError('bad', `Service ${name} failed, and other services depend on it.`, {
+        hint: 'Check its output above.',
       });
     if (condition !== 'service_healthy') return;
     const written = healthcheck?.test ?? ['NONE'];
@@ -204,8 +204,8 @@ export class ComposeBox implements Box {
       kind === 'NONE' || (await this.run(kind === 'CMD' ? words : ['sh', '-c', ...words], name)).status === 0;
     while (!(await isHealthy()))
       if ((await Promise.race([ended, sleep(1000, null)])) !== null)
-        throw new EngineError('bad', `The service ${name} ended, and others wait for it.`, {
-          hint: 'Look at what it printed above.',
+        throw new EngineError('bad', `Service ${name} exited, and other services depend on it.`, {
+          hint: 'Check its output above.',
         });
   }
 

@@ -25,7 +25,7 @@ export function volumesOf(service: ComposeService, order: Order, prefix: string,
     const found = source === '' ? [] : restoredAt(isNamed ? volumePath(source, order) : hostPath(source, order), order);
     for (const { from, below } of found)
       mounts.set(posix.join(target, below), bind(from, posix.join(target, below), volume.read_only));
-    if (!isNamed && volume.source !== '' && found.length === 0) leaveOut(`the mount of ${volume.source}`);
+    if (!isNamed && volume.source !== '' && found.length === 0) leaveOut(`mount ${volume.source}`);
   }
   for (const { service: name, live, copy } of order.files)
     if (name !== '' && [service.name, service.container_name].includes(name))
@@ -84,7 +84,7 @@ export function environmentOf(service: ComposeService, order: Order, leaveOut: L
   const all = new Map<string, string | undefined>();
   for (const name of service.env_file) {
     const found = read(interpolate(name, order.variables));
-    if (found === null) leaveOut(`the env_file ${name}, which is not among the restored files`);
+    if (found === null) leaveOut(`env_file ${name} (not found in the restored files)`);
     for (const [key, value] of Object.entries(found ?? {})) all.set(key, value);
   }
   for (const [key, value] of Object.entries(service.environment))
@@ -93,7 +93,7 @@ export function environmentOf(service: ComposeService, order: Order, leaveOut: L
   return [...all]
     .flatMap(([key, value]) => {
       const fits = /^[\w.-]+$/u.test(key) && !/[\r\n]/u.test(value ?? '');
-      if (!fits) leaveOut(`the variable ${key}, which has several lines or an invalid name`);
+      if (!fits) leaveOut(`variable ${key} (multi-line value or invalid name)`);
       return fits && value !== undefined ? [`${key}=${value}\n`] : [];
     })
     .join('');

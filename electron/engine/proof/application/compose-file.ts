@@ -75,19 +75,19 @@ const ComposeFile = z.looseObject({
 export function readComposeFile({ file, sha256 }: { file: string; sha256: string }): ComposeService[] {
   const needed = (what: string): Lacking => new Lacking(`A Compose file ${basename(file)} ${what}`);
   const bytes = attempt(() => readNamedFile(file, SIZE_LIMITS.runbook));
-  if (bytes === null) throw needed('beside the system file.');
-  if (hash('sha256', bytes) !== sha256) throw needed('that stays as it was when the runbook was read. Rehearse again.');
+  if (bytes === null) throw needed('next to the system file.');
+  if (hash('sha256', bytes) !== sha256) throw needed('that has not changed since the runbook was loaded. Run the rehearsal again.');
   const checked = <T>(schema: z.ZodType<T>, value: unknown, where: string[]): T => {
     const { data, error } = schema.safeParse(value);
     if (data !== undefined) return data;
     throw needed(
-      `that can be read. Correct the field ${[...where, ...(error?.issues[0]?.path ?? ['services'])].join('.')}.`,
+      `with valid fields. Fix the field ${[...where, ...(error?.issues[0]?.path ?? ['services'])].join('.')}.`,
     );
   };
   const whole = checked(ComposeFile, readYaml(bytes.toString('utf8'), needed), []);
   if ('include' in whole || Object.values(whole.services).some((fields) => 'extends' in fields))
     throw needed(
-      'without include and extends. Write it as one file, as "docker compose config --no-interpolate" does.',
+      'without include or extends. Merge it into one file, for example with "docker compose config --no-interpolate".',
     );
   return Object.entries(whole.services)
     .map(([name, fields]) => ({

@@ -20,10 +20,10 @@ export async function runIsolatedTool(
     if (verb === 'stop') return (await sendRequest(folder, { do: 'stop' })) ?? DONE;
     if (verb === 'ask')
       return (
-        (await sendRequest(folder, { do: 'ask', argv, isHttp, service })) ?? failure('The application does not run.')
+        (await sendRequest(folder, { do: 'ask', argv, isHttp, service })) ?? failure('The application is not running.')
       );
     if (folder === '' || (verb !== 'start' && verb !== 'check'))
-      return failure('Only the steps of a rehearsal run this command.');
+      return failure('This command is only for use by rehearsal steps.');
     await isolate(order, verb);
     return DONE;
   } catch (thrown) {
@@ -36,7 +36,7 @@ const failure = (why: string): ProgramAnswer => ({ status: 1, stdout: '', stderr
 /** Imports the startup modules lazily, because `ask` runs frequently and does not need them. */
 async function isolate(order: Order, verb: 'start' | 'check'): Promise<void> {
   await (await import('./own-network.ts')).enterOwnNetwork(order);
-  if (order.mysql.length > 1) throw new Lacking('An application with one MySQL database. Name it in application.data.');
+  if (order.mysql.length > 1) throw new Lacking('An application with at most one MySQL database. Specify it in application.data.');
   if (order.address !== null) requireProgram(order, 'curl', 'curl');
   const box =
     order.compose === undefined

@@ -26,7 +26,7 @@ export async function logInAsRoot(client: Socket, server: Socket): Promise<void>
 function withRootLogin(answer: Buffer): Buffer {
   const flags = answer.readUInt32LE(0);
   const passwordAt = answer.indexOf(0, FIXED_BYTES) + 1;
-  if (passwordAt === 0) throw new Error('The login ends before the name of its user.');
+  if (passwordAt === 0) throw new Error('The login packet is truncated before the user name.');
   const first = answer.readUInt8(passwordAt);
   const isLong = (flags & LONG_PASSWORDS) !== 0 && first === 0xfc;
   const databaseAt = passwordAt + (isLong ? 3 + answer.readUInt16LE(passwordAt + 1) : 1 + first);

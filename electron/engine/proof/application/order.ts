@@ -76,7 +76,7 @@ function splitOptions(words: readonly string[]): { given: string[][]; argv: stri
   while (at < words.length && words[at] !== '--') {
     const count = OPTIONS[words[at] ?? ''];
     if (count === undefined)
-      throw new EngineError('usage', `There is no option ${words[at] ?? ''}.`, { hint: 'Start a new rehearsal.' });
+      throw new EngineError('usage', `Unknown option ${words[at] ?? ''}.`, { hint: 'Start a new rehearsal.' });
     given.push(words.slice(at, at + count + 1));
     at += count + 1;
   }
@@ -85,12 +85,12 @@ function splitOptions(words: readonly string[]): { given: string[][]; argv: stri
 
 /** Thrown if this laptop cannot start the application in isolation. The message names the missing prerequisite. */
 export class Lacking extends Error {
-  override readonly name = 'Lacking';
+  override readonly name = 'MissingPrerequisiteError';
 }
 
 /** @throws MissingPrerequisiteError */
 export function requireProgram({ tools }: Order, name: string, inPackage: string): string {
   const path = findProgramPath(name, { ...tools, PATH: `${tools['PATH'] ?? ''}:/usr/sbin:/sbin` });
-  if (path === null) throw new Lacking(`The program ${name} on this laptop. Install ${inPackage}.`);
+  if (path === null) throw new Lacking(`Program ${name} on this laptop. Install ${inPackage}.`);
   return path;
 }

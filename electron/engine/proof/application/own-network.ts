@@ -22,18 +22,18 @@ export async function enterOwnNetwork(order: Order): Promise<void> {
     const tried = await askProgram([program, ...words, 'true'], order.tools);
     if (tried.status !== 0)
       throw new Lacking(
-        `A laptop that lets this account make a network of its own. Here it says: ${lastLineOf(tried)}`,
+        `Permission for the current user to create a network namespace. Error: ${lastLineOf(tried)}`,
       );
     const again = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
     replaceProcess(program, [...words, ...again], { ...process.env, [LEFT]: here });
   }
   if (left === here || Object.keys(networkInterfaces()).length > 0)
-    throw new Lacking('A network of its own for the application. This one reaches the laptop.');
+    throw new Lacking('An isolated network namespace for the application. The current one can reach the host.');
   const addresses = [...new Set(order.hosts)].filter((host) => isIPv4(host) && !host.startsWith('127.'));
   for (const words of [['link', 'set', 'lo', 'up'], ...addresses.map((one) => ['address', 'add', one, 'dev', 'lo'])]) {
     const done = await askProgram([ip, ...words], {});
     if (done.status !== 0)
-      throw new Lacking(`A laptop that lets this account set up a network. Here it says: ${lastLineOf(done)}`);
+      throw new Lacking(`Permission for the current user to configure a network namespace. Error: ${lastLineOf(done)}`);
   }
   // Let the unprivileged application bind to low ports such as 80.
   await askProgram(['/bin/sh', '-c', 'echo 0 > /proc/sys/net/ipv4/ip_unprivileged_port_start'], {});

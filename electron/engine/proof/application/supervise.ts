@@ -37,8 +37,8 @@ export async function supervise(order: Order, box: Box): Promise<void> {
   try {
     const fault = await Promise.race([runApplication(order, box), untilAskedOrOrphaned(scratch, asked.signal)]);
     if (fault !== null && !asked.signal.aborted)
-      throw new EngineError('bad', `The application does not run. ${fault}`, {
-        hint: 'Look at what it printed above.',
+      throw new EngineError('bad', `The application is not running. ${fault}`, {
+        hint: 'Check its output above.',
       });
   } finally {
     await stop();

@@ -83,8 +83,8 @@ export class BackupProofs {
     const kept = new KeptCounts(this.#deps.dataDir);
     const found = kept.find(id);
     if (found === null)
-      throw new EngineError('not-found', `This laptop knows no changes with the id "${id}".`, {
-        hint: 'Prove the backup again, and take the id from its warning.',
+      throw new EngineError('not-found', `No changes with id "${id}" were found on this laptop.`, {
+        hint: 'Test the backup again, and use the id from the warning.',
       });
     const { backup, copy } = found;
     if (copy.standing !== 'doubted') return copy.name;
@@ -168,13 +168,13 @@ export function chooseCopy({ backup, copy }: Pick<ProofRequest, 'backup' | 'copy
   const [newest] = backup.copies;
   if (newest === undefined)
     throw new EngineError('refused', toSentence(backup.summary), {
-      hint: 'Give the passphrase or the keys that open it.',
+      hint: 'Provide the passphrase or keys for the backup.',
     });
   if (copy === undefined) return newest;
   const name = typeof copy === 'string' ? copy : copy.name;
   const found = backup.copies.find((one) => one.name === name || one.at === name);
   if (found !== undefined) return found;
-  throw new EngineError('not-found', `${backup.name} has no copy ${name}.`, {
-    hint: `Name a copy as the newest is named: ${newest.name}`,
+  throw new EngineError('not-found', `Restore point ${name} was not found in ${backup.name}.`, {
+    hint: `Use the same name format as the latest restore point: ${newest.name}`,
   });
 }

@@ -34,9 +34,9 @@ export function findProof(proofs: readonly BackupProof[], wanted: string): Backu
   if (found !== undefined && second === undefined) return found;
   throw new EngineError(
     'not-found',
-    found === undefined ? `There is no proof "${wanted}".` : `Several proofs begin with "${wanted}".`,
+    found === undefined ? `Restore test "${wanted}" not found.` : `More than one restore test id starts with "${wanted}".`,
     {
-      hint: 'To see the proofs, run: blackstart prove --list',
+      hint: 'To list restore tests, run: blackstart prove --list',
     },
   );
 }

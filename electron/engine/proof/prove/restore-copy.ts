@@ -42,7 +42,7 @@ export async function restoreCopy(
     progress: progress.report,
     tracker: progress,
   };
-  progress.report('looking at the backup');
+  progress.report('inspecting the backup');
   const spec = await buildSpec(request, copy, given).catch((thrown: unknown) => findingOf(thrown, given.signal));
   const { amount, parts, hasRows, ...found } =
     'outcome' in spec
@@ -60,7 +60,7 @@ export async function restoreCopy(
   const result = mayBeExcused ? { ...found, ...excuseEmptyDump(found, copy.name, found.tables) } : found;
   const { outcome } = result;
   const title = 'outcome' in spec ? '' : backupTitle(spec.engine, request.backup.version ?? '');
-  const summary = amount === '' || (parts.length === 0 && outcome !== 'pass') ? result.summary : `${amount} came back.`;
+  const summary = amount === '' || (parts.length === 0 && outcome !== 'pass') ? result.summary : `Restored ${amount}.`;
   const tree = { name: copy.name, title, outcome, summary, parts };
   const warnings =
     request.copy === undefined || copy === request.backup.copies[0] ? (request.backup.warnings ?? []) : [];

@@ -75,7 +75,7 @@ export async function checkTarget(
   refuseMismatch(request);
   const order = { target, only, database: backup.source.database, takesOwners: () => false };
   if (target.kind !== 'server' || target.dialect.client === undefined) {
-    withDiskErrors(`looking at ${target.at}`, () => requireFreePath(target, backup.source.at));
+    withDiskErrors(`checking ${target.at}`, () => requireFreePath(target, backup.source.at));
     return { order, server: null, isPresent: false, roles: null };
   }
   const server = new TargetServer(target.dialect.client, target.address, { env, password }, context);
@@ -93,12 +93,12 @@ function refuseMismatch({ backup: { engine, version }, target, only }: RestoreRe
   const { dialect } = FORMATS[engine].content;
   const what = `This backup (${backupTitle(engine, version ?? '')})`;
   if (target.kind !== 'folder' && target.dialect !== dialect)
-    throw new EngineError('usage', `${what} cannot go into ${programOfTarget(target)}.`, {
-      hint: 'Name a database of its own kind, or a folder. For a folder, the commands that load it are printed.',
+    throw new EngineError('usage', `${what} cannot be restored into ${programOfTarget(target)}.`, {
+      hint: 'Specify a database of the same type, or a folder. For a folder, Blackstart prints the commands to load the backup.',
     });
   if (only !== undefined && (dialect === undefined || tableAskedOf(only, '') === null))
-    throw new EngineError('usage', `${what} has no part that --only ${only} could name.`, {
-      hint: dialect === undefined ? 'Leave out --only.' : 'Name one table.',
+    throw new EngineError('usage', `${what} has no part that matches --only ${only}.`, {
+      hint: dialect === undefined ? 'Omit --only.' : 'Specify a single table.',
     });
 }
 
@@ -115,7 +115,7 @@ export async function restoreToTarget(
   const { backup, target } = request;
   const { order, server, isPresent } = free;
   const progress = trackProgress(given.clock, request.onProgress);
-  progress.report('looking at the backup');
+  progress.report('inspecting the backup');
   const spec = await buildSpec(request, copy, given).catch((thrown: unknown) => findingOf(thrown, given.signal));
   if ('outcome' in spec)
     return { ...nothingWritten(spec.outcome === 'fail' ? 'fail' : 'unknown', spec.summary), commands: [] };
@@ -128,7 +128,7 @@ export async function restoreToTarget(
     const staging = await withStoredCredentials(spec, context, (withKeys) => stageBackup(spec, level, order, withKeys));
     const { staged } = staging;
     const findings = judgeStaging(staging);
-    if (given.signal.aborted) return { ...nothingWritten('unknown', 'The restore was stopped.'), commands: [] };
+    if (given.signal.aborted) return { ...nothingWritten('unknown', 'The restore was cancelled.'), commands: [] };
     if (staged.length === 0)
       return { ...explainNothingStaged(findings, order), commands: printPlan(planFor([level], null)) };
     const found = target.kind === 'folder' ? staged.flatMap(({ folder }) => listFiles(folder)) : null;
@@ -138,7 +138,7 @@ export async function restoreToTarget(
       ...concludeRestore(staged, findings, delivery, target, files),
       commands,
     });
-    progress.report(`writing into ${target.at}`);
+    progress.report(`writing to ${target.at}`);
     if (database !== undefined && server !== null) {
       const planned = planFor(database.way, database);
       const { delivery, commands } = await load(database, planned, { ...free, server }, context);
@@ -189,8 +189,8 @@ function refuseClash({ names, owned }: StagedDatabase, present: readonly string[
   if (taken.length > 0)
     throw new EngineError(
       'refused',
-      `The database ${database} has ${listSome(taken)} already, and a restore never replaces what is there.`,
-      { hint: 'Name a new database, or rename what is there first.' },
+      `Database ${database} already contains ${listSome(taken)}, and a restore never overwrites existing data.`,
+      { hint: 'Specify a new database, or rename the existing tables first.' },
     );
 }
 

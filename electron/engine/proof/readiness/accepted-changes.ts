@@ -28,7 +28,7 @@ export function afterAccepting(
   const without = WithoutChanges.safeParse(verdict).data;
   if (without === undefined || comparison !== data['id']) return null;
   const { outcome, fault, rungs } = without;
-  const more = outcome === 'pass' ? '' : ' The test had other findings too. Test the backup again to see them.';
+  const more = outcome === 'pass' ? '' : ' The test also found other problems. Test the backup again to see them.';
   return {
     outcome,
     summary: `${actor} accepted the changes in this backup.${more}`,

@@ -50,7 +50,7 @@ export function buildReadinessReport(
 }
 
 export function describeMissingRunbook(id: string): string {
-  return `The called runbook ${id} is not on this laptop, or has errors. No run starts without it.`;
+  return `The called runbook ${id} is missing or has errors. A run cannot start without it.`;
 }
 
 function asSeenByCaller(result: CheckResult, { call, prefix, runbook }: CheckScope): CheckResult {
@@ -79,7 +79,7 @@ function failIfServiceDown(result: CheckResult, block: CheckBlock, marked: reado
     ...result,
     outcome: 'fail',
     expired: false,
-    summary: `Needs ${down.join(' and ')}, which is marked as down.`,
+    summary: `Depends on ${down.join(' and ')} (marked as down).`,
     evidence: { ...result.evidence, dead: down, found_before: result.outcome },
   };
 }
@@ -124,7 +124,7 @@ function resultOf(check: PlannedCheck, recorded: RecordedChecks, now: number): C
     ...ageOf(override?.at ?? result?.at ?? null, block.expires, now),
     override,
     outcome: override === null ? (result?.outcome ?? 'unknown') : 'overridden',
-    summary: result?.summary ?? 'Not checked yet on this version of the runbook.',
+    summary: result?.summary ?? 'Not checked yet for this version of the runbook.',
     evidence: result?.evidence ?? {},
     duration_ms: result?.duration_ms ?? null,
   };
@@ -150,16 +150,16 @@ function warningsOf({ runbook: { front }, checks }: CheckPlan, now: number): str
   const reviewed = new Date(`${front.reviewed}T00:00:00Z`);
   if (front.review_every !== undefined && addPeriod(reviewed, front.review_every).getTime() < now) {
     warnings.push(
-      `The review of the runbook is overdue: the last one was on ${front.reviewed}, and one is due every ${front.review_every}.`,
+      `The runbook review is overdue. It was last reviewed on ${front.reviewed}, and a review is due every ${front.review_every}.`,
     );
   }
-  if (reviewed.getTime() > now) warnings.push(`The review date of the runbook, ${front.reviewed}, is in the future.`);
-  if (front.draft === true) warnings.push('The runbook is a draft. Add targets and people, then remove "draft: true".');
+  if (reviewed.getTime() > now) warnings.push(`The runbook review date (${front.reviewed}) is in the future.`);
+  if (front.draft === true) warnings.push('The runbook is a draft. Add an RTO, an RPO and contacts, then remove "draft: true".');
   else if (front.targets?.rto === undefined)
-    warnings.push('The runbook has no target for the recovery time. Add one, such as “targets: { rto: 4h }”.');
+    warnings.push('The runbook has no RTO (recovery time objective). Add one, for example “targets: { rto: 4h }”.');
   if (!checks.some(({ block }) => block.severity === 'blocker'))
     warnings.push(
-      'The runbook has no check that must pass, so nothing proves that a recovery would work. Add one, with “severity: blocker”.',
+      'The runbook has no required check to verify that a recovery would work. Add one with “severity: blocker”.',
     );
   return warnings;
 }

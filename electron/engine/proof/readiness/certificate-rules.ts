@@ -17,17 +17,17 @@ export function brokenPathRule(path: readonly X509Certificate[]): string | null 
   if (leaf === undefined) return null;
   const names = extensionsOf(leaf, AltName).flatMap(({ altNames }) => altNames);
   for (const [below, issuer] of issuers.entries()) {
-    const who = `The issuer "${(path[below + 1]?.subject ?? '').replaceAll('\n', ', ')}"`;
+    const who = `Issuer "${(path[below + 1]?.subject ?? '').replaceAll('\n', ', ')}"`;
     const most = extensionsOf(issuer, BasicConstraints)
       .map(({ pathLenConstraint }) => pathLenConstraint)
       .find((length) => typeof length === 'number');
     const between = issuers.slice(0, below).filter((one) => !one.subject.isEqual(one.issuer)).length;
-    if (most !== undefined && between > most) return `${who} may not have so many authorities under it`;
+    if (most !== undefined && between > most) return `${who} has more intermediate CAs below it than its path length constraint allows`;
     for (const { permittedSubtrees = [], excludedSubtrees = [] } of extensionsOf(issuer, NameConstraints)) {
       const refused = names.find(
         (name) => excludedSubtrees.some(({ base }) => lies(name, base)) || !isPermitted(name, permittedSubtrees),
       );
-      if (refused !== undefined) return `${who} may not issue certificates for ${spoken(refused)}`;
+      if (refused !== undefined) return `${who} is not permitted to issue certificates for ${spoken(refused)}`;
     }
   }
   return null;
@@ -48,12 +48,12 @@ const LEAST_RSA_BITS = 2048;
  */
 export function outdatedAlgorithm(path: readonly X509Certificate[]): string | null {
   for (const one of path) {
-    const name = one === path[0] ? 'The certificate' : `The issuer "${one.subject.replaceAll('\n', ', ')}"`;
+    const name = one === path[0] ? 'The certificate' : `Issuer "${one.subject.replaceAll('\n', ', ')}"`;
     const bits =
       one.publicKey.asymmetricKeyType === 'rsa'
         ? (one.publicKey.asymmetricKeyDetails?.modulusLength ?? LEAST_RSA_BITS)
         : LEAST_RSA_BITS;
-    if (bits < LEAST_RSA_BITS) return `${name} has a key of ${bits} bits`;
+    if (bits < LEAST_RSA_BITS) return `${name} has a ${bits}-bit key`;
     if (
       !one.checkIssued(one) &&
       FORGEABLE.has(Certificate.fromBER(new Uint8Array(one.raw).buffer).signatureAlgorithm.algorithmId)
@@ -101,5 +101,5 @@ function bytesOf({ value }: GeneralName): Uint8Array {
 
 function spoken(name: GeneralName): string {
   const address = [...bytesOf(name)].join('.');
-  return name.type === IP ? (isIP(address) === 0 ? 'its address' : address) : String(name.value);
+  return name.type === IP ? (isIP(address) === 0 ? 'the certificate\'s IP address' : address) : String(name.value);
 }

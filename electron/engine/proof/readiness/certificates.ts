@@ -25,7 +25,7 @@ export async function readCertificates(bytes: Buffer): Promise<X509Certificate[]
     const certificates = kind.endsWith('CERTIFICATE') ? [readOne(block)] : await readDer(Buffer.from(body, 'base64'));
     for (const certificate of certificates) {
       if (certificate !== null) found.push(certificate);
-      else if (blocks.length > 1) throw new Error(`certificate ${found.length + 1} is damaged`);
+      else if (blocks.length > 1) throw new Error(`certificate ${found.length + 1} is corrupt`);
     }
   }
   return found;
@@ -69,7 +69,7 @@ export function validityFault(
   if (now < validity.from) return `${what} is not valid before ${instant(validity.from)}`;
   if (validity.left_s < 0) return `${what} expired ${formatDuration(-validity.left_s)} ago, on ${instant(validity.to)}`;
   if (least !== undefined && validity.left_s < durationSeconds(least))
-    return `${what} expires in ${formatDuration(validity.left_s)}, on ${instant(validity.to)}; at least ${formatDuration(durationSeconds(least))} must be left`;
+    return `${what} expires in ${formatDuration(validity.left_s)}, on ${instant(validity.to)}; at least ${formatDuration(durationSeconds(least))} of validity is required`;
   return null;
 }
 

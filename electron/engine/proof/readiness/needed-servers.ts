@@ -47,7 +47,7 @@ export function listNeededServers(backups: readonly KnownBackup[], laptop: Lapto
       judgeSystem(name) ??
       (name === 'PostgreSQL' ? judgePostgres(series, users, laptop) : judgeOther(name, series, laptop));
     const names = [...new Set(users.map((one) => one.name))].join(', ');
-    const need = names === '' ? 'No known backup needs it.' : `Needed for ${names}.`;
+    const need = names === '' ? 'Not required by any known backup.' : `Required for ${names}.`;
     return { what, state, found: `${need} ${found}`, verified_at: null, good_until: null };
   });
 }
@@ -60,7 +60,7 @@ function judgeSystem(name: string): Availability | null {
 function judgeImages(images: readonly AddedImage[]): Availability {
   return {
     state: 'said',
-    found: images.map(({ image }) => `The image ${image} was added; its engine must run.`).join(' '),
+    found: images.map(({ image }) => `Image ${image} was added. Its container engine must be running.`).join(' '),
   };
 }
 
@@ -74,19 +74,19 @@ function judgePostgres(series: string | undefined, users: readonly KnownBackup[]
   );
   if (!hasFiles && images.length > 0) return judgeImages(images);
   const here = findPostgresForDump(laptop.env, major)?.major;
-  if (here !== undefined && (major ?? here) === here) return { state: 'measured', found: 'It is on this laptop.' };
+  if (here !== undefined && (major ?? here) === here) return { state: 'measured', found: 'Installed on this laptop.' };
   if (!isExact && (here ?? 0) > (major ?? 0))
-    return { state: 'measured', found: `PostgreSQL ${here} is on this laptop and is used in its place.` };
-  return { state: 'unknown', found: `It is missing. ${postgresAdvice(major, isExact ? 'exact' : 'or-newer')}` };
+    return { state: 'measured', found: `PostgreSQL ${here} is installed and is used instead.` };
+  return { state: 'unknown', found: `Not installed. ${postgresAdvice(major, isExact ? 'exact' : 'or-newer')}` };
 }
 
 function judgeOther(name: string, series: string | undefined, { env, dataDir }: Laptop): Availability {
   const mysql = name === 'MySQL' ? findMySqlFor(series ?? null, { env, dataDir }) : null;
-  if (mysql !== null) return { state: 'measured', found: `The added MySQL ${mysql.version} is used.` };
+  if (mysql !== null) return { state: 'measured', found: `Uses the added MySQL ${mysql.version}.` };
   const isMongo = name === 'MongoDB';
   const added = readAddedImage(dataDir, isMongo ? 'mongodb' : 'mariadb');
   if (added !== null) return judgeImages([added]);
   if ((isMongo ? findMongoDb(env) : attempt(() => requireMariaDb(env))) !== null)
-    return { state: 'measured', found: `The installed ${isMongo ? name : 'MariaDB'} is used; its version may differ.` };
-  return { state: 'unknown', found: `It is missing. ${isMongo ? mongoDbAdvice() : mariaDbAdvice()}` };
+    return { state: 'measured', found: `Uses the installed ${isMongo ? name : 'MariaDB'}, which may be a different version.` };
+  return { state: 'unknown', found: `Not installed. ${isMongo ? mongoDbAdvice() : mariaDbAdvice()}` };
 }

@@ -111,8 +111,8 @@ export function chooseChecks(plan: CheckPlan, names: readonly string[] | undefin
   const unknown = names.find((name) => checksNamed(plan, name).length === 0);
   if (unknown === undefined) return [...new Set(names.flatMap((name) => checksNamed(plan, name)))];
   const known = plan.checks.map(({ id }) => id).join(', ');
-  throw new EngineError('not-found', `The runbook ${plan.runbook.front.id} has no check "${unknown}".`, {
-    hint: known === '' ? 'This runbook has no checks.' : `Its checks are: ${known}.`,
+  throw new EngineError('not-found', `Runbook ${plan.runbook.front.id} has no check "${unknown}".`, {
+    hint: known === '' ? 'This runbook has no checks.' : `Available checks: ${known}.`,
   });
 }
 

@@ -24,7 +24,7 @@ import type { ToolOutcome } from '../../base/tool/tool.ts';
 export async function proveByCommand(answer: CommandAnswer, secret: Uint8Array, host: ProgramHost): Promise<KeyProof> {
   const verdict = await judgeCommand(answer, secret, async (tried) => {
     const outcome = await tryCommand(answer, tried, host);
-    if (outcome.how === 'not-started') return sampleUndecided(outcome.reason ?? 'the command did not start');
+    if (outcome.how === 'not-started') return sampleUndecided(outcome.reason ?? 'the command failed to start');
     return outcome.ok ? null : judgeFailedCommand(outcome.stages[0]?.exitCode ?? null, outcome.stderr.text);
   });
   return { ...toKeyProof([verdict]), sample_sha256: null };

@@ -156,8 +156,8 @@ export class ReadinessChecks {
   async check(runbook: Runbook, run: CheckOptions): Promise<ReadinessReport> {
     const id = runbook.front.id;
     if (this.#running.has(id))
-      throw new EngineError('refused', `The checks of ${id} are already running.`, {
-        hint: 'Wait until they have finished, or cancel them first.',
+      throw new EngineError('refused', `Checks for ${id} are already running.`, {
+        hint: 'Wait for them to finish, or cancel them.',
       });
     const plan = this.plan(runbook, run.params);
     const chosen = chooseChecks(plan, run.only).filter((check) => !this.#isStillAttested(plan, check));
@@ -209,8 +209,8 @@ export class ReadinessChecks {
     const plan = this.plan(runbook, params);
     const checks = chooseChecks(plan, [name]);
     const [by, reason] = [
-      required(word.by, 'The name of the person who overrides'),
-      required(word.reason, 'The reason'),
+      required(word.by, 'The name of the person overriding the check'),
+      required(word.reason, 'A reason'),
     ];
     for (const check of checks) this.#append(check, 'readiness.override', `person/${by}`, { by, reason });
     return this.#changed(plan);
@@ -229,18 +229,18 @@ export class ReadinessChecks {
   #attestOne(check: PlannedCheck, word: { by: string; note: string }): void {
     const { id, block } = check;
     if (block.kind !== 'attest')
-      throw new EngineError('refused', `The check ${id} cannot be confirmed by a person, because Blackstart runs it.`, {
+      throw new EngineError('refused', `Check ${id} is automated and cannot be confirmed manually.`, {
         hint: 'Run the check instead.',
       });
-    const by = required(word.by, 'The name of the person who confirms');
+    const by = required(word.by, 'The name of the person confirming the check');
     const refusal = attestationRefusal(block.by, by, readPeople(this.#deps.journal));
     if (refusal !== null)
-      throw new EngineError('refused', `The check ${id} was not confirmed. ${refusal}`, {
-        hint: 'To see who is enrolled and with which roles, run: blackstart people list',
+      throw new EngineError('refused', `Check ${id} was not confirmed. ${refusal}`, {
+        hint: 'To list enrolled people and their roles, run: blackstart people list',
       });
-    const note = block.evidence === undefined ? word.note : required(word.note, 'The evidence');
+    const note = block.evidence === undefined ? word.note : required(word.note, 'Evidence');
     this.#append(check, 'attestation', `person/${by}`, { by, note });
-    const summary = `${by} confirms: ${block.statement}`.slice(0, SUMMARY_CHARACTERS);
+    const summary = `Confirmed by ${by}: ${block.statement}`.slice(0, SUMMARY_CHARACTERS);
     this.#append(check, 'check.result', `person/${by}`, {
       outcome: 'pass',
       summary,
@@ -276,13 +276,13 @@ export class ReadinessChecks {
     const marked = run.dead ?? this.#servicesDown();
     const down = (block.needs_alive ?? []).filter((name) => marked.includes(name));
     if (down.length > 0)
-      return unknown('unreachable', `Needs ${down.join(' and ')}, which is marked as down.`, { dead: down });
+      return unknown('unreachable', `Depends on ${down.join(' and ')} (marked as down).`, { dead: down });
     let probe: Probe;
     try {
       const filled = run.fill(block, scope);
       probe = probeOf(run.prove === true ? withHighestLevel(filled) : filled);
     } catch (thrown) {
-      const otherwise = 'With these values, the check cannot be run. Correct the parameters of the runbook.';
+      const otherwise = 'The check cannot run with these values. Correct the runbook parameters.';
       return unknown('not-filled', thrown instanceof EngineError ? describeError(thrown) : otherwise);
     }
     const context = { ...this.#context(check, run), hidesData: run.hidesData };
@@ -381,8 +381,8 @@ function withHighestLevel(block: CheckBlock): CheckBlock {
 function required(text: string, what: string): string {
   const trimmed = text.trim();
   if (trimmed === '')
-    throw new EngineError('refused', `${what} is missing.`, {
-      hint: 'It is needed for the record.',
+    throw new EngineError('refused', `${what} is required.`, {
+      hint: 'Provide it for the audit log.',
     });
   return trimmed;
 }

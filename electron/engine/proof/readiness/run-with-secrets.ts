@@ -14,7 +14,7 @@ export async function runWithSecrets(context: ProbeContext, run: ProgramRequest)
   const delivered = new Map<string, SecretFile>();
   try {
     for (const name of new Set(run.argv.flatMap(secretFilesIn))) {
-      const secret = requireSecret(context, name, 'it was not tried', { secret: name });
+      const secret = requireSecret(context, name, 'the check was not run', { secret: name });
       delivered.set(name, writeSecretFile(secret, context.scratchDir));
     }
     return await runProgram(context, { ...run, argv: run.argv.map((word) => placed(word, delivered)) });

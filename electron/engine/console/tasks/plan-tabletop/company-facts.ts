@@ -125,7 +125,7 @@ function describeSystem(
   options: DataFolderOptions,
 ): Record<string, string | undefined> {
   const duration = (seconds: number | null): string => (seconds === null ? '' : formatDuration(seconds));
-  const how = last?.mode === 'live' ? 'in a real outage' : 'in a rehearsal';
+  const how = last?.mode === 'live' ? 'in a real incident' : 'in a rehearsal';
   const places = backups.flatMap((backup) => backup.places.flatMap(({ at }) => describePlace(at) ?? []));
   const regions = runbooks.flatMap((runbook) =>
     Object.values(runbook.system?.definition.places ?? {}).flatMap((place) => {
@@ -219,7 +219,7 @@ function listTasks(
   // A restore test may be attributed to an OS user name rather than a person.
   const known = new Set(people.map(({ name }) => nameKey(name)));
   const isPerson = provers.every((name) => known.has(nameKey(name)));
-  return [...recovered, { done: 'proven a backup', by: isPerson ? provers : [] }];
+  return [...recovered, { done: 'tested a backup', by: isPerson ? provers : [] }];
 }
 
 /** Lists participants of the latest tabletop exercises first, with the roles they had there. */

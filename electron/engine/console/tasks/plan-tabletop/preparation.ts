@@ -17,7 +17,7 @@ export function readPreparation(dataDir: string): Preparation {
 
 /** @throws EngineError `disk` */
 export function keepPreparation(dataDir: string, preparation: Preparation): void {
-  withDiskErrors('saving the preparation', () => {
+  withDiskErrors('saving the exercise draft', () => {
     createPrivateFolder(ownScenarioFolder(dataDir));
     writeFileDurably(fileIn(dataDir), `${JSON.stringify(preparation, null, 2)}\n`);
   });

@@ -28,8 +28,8 @@ export function knock({ host, port }: { host: string; port: number }): Promise<P
       socket.destroy();
       resolve({ title: `${host}, port ${port}`, findings: [{ about: 'login', outcome: ok ? 'pass' : 'fail', words }] });
     };
-    socket.once('connect', () => end(true, 'Something answers there. The login was not tried.'));
-    socket.once('timeout', () => end(false, 'Nothing answers there.'));
-    socket.once('error', (error) => end(false, `Nothing answers there: ${error.message}.`));
+    socket.once('connect', () => end(true, 'The port is open. Login was not tested.'));
+    socket.once('timeout', () => end(false, 'The connection timed out.'));
+    socket.once('error', (error) => end(false, `The connection failed: ${error.message}.`));
   });
 }

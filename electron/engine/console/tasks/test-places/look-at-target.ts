@@ -42,8 +42,8 @@ export async function lookAtTarget(
   const findings: PlaceFinding[] = [
     describeContent(order.all_databases === true ? await lookAtServer(place, order, ask) : content, order),
   ];
-  if (version !== undefined) findings.unshift({ about: 'version', outcome: 'pass', words: `It runs ${version}.` });
-  if (disk === undefined) findings.push({ about: 'room', outcome: 'unknown', words: 'The free room is not known.' });
+  if (version !== undefined) findings.unshift({ about: 'version', outcome: 'pass', words: `Running ${version}.` });
+  if (disk === undefined) findings.push({ about: 'room', outcome: 'unknown', words: 'Free space is unknown.' });
   return { findings, disk };
 }
 
@@ -52,25 +52,25 @@ async function lookAtServer(place: ResolvedPlace, { into }: StageOrder, ask: Ask
   const anywhere = into === 'postgres' ? '--dbname=postgres' : '--database=information_schema';
   const [count] = (await ask(place, [...(place.behaviour.ask?.([COUNT_ON_SERVER[into]]) ?? []), anywhere])) ?? [];
   if (count === undefined) return null;
-  return count === '0' ? 'absent' : { what: 'The server has data' };
+  return count === '0' ? 'absent' : { what: 'The server contains data' };
 }
 
 function describeContent(content: Seen['content'], { into, replace }: StageOrder): PlaceFinding {
   const about = 'content';
-  if (content === null) return { about, outcome: 'unknown', words: 'Whether it is empty could not be read.' };
+  if (content === null) return { about, outcome: 'unknown', words: 'Could not determine whether the target is empty.' };
   if (content === 'absent')
-    return { about, outcome: 'pass', words: 'It is not there yet: nothing will be overwritten.' };
+    return { about, outcome: 'pass', words: 'The target does not exist yet. Nothing will be overwritten.' };
   const { what } = content;
   // Apply the same rule as the step, which accepts an empty folder but not an empty database.
   if (replace === false && (what !== null || into !== 'folder'))
-    return { about, outcome: 'fail', words: `${what ?? 'It exists'}. The step replaces nothing, so it would fail.` };
-  if (what === null) return { about, outcome: 'pass', words: 'It is empty: nothing will be overwritten.' };
-  return { about, outcome: 'warn', words: `${what}. What is replaced will be kept under another name.` };
+    return { about, outcome: 'fail', words: `${what ?? 'The target exists'}. The step would fail because it does not replace existing data.` };
+  if (what === null) return { about, outcome: 'pass', words: 'The target is empty. Nothing will be overwritten.' };
+  return { about, outcome: 'warn', words: `${what}. Replaced data will be kept under a different name.` };
 }
 
 function holding(count: string | undefined, one: string, many: string): Seen['content'] {
   if (!/^\d+$/u.test(count ?? '')) return null;
-  return { what: count === '0' ? null : `It holds ${pluralize(Number(count), one, many)}` };
+  return { what: count === '0' ? null : `The target contains ${pluralize(Number(count), one, many)}` };
 }
 
 /** Parses the last line of `df -Pk` output. */
@@ -134,7 +134,7 @@ async function lookAtPostgres(place: ResolvedPlace, ask: AskPlace): Promise<Seen
       : null,
   ]);
   const present =
-    databases === '1' ? (holding(tables?.[0], 'table or view', 'tables and views') ?? { what: 'It exists' }) : null;
+    databases === '1' ? (holding(tables?.[0], 'table or view', 'tables and views') ?? { what: 'The database exists' }) : null;
   return {
     version: nameVersion('PostgreSQL', version),
     content: databases === '0' ? 'absent' : present,

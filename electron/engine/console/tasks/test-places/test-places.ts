@@ -85,7 +85,7 @@ async function testLogins(folder: DataFolder, runbook: Runbook, params: Values):
         {
           about: 'login',
           outcome: outcome === 'overridden' ? 'unknown' : outcome,
-          words: outcome === 'pass' ? 'It answers and lets you in.' : summary,
+          words: outcome === 'pass' ? 'Connected and authenticated.' : summary,
         },
       ]),
   );

@@ -39,7 +39,7 @@ export function judgeAws(text: string, check: CredentialCheck): ProbeResult {
   ];
   const profile = probe.profile ?? 'default';
   const evidence: Evidence = { path, profile };
-  if (parseIniSection(text, profile) === null) return fail(`${path} has no profile "${profile}".`, evidence);
+  if (parseIniSection(text, profile) === null) return fail(`Profile "${profile}" was not found in ${path}.`, evidence);
   const sectionOf = (name: string) => new Map(files.flatMap((file) => [...(parseIniSection(file, name) ?? [])]));
   return judgeProfile({ ...check, evidence, sectionOf }, profile, 0);
 }
@@ -55,7 +55,7 @@ function judgeProfile(check: AwsCheck, profile: string, depth: number): ProbeRes
   const advice = awsLoginAdvice(origin, profile, values);
   switch (origin) {
     case 'none':
-      return fail(`The profile ${profile} has no complete pair of keys. ${advice}.`, evidence);
+      return fail(`Profile ${profile} does not have a complete access key pair. ${advice}.`, evidence);
     case 'pair':
       return judgePair(profile, values, check);
     case 'sso':
@@ -63,7 +63,7 @@ function judgeProfile(check: AwsCheck, profile: string, depth: number): ProbeRes
     case 'console':
       return unknown(
         'online-only',
-        `The keys of the profile ${profile} come from a login in the browser, which is renewed online. Whether it works cannot be checked offline. ${advice}.`,
+        `Profile ${profile} gets its keys from a browser login that is renewed online, so it cannot be checked offline. ${advice}.`,
         evidence,
       );
     case 'process': {
@@ -72,12 +72,12 @@ function judgeProfile(check: AwsCheck, profile: string, depth: number): ProbeRes
       return missing
         ? unknown(
             'tool-missing',
-            `The keys of the profile ${profile} come from the program ${program}, which is not on this laptop. Install it, or put it into the kit's toolbox.`,
+            `Profile ${profile} gets its keys from ${program}, which was not found on this laptop. Install it, or add it to the kit's toolbox.`,
             evidence,
           )
         : unknown(
             'online-only',
-            `The keys of the profile ${profile} are fetched by ${program}, which may need its service and a login. Whether it works cannot be checked offline.`,
+            `Profile ${profile} gets its keys from ${program}, which may require an online service and a login, so it cannot be checked offline.`,
             evidence,
           );
     }
@@ -87,19 +87,19 @@ function judgeProfile(check: AwsCheck, profile: string, depth: number): ProbeRes
       return token === null
         ? unknown(
             'login',
-            `The profile ${profile} has no valid keys now, because ${file} does not exist. ${advice}.`,
+            `Profile ${profile} currently has no valid keys because ${file} does not exist. ${advice}.`,
             evidence,
           )
-        : judgeExpiry({ what: `The token of the profile ${profile}`, expiresMs: tokenExpiry(token), advice }, check);
+        : judgeExpiry({ what: `The token for profile ${profile}`, expiresMs: tokenExpiry(token), advice }, check);
     }
     case 'role': {
       const source = values.get('source_profile');
       if (source === undefined || depth === MOST_SOURCES)
-        return unknown('online-only', `The profile ${profile} has no keys on this laptop. ${advice}.`, evidence);
+        return unknown('online-only', `Profile ${profile} has no keys on this laptop. ${advice}.`, evidence);
       const found = source === profile ? judgePair(profile, values, check) : judgeProfile(check, source, depth + 1);
       return {
         ...found,
-        summary: `${found.summary} With it, the profile ${profile} uses the role ${values.get('role_arn') ?? ''}, for which AWS must be reachable.`,
+        summary: `${found.summary} Profile ${profile} uses it to assume role ${values.get('role_arn') ?? ''}, which requires access to AWS.`,
       };
     }
   }
@@ -112,14 +112,14 @@ function judgePair(profile: string, values: ReadonlyMap<string, string>, check: 
   if (expires !== null && Number.isNaN(expires))
     return unknown(
       'unreadable',
-      `The profile ${profile} has an expiry date that cannot be read. Check it yourself.`,
+      `Profile ${profile} has an invalid expiry date. Check it manually.`,
       evidence,
     );
   if (expires === null && values.has('aws_session_token'))
-    return warn(`The profile ${profile} is a session that expires, but it does not say when.`, evidence);
-  if (expires === null) return pass(`The profile ${profile} has long-lived keys, which do not expire.`, evidence);
+    return warn(`Profile ${profile} uses a temporary session with an unknown expiry time.`, evidence);
+  if (expires === null) return pass(`Profile ${profile} has long-lived keys that do not expire.`, evidence);
   return judgeExpiry(
-    { what: `The profile ${profile}`, expiresMs: expires, advice: 'Log in again with the tool that wrote these keys' },
+    { what: `Profile ${profile}`, expiresMs: expires, advice: 'Log in again with the tool that created these keys' },
     check,
   );
 }
@@ -136,7 +136,7 @@ function judgeSso(profile: string, values: ReadonlyMap<string, string>, advice: 
   if (!login.success)
     return unknown(
       'login',
-      `The keys of the profile ${profile} come from a login (SSO), and nobody is logged in on this laptop. ${advice}.`,
+      `Profile ${profile} uses SSO, and there is no SSO login on this laptop. ${advice}.`,
       evidence,
     );
   const { expiresAt, refreshToken, registrationExpiresAt } = login.data;
@@ -146,10 +146,10 @@ function judgeSso(profile: string, values: ReadonlyMap<string, string>, advice: 
   if (isRenewable && Date.parse(expiresAt) <= now)
     return unknown(
       'online-only',
-      `The login of the profile ${profile} is renewed online. Whether that works cannot be checked offline. If it fails: ${advice}.`,
+      `The login for profile ${profile} is renewed online, so it cannot be checked offline. If it fails: ${advice}.`,
       evidence,
     );
-  return judgeExpiry({ what: `The login of the profile ${profile}`, expiresMs: Date.parse(expiresAt), advice }, check);
+  return judgeExpiry({ what: `The login for profile ${profile}`, expiresMs: Date.parse(expiresAt), advice }, check);
 }
 
 function readText(path: string): string | null {

@@ -31,7 +31,7 @@ export function judgeExpiry(
   { what, expiresMs, advice }: ExpiringCredential,
   { probe, evidence, context }: CredentialCheck,
 ): ProbeResult {
-  if (expiresMs === null) return warn(`${what} exists, but it does not say when it expires.`, evidence);
+  if (expiresMs === null) return warn(`${what} exists, but its expiry time is unknown.`, evidence);
   const left = Math.floor((expiresMs - context.clock.now()) / 1000);
   const found = { ...evidence, left_s: left };
   const renew = advice === undefined ? '' : ` ${advice}.`;
@@ -39,7 +39,7 @@ export function judgeExpiry(
   const least = probe.min_validity === undefined ? 0 : durationSeconds(probe.min_validity);
   if (left < least)
     return fail(
-      `${what} expires in ${formatDuration(left)}; at least ${formatDuration(least)} must be left.${renew}`,
+      `${what} expires in ${formatDuration(left)}; at least ${formatDuration(least)} of validity is required.${renew}`,
       found,
     );
   return pass(`${what} is valid for another ${formatDuration(left)}.`, found);
@@ -56,7 +56,7 @@ export function tokenExpiry(token: string): number | null {
 export async function judgeCertificate(bytes: Buffer, check: CredentialCheck): Promise<ProbeResult> {
   const { probe, path, context } = check;
   const [certificate] = await readCertificates(bytes).catch(() => []);
-  if (certificate === undefined) return fail(`${path} contains no certificate.`, check.evidence);
+  if (certificate === undefined) return fail(`${path} does not contain a certificate.`, check.evidence);
   const now = context.clock.now();
   const validity = validityOf(certificate, now);
   const evidence = { ...check.evidence, subject: certificate.subject, left_s: validity.left_s };

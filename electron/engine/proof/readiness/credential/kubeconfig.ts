@@ -35,14 +35,14 @@ export async function judgeKubeconfig(text: string, check: CredentialCheck): Pro
   const { probe, path } = check;
   // Disable aliases, because the file is untrusted.
   const config = attempt(() => Kubeconfig.parse(parse(text, { maxAliasCount: 0 })));
-  if (config === null) return fail(`${path} is not a kubeconfig.`, { path });
+  if (config === null) return fail(`${path} is not a valid kubeconfig.`, { path });
   const wanted = probe.profile ?? config['current-context'] ?? '';
   const chosen = config.contexts?.find((one) => one.name === wanted)?.context;
-  if (chosen === undefined) return fail(`${path} has no context "${wanted}".`, { path });
+  if (chosen === undefined) return fail(`Context "${wanted}" was not found in ${path}.`, { path });
   const user = config.users?.find((one) => one.name === chosen.user)?.user;
   const evidence: Evidence = { path, context: wanted, user: chosen.user, cluster: chosen.cluster };
   if (user === undefined)
-    return fail(`${path} has no user "${chosen.user}", which the context ${wanted} names.`, evidence);
+    return fail(`User "${chosen.user}" of context ${wanted} was not found in ${path}.`, evidence);
   const certificate = clientCertificate(user, path);
   const ofUser = { ...check, evidence };
   return certificate === null ? judgeToken(user, ofUser) : judgeCertificate(certificate, ofUser);
@@ -63,19 +63,19 @@ function judgeToken(user: User, check: CredentialCheck): ProbeResult {
     if (written === undefined)
       return unknown(
         'login',
-        `The token is read from ${tokenFile}, which is not on this laptop. Write it there, or log in with the tool that does.`,
+        `Token file ${tokenFile} was not found on this laptop. Create it, or log in with the tool that writes it.`,
         evidence,
       );
     return judgeExpiry(
-      { what: 'The token', expiresMs: tokenExpiry(written), advice: `Renew the file ${tokenFile}` },
+      { what: 'The token', expiresMs: tokenExpiry(written), advice: `Renew the token in ${tokenFile}` },
       check,
     );
   }
   if (isSet(token)) return judgeExpiry({ what: 'The token', expiresMs: tokenExpiry(token) }, check);
   if (provider !== undefined && provider !== null) return judgeProvider(provider, check);
   if (isSet(username))
-    return warn('The credential is a user name and a password, so nothing says when it expires.', evidence);
-  return fail('The user of this context has no certificate, token or password.', evidence);
+    return warn('The credential is a user name and password, so its expiry time is unknown.', evidence);
+  return fail('The user for this context has no certificate, token or password.', evidence);
 }
 
 /** A command that includes a folder is resolved relative to the kubeconfig. */
@@ -88,13 +88,13 @@ function judgeHelper(
   if (findProgramPath(program, context.env) === null) {
     return unknown(
       'tool-missing',
-      `The credential comes from the program ${command}, which is not on this laptop. ${isSet(installHint) ? installHint.trim().slice(0, 300) : "Install it, or put it into the kit's toolbox."}`,
+      `The credential comes from ${command}, which was not found on this laptop. ${isSet(installHint) ? installHint.trim().slice(0, 300) : "Install it, or add it to the kit's toolbox."}`,
       found,
     );
   }
   return unknown(
     'online-only',
-    `The credential is fetched by ${command}, which needs its service and perhaps a login. Whether it works cannot be checked offline. Keep a client certificate for the day when that service is down.`,
+    `The credential comes from ${command}, which requires an online service and possibly a login, so it cannot be checked offline. Keep a client certificate in case that service is down.`,
     found,
   );
 }
@@ -106,10 +106,10 @@ function judgeProvider({ name, config }: NonNullable<User['auth-provider']>, che
   if (typeof token !== 'string' || (typeof renewable === 'string' && renewable !== ''))
     return unknown(
       'online-only',
-      `The credential comes from a login by ${name}, which is renewed online. Whether it works cannot be checked offline.`,
+      `The credential comes from auth provider ${name} and is renewed online, so it cannot be checked offline.`,
       check.evidence,
     );
-  return judgeExpiry({ what: `The login by ${name}`, expiresMs: tokenExpiry(token), advice: 'Log in again' }, check);
+  return judgeExpiry({ what: `The ${name} login`, expiresMs: tokenExpiry(token), advice: 'Log in again' }, check);
 }
 
 function readBeside(file: string, path: string): Buffer | null {

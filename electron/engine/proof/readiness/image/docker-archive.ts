@@ -47,19 +47,19 @@ export async function readDockerArchive(
   wanted: WantedImage,
   context: ProbeContext,
 ): Promise<ImageReading> {
-  if (statSync(path).isDirectory()) throw new OtherImageFormat('it is a folder, not a docker archive');
+  if (statSync(path).isDirectory()) throw new OtherImageFormat('expected a docker archive but found a folder');
   const entries = await readEntries(path, context);
   if (!entries.small.has('manifest.json'))
-    throw new OtherImageFormat('it is not a docker archive: manifest.json is missing');
+    throw new OtherImageFormat('not a docker archive (manifest.json is missing)');
   const saved = parseImageJson(required(entries, 'manifest.json'), Manifest, 'manifest.json');
   const { tag } = wanted;
   const tagged =
     tag === undefined ? saved : saved.filter((one) => one.RepoTags?.some((name) => matchesTag(name, tag)) === true);
-  if (tagged.length === 0) throw new ImageFault(`it contains no image with the tag ${tag ?? ''}`);
+  if (tagged.length === 0) throw new ImageFault(`no image with tag ${tag ?? ''} was found`);
   const images = tagged.map((one) => judgeImage(entries, one));
   const fitting = images.filter(({ platform }) => matchesPlatform(platform, wanted.platform));
   if (fitting.length === 0)
-    throw new ImageFault(`it is for ${images[0]?.platform ?? ''}, not for ${wanted.platform ?? ''}`);
+    throw new ImageFault(`expected platform ${wanted.platform ?? ''} but found ${images[0]?.platform ?? ''}`);
   return {
     images: fitting,
     blobs: fitting.reduce((sum, { layers, absent }) => sum + layers - absent + 1, 0),
@@ -71,10 +71,10 @@ function judgeImage(entries: Entries, { Config, Layers, LayerSources }: SavedIma
   const bytes = required(entries, Config);
   const digest = createHash('sha256').update(bytes).digest('hex');
   const named = /([0-9a-f]{64})/u.exec(Config)?.[1];
-  if (named !== undefined && named !== digest) throw new ImageFault('its config was changed or is damaged');
+  if (named !== undefined && named !== digest) throw new ImageFault('the config was modified or is corrupt');
   const config = parseImageJson(bytes, ImageConfig, 'the config');
   const [layers, contents] = [Layers ?? [], config.rootfs.diff_ids];
-  if (contents.length !== layers.length) throw new ImageFault('its config and its manifest name different layers');
+  if (contents.length !== layers.length) throw new ImageFault('the config and the manifest list different layers');
   const absent = layers.filter(
     (name, number) => !isThere(entries, name, contents[number] ?? '', LayerSources ?? {}),
   ).length;
@@ -97,9 +97,9 @@ function isThere(
 ): boolean {
   const found = entries.digests.get(followed(entries, name));
   if (found === undefined && (sources[diffId]?.urls ?? []).length > 0) return false;
-  if (found === undefined) throw new ImageFault(`the layer ${name} is missing`);
+  if (found === undefined) throw new ImageFault(`layer ${name} is missing`);
   if (`sha256:${found}` !== diffId)
-    throw new ImageFault(`the layer ${name} was changed or is damaged: its digest is not the one in the config`);
+    throw new ImageFault(`layer ${name} was modified or is corrupt (its digest does not match the config)`);
   return true;
 }
 

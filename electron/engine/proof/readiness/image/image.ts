@@ -88,7 +88,7 @@ export function parseImageJson<T extends z.ZodType>(bytes: Buffer, schema: T, wh
   const value = parseJson(bytes.toString('utf8'));
   if (value === undefined) throw new ImageFault(`${what} is not valid JSON`);
   const parsed = schema.safeParse(value);
-  if (!parsed.success) throw new ImageFault(`${what} does not have the expected form`);
+  if (!parsed.success) throw new ImageFault(`${what} has an unexpected structure`);
   return parsed.data;
 }
 
@@ -120,7 +120,7 @@ export async function contentDigest(
     }
   } catch (thrown) {
     if (thrown instanceof ContentFault)
-      throw new ImageFault(`a layer cannot be unpacked: it is ${thrown.kind === 'cut-off' ? 'cut off' : 'damaged'}`);
+      throw new ImageFault(`a layer cannot be unpacked because it is ${thrown.kind === 'cut-off' ? 'truncated' : 'corrupt'}`);
     throw thrown;
   } finally {
     await source.close();
@@ -163,7 +163,7 @@ function throwFirstFault(results: readonly PromiseSettledResult<unknown>[]): voi
   if (reasons.length > 0)
     throw new ImageFault(
       followedBy
-        ? 'the archive is damaged: there are extra bytes after its end'
-        : 'the archive is damaged, cut off, or not a tar archive',
+        ? 'the archive is corrupt (trailing data after the end)'
+        : 'the archive is corrupt, truncated or not a tar archive',
     );
 }

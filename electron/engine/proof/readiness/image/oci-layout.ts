@@ -78,7 +78,7 @@ async function readLayout(folder: string, wanted: WantedImage, context: ProbeCon
     images.push(await judgeImage(folder, chosen, context));
   const fitting = images.filter(({ platform }) => matchesPlatform(platform, wanted.platform));
   if (fitting.length === 0)
-    throw new ImageFault(`it is for ${images[0]?.platform ?? ''}, not for ${wanted.platform ?? ''}`);
+    throw new ImageFault(`expected platform ${wanted.platform ?? ''} but found ${images[0]?.platform ?? ''}`);
   return {
     images: fitting,
     blobs,
@@ -97,11 +97,11 @@ async function checkBlobs(folder: string, context: ProbeContext): Promise<number
       .filter((name) => /^[0-9a-f]{64,128}$/u.test(name))
       .map((name) => ({ algorithm, name, path: join(at, name) }));
   });
-  if (blobs.length === 0) throw new ImageFault('it contains no blob');
+  if (blobs.length === 0) throw new ImageFault('no blobs were found');
   for (const [index, { algorithm, name, path }] of blobs.entries()) {
     context.progress(`checking blob ${name.slice(0, 12)}`, index, blobs.length, 'items');
     if ((await digestFile(path, algorithm, { signal: context.signal })).digest !== name)
-      throw new ImageFault(`the blob ${name.slice(0, 12)}… was changed or is damaged`);
+      throw new ImageFault(`blob ${name.slice(0, 12)}… was modified or is corrupt`);
   }
   return blobs.length;
 }
@@ -123,11 +123,11 @@ function chooseManifests(
       ? manifests
       : manifests.filter((one) => NAMES.some((name) => matchesTag(one.annotations?.[name] ?? '', tag)));
   if (tagged.length === 0)
-    throw new ImageFault(tag === undefined ? 'it contains no image' : `it contains no image with the tag ${tag}`);
+    throw new ImageFault(tag === undefined ? 'no image was found' : `no image with tag ${tag} was found`);
   const found = tagged.flatMap((one) => imagesBelow(folder, one, [], platform));
   if (found.length === 0)
     throw new ImageFault(
-      platform === undefined ? 'it contains no image, only parts of one' : `it contains no image for ${platform}`,
+      platform === undefined ? 'no complete image was found' : `no image for ${platform} was found`,
     );
   return [...new Map(found.map((one) => [one.digest, one])).values()]; // Two tags may refer to the same image.
 }
@@ -162,7 +162,7 @@ async function judgeImage(
   const config = parseImageJson(readBlob(folder, manifest.config), ImageConfig, 'the config');
   const contents = config.rootfs.diff_ids;
   if (contents.length !== manifest.layers.length)
-    throw new ImageFault('its config and its manifest name different layers');
+    throw new ImageFault('the config and the manifest list different layers');
   let absent = 0;
   for (const [number, layer] of manifest.layers.entries()) {
     if ((layer.urls ?? []).length > 0 && !existsSync(pathOf(folder, layer.digest))) absent += 1;
@@ -184,16 +184,16 @@ async function judgeImage(
  */
 async function checkLayer(folder: string, layer: Descriptor, diffId: string, context: ProbeContext): Promise<void> {
   const path = blobPath(folder, layer);
-  const name = `the layer ${hexOf(layer.digest).slice(0, 12)}…`;
-  if (statSync(path).size !== layer.size) throw new ImageFault(`${name} does not have the size that the manifest says`);
+  const name = `layer ${hexOf(layer.digest).slice(0, 12)}…`;
+  if (statSync(path).size !== layer.size) throw new ImageFault(`${name} does not match the size in the manifest`);
   if (layer.mediaType?.endsWith('+encrypted') === true)
     throw new InconclusiveError(
       'encrypted',
-      'The layers of the image are encrypted, so their content cannot be checked. Check a copy that was decrypted with the key (skopeo copy --decryption-key).',
+      'The image layers are encrypted, so their content cannot be verified. Check a decrypted copy instead (skopeo copy --decryption-key).',
     );
   const [algorithm = '', content] = diffId.split(':');
   if ((await contentDigest(createReadStream(path), algorithm, context.signal)) !== content)
-    throw new ImageFault(`${name} does not have the content that the config says`);
+    throw new ImageFault(`${name} does not match the content digest in the config`);
 }
 
 const hexOf = (digest: string): string => digest.slice(digest.indexOf(':') + 1);
@@ -202,21 +202,21 @@ const pathOf = (folder: string, digest: string): string => join(folder, 'blobs',
 /** @throws ImageFault if the blob is missing. */
 function blobPath(folder: string, { digest }: Descriptor): string {
   const path = pathOf(folder, digest);
-  if (!existsSync(path)) throw new ImageFault(`the blob ${hexOf(digest).slice(0, 12)}… is missing`);
+  if (!existsSync(path)) throw new ImageFault(`blob ${hexOf(digest).slice(0, 12)}… is missing`);
   return path;
 }
 
 function readBlob(folder: string, of: Descriptor): Buffer {
   const path = blobPath(folder, of);
   if (statSync(path).size > LARGEST_JSON)
-    throw new ImageFault(`the blob ${basename(path).slice(0, 12)}… is far too large for a manifest`);
+    throw new ImageFault(`blob ${basename(path).slice(0, 12)}… is too large for a manifest`);
   return readFileSync(path);
 }
 
 function readPart(folder: string, name: string): Buffer {
   const path = join(folder, name);
-  if (!existsSync(path)) throw new OtherImageFormat(`it is not an OCI image layout: ${name} is missing`);
-  if (statSync(path).size > LARGEST_JSON) throw new ImageFault(`${name} is far too large`);
+  if (!existsSync(path)) throw new OtherImageFormat(`not an OCI image layout (${name} is missing)`);
+  if (statSync(path).size > LARGEST_JSON) throw new ImageFault(`${name} is too large`);
   return readFileSync(path);
 }
 
@@ -227,7 +227,7 @@ async function unpack(path: string, folder: string, context: ProbeContext): Prom
   await forEachTarEntry(path, context, async (entry) => {
     const name = normalize(entry.header.name);
     if (isAbsolute(name) || name.split('/').includes('..'))
-      throw new ImageFault(`the archive holds "${entry.header.name}", which does not belong into an image layout`);
+      throw new ImageFault(`the archive contains "${entry.header.name}", which is not a valid path in an image layout`);
     if (
       entry.header.type !== 'file' ||
       !/^(?:oci-layout|index\.json|blobs\/sha(?:256|512)\/[0-9a-f]{64,128})$/u.test(name)

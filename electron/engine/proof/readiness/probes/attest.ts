@@ -5,8 +5,8 @@ import type { ProbeRunner } from '../probe.ts';
 export const probeAttest: ProbeRunner<'attest'> = async (probe, context) => {
   const { attestation } = context;
   if (attestation === undefined) {
-    const who = probe.by === undefined ? 'Somebody' : probe.by.join(' or ');
-    return unknown('not-attested', `${who} has to confirm: ${probe.statement}`, { statement: probe.statement });
+    const who = probe.by === undefined ? 'Someone' : probe.by.join(' or ');
+    return unknown('not-attested', `${who} must confirm: ${probe.statement}`, { statement: probe.statement });
   }
-  return pass(`${attestation.by} confirms: ${probe.statement}`, { ...attestation });
+  return pass(`Confirmed by ${attestation.by}: ${probe.statement}`, { ...attestation });
 };

@@ -23,7 +23,7 @@ export const probeClock: ProbeRunner<'clock'> = async (probe, context) => {
   const behind = behindJournal(context);
   if (behind !== null)
     return fail(
-      `The clock of this laptop was set back: it is ${formatDuration(behind)} behind the last entry of the record. Set it right.`,
+      `The system clock was set back: it is ${formatDuration(behind)} behind the last audit log entry. Set the correct time.`,
       {
         behind_s: behind,
       },
@@ -40,17 +40,17 @@ export const probeClock: ProbeRunner<'clock'> = async (probe, context) => {
   const liar = witnesses.find((witness) => Math.abs(witness.skew_s) > limit);
   if (liar !== undefined)
     return fail(
-      `The clock is ${formatDuration(liar.skew_s)} ${liar.skew_s > 0 ? 'ahead of' : 'behind'} ${liar.name}; at most ${formatDuration(limit)} is allowed.`,
+      `The system clock is ${formatDuration(liar.skew_s)} ${liar.skew_s > 0 ? 'ahead of' : 'behind'} ${liar.name}; the limit is ${formatDuration(limit)}.`,
       evidence,
     );
   const independent = witnesses.filter((witness) => !isRecordAsWitness(witness.name));
   if (independent.length === 0)
     return unknown(
       'no-source',
-      'This laptop has nothing to compare its clock with. Compare it with a watch, and confirm it.',
+      'No independent time source is available. Check the system clock manually and confirm it.',
       evidence,
     );
-  return pass(`The clock agrees with ${independent.map((witness) => witness.name).join(' and ')}.`, evidence);
+  return pass(`The system clock matches ${independent.map((witness) => witness.name).join(' and ')}.`, evidence);
 };
 
 const JOURNAL = 'the last entry of the record';
@@ -82,7 +82,7 @@ export function readBatteryClocks(folder: string, now: number): Witness[] {
     const seconds = tryReadText(join(folder, name, 'since_epoch'));
     if (seconds === null) return []; // Skip unreadable clocks.
     const skew = now / 1000 - Number(seconds);
-    return [{ name: 'the battery clock', skew_s: Math.abs(skew) <= 1 ? 0 : skew }];
+    return [{ name: 'the hardware clock', skew_s: Math.abs(skew) <= 1 ? 0 : skew }];
   });
 }
 
@@ -107,5 +107,5 @@ export function parseChronyTracking(line: string): Witness[] {
   const [offset, leap] = [Number(fields[4]), fields.at(-1)];
   return fields.length < 13 || Number.isNaN(offset) || leap === 'Not synchronised'
     ? []
-    : [{ name: 'the time servers that chrony follows', skew_s: offset }];
+    : [{ name: 'chrony\'s time servers', skew_s: offset }];
 }

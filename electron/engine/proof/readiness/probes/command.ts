@@ -25,19 +25,19 @@ export const probeCommand: ProbeRunner<'command'> = async (probe, context) => {
   };
   if (outcome.ssh?.kind === 'host-key') {
     const { key } = outcome.ssh;
-    const way = `If that is right, run blackstart ready for this runbook with: --accept-host-key ${key.fingerprint} --by NAME`;
+    const way = `If this key is correct, run blackstart ready for this runbook with: --accept-host-key ${key.fingerprint} --by NAME`;
     return unknown('unreachable', `${describeHostKey(key)} ${way}`, { ...evidence, host_key: key });
   }
-  if (outcome.ssh !== undefined) return unknown('unreachable', outcome.reason ?? 'It did not answer.', evidence);
+  if (outcome.ssh !== undefined) return unknown('unreachable', outcome.reason ?? 'The host did not respond.', evidence);
   if (outcome.how === 'not-started')
-    return unknown('tool-missing', `${name} could not be started: ${outcome.reason ?? 'it is not there'}`, evidence);
-  if (outcome.how === 'timed-out') return unknown('timeout', `${name} did not answer in time.`, evidence);
+    return unknown('tool-missing', `${name} failed to start: ${outcome.reason ?? 'not found'}`, evidence);
+  if (outcome.how === 'timed-out') return unknown('timeout', `${name} timed out.`, evidence);
   if (!outcome.ok)
     return fail(
-      `${name} ended with exit code ${outcome.stages[0]?.exitCode ?? 'unknown'}: ${lastErrorLine(outcome)}.`,
+      `${name} exited with code ${outcome.stages[0]?.exitCode ?? 'unknown'}: ${lastErrorLine(outcome)}.`,
       evidence,
     );
   const failed = await judgeProgramOutput(probe.verify, { ...outcome, name }, evidence, context);
-  const holding = pluralize(probe.verify.length, 'assertion holds', 'assertions hold');
+  const holding = pluralize(probe.verify.length, 'assertion passed', 'assertions passed');
   return failed ?? pass(`${holding} for the output of ${name}.`, evidence);
 };

@@ -17,18 +17,18 @@ export const probeContacts: ProbeRunner<'contacts'> = async (probe, context) => 
   const contacts = readContacts(path);
   if (typeof contacts === 'string') return fail(contacts, { path });
   if (group !== undefined && contacts[group] === undefined)
-    return fail(`${basename(path)} has no group "${group}".`, { path });
+    return fail(`Group "${group}" was not found in ${basename(path)}.`, { path });
   const people = (group === undefined ? Object.values(contacts).flat() : contacts[group]) ?? [];
   const empty = Object.entries(contacts).find(
     ([name, members]) => members.length === 0 && (group === undefined || group === name),
   );
   const evidence: Evidence = { path, people: people.length, groups: Object.keys(contacts).length };
-  if (people.length === 0) return fail(`${basename(path)} names nobody.`, evidence);
-  if (empty !== undefined) return fail(`The group "${empty[0]}" in ${basename(path)} is empty.`, evidence);
+  if (people.length === 0) return fail(`${basename(path)} contains no contacts.`, evidence);
+  if (empty !== undefined) return fail(`Group "${empty[0]}" in ${basename(path)} is empty.`, evidence);
   const fault = people.map((person) => faultOf(person, context.clock.now(), probe.max_age)).find((one) => one !== null);
   if (fault !== undefined) return fail(`${fault}.`, evidence);
   return pass(
-    `${pluralize(people.length, 'person', 'people')} can be reached${probe.max_age === undefined ? '' : ', and every entry was verified recently'}.`,
+    `${pluralize(people.length, 'person has', 'people have')} contact details${probe.max_age === undefined ? '' : ', all verified recently'}.`,
     evidence,
   );
 };
@@ -37,7 +37,7 @@ export const probeContacts: ProbeRunner<'contacts'> = async (probe, context) => 
 function faultOf(person: Contact, now: number, maxAge: string | undefined): string | null {
   const fault = findContactProblem(person);
   if (fault !== null || maxAge === undefined) return fault;
-  if (person.verified === undefined) return `${person.name} was never verified`;
-  const age = judgeAge(`The verification of ${person.name}`, Date.parse(`${person.verified}T00:00:00Z`), now, maxAge);
+  if (person.verified === undefined) return `The entry for ${person.name} has never been verified`;
+  const age = judgeAge(`The last verification for ${person.name}`, Date.parse(`${person.verified}T00:00:00Z`), now, maxAge);
   return age.ok ? null : age.summary.replace(/\.$/u, '');
 }

@@ -18,24 +18,24 @@ import type { ProbeContext, ProbeRunner } from '../probe.ts';
 export const probeDir: ProbeRunner<'dir'> = async (probe, context) => {
   const path = context.resolve(probe.path);
   const state = statSync(path, { throwIfNoEntry: false });
-  if (state === undefined) return fail(`The folder ${path} does not exist.`, { path });
+  if (state === undefined) return fail(`Folder ${path} does not exist.`, { path });
   if (!state.isDirectory()) return fail(`${path} is not a folder.`, { path });
   const files = listFiles(path);
   const size = files.reduce((sum, file) => sum + file.size, 0);
-  if (files.length === 0) return fail(`The folder ${path} contains no file.`, { path, files: 0 });
+  if (files.length === 0) return fail(`Folder ${path} contains no files.`, { path, files: 0 });
   const newest = newestTime(files);
   const evidence: Evidence = { path, files: files.length, size, age_s: ageSeconds(newest, context.clock.now()) };
   const least = probe.min_size === undefined ? 1 : sizeBytes(probe.min_size);
   if (size < least)
-    return fail(`${path} contains ${formatBytes(size)}; at least ${formatBytes(least)} are expected.`, evidence);
-  const age = judgeAge(`The newest file in ${basename(path)}`, newest, context.clock.now(), probe.max_age);
+    return fail(`${path} contains ${formatBytes(size)}; expected at least ${formatBytes(least)}.`, evidence);
+  const age = judgeAge(`The latest file in ${basename(path)}`, newest, context.clock.now(), probe.max_age);
   if (!age.ok) return ageFault(age, evidence);
   const sums = probe.sums === undefined ? null : await verifySumsFile(context.resolve(probe.sums), context, files);
   if (sums !== null && sums.fault !== null) return fail(sums.fault, { ...evidence, checked: sums.checked });
   if (probe.sha256 !== undefined) {
     const digest = await folderDigest(path, files, context);
     if (digest !== normalizeDigest(probe.sha256))
-      return fail(`${path} was changed: its digest is not the recorded one.`, { ...evidence, sha256: digest });
+      return fail(`${path} was modified: its digest does not match the expected value.`, { ...evidence, sha256: digest });
     evidence['sha256'] = digest;
   }
   // Schedule and retention problems are only warnings, because the existing backups are intact.
@@ -63,16 +63,16 @@ export async function verifySumsFile(
     if (entry.path === null)
       throw new InconclusiveError(
         'sums-ambiguous',
-        `${basename(path)} contains a checksum without a file name, so nobody can tell which file it belongs to. Write the name after it.`,
+        `${basename(path)} contains a checksum without a file name. Add the file name after the checksum.`,
       );
     const size = sizes.get(entry.path) ?? sizeOfFile(entry.path);
     reportChecking(context, { name: entry.name, size: size ?? 0 }, index, entries.length);
     if (size === null) faults.push(`${entry.name} is missing`);
     else if (!(await matchesChecksum(entry, entry.path, { signal: context.signal, size })))
-      faults.push(`${entry.name} was changed or is damaged`);
+      faults.push(`${entry.name} was modified or is corrupt`);
   }
   const more =
-    faults.length > 1 ? ` (and ${pluralize(faults.length - 1, 'other file', 'other files')} with a fault)` : '';
+    faults.length > 1 ? ` (${pluralize(faults.length - 1, 'other file', 'other files')} also failed)` : '';
   return {
     checked: entries.length,
     fault: faults[0] === undefined ? null : `${faults[0]}: its checksum in ${basename(path)} does not match${more}.`,

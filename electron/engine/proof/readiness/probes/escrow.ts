@@ -17,12 +17,12 @@ export const probeEscrow: ProbeRunner<'escrow'> = async (probe, context) => {
   if (view === null)
     return unknown(
       'not-enrolled',
-      `No key "${probe.key}" is escrowed on this laptop. To enrol it, run: blackstart escrow enroll`,
+      `Key "${probe.key}" is not escrowed on this laptop. To enroll it, run: blackstart escrow enroll`,
       { key: probe.key },
     );
   const current = view.versions.find(({ state }) => state === 'current');
   if (current === undefined)
-    return fail(`Every version of the key ${probe.key} was retired. Enrol the key that is in use now.`, {
+    return fail(`All versions of key ${probe.key} are retired. Enroll the current key.`, {
       key: probe.key,
     });
   const evidence = evidenceOf(view, current);
@@ -35,7 +35,7 @@ export const probeEscrow: ProbeRunner<'escrow'> = async (probe, context) => {
   }
   if (current.quorum.quorums < wanted)
     return fail(
-      `The custodians who can be reached make ${pluralize(current.quorum.quorums, 'quorum', 'quorums')}, and the check needs ${wanted}.`,
+      `The available custodians form ${pluralize(current.quorum.quorums, 'quorum', 'quorums')}, but the check requires ${wanted}.`,
       evidence,
     );
   return judgeLevel(probe.level ?? 'L3', view, current, evidence);
@@ -50,7 +50,7 @@ function judgeLevel(
   const reached = levelOf(view, current);
   if (reached === null || LADDER.indexOf(reached) < LADDER.indexOf(wanted)) {
     return fail(
-      `For the key ${view.key}, it is not proven that ${ESCROW_LEVEL_MEANINGS[wanted]} (level ${wanted}). ${reached === null ? 'It has no valid verification' : `It is only proven that ${ESCROW_LEVEL_MEANINGS[reached]}`}.${wanted === 'L4' || wanted === 'L5' ? ' Open the oldest and the newest backup with it.' : ''}`,
+      `Key ${view.key} is not verified at level ${wanted} (${ESCROW_LEVEL_MEANINGS[wanted]}). ${reached === null ? 'It has no valid verification' : `It is only verified that ${ESCROW_LEVEL_MEANINGS[reached]}`}.${wanted === 'L4' || wanted === 'L5' ? ' Test it against the oldest and the latest backup.' : ''}`,
       { ...evidence, level: reached },
     );
   }
@@ -58,7 +58,7 @@ function judgeLevel(
   const warning = view.alarms.find(({ kind }) => kind !== 'never-proven' || wanted === 'L4');
   return warning === undefined
     ? pass(
-        `For the key ${view.key}, it is proven that ${ESCROW_LEVEL_MEANINGS[reached]}. ${quorumSentences(current.quorum)}.`,
+        `Verified for key ${view.key}: ${ESCROW_LEVEL_MEANINGS[reached]}. ${quorumSentences(current.quorum)}.`,
         said,
       )
     : warn(toSentence(describeAlarm(warning, view)), said);

@@ -29,13 +29,13 @@ export const probeFile: ProbeRunner<'file'> = async (probe, context) => {
   if (state === undefined) return fail(`${path} does not exist.`, { path });
   if (!state.isFile()) return fail(`${path} is not a file.`, { path });
   const evidence: Evidence = { path, size: state.size, age_s: ageSeconds(state.mtimeMs, context.clock.now()) };
-  if (!isReadable(path)) return fail(`${path} cannot be read: you do not have the permission.`, evidence);
+  if (!isReadable(path)) return fail(`Cannot read ${path}: permission denied.`, evidence);
   const least = probe.min_size === undefined ? 1 : sizeBytes(probe.min_size);
   if (state.size < least)
     return fail(
       state.size === 0
         ? `${basename(path)} is empty.`
-        : `${basename(path)} has ${formatBytes(state.size)}; at least ${formatBytes(least)} are expected.`,
+        : `${basename(path)} is ${formatBytes(state.size)}; expected at least ${formatBytes(least)}.`,
       evidence,
     );
   const age = judgeAge(basename(path), state.mtimeMs, context.clock.now(), probe.max_age);
@@ -71,7 +71,7 @@ async function judgeContent(
   if (sum === null)
     return { fault: fail(`${probe.sums ?? ''} has no checksum for ${name}.`, evidence), weakness: null };
   const changed = (algorithm: string, expected: string): ProbeResult =>
-    fail(`${name} was changed or is damaged: its ${algorithm} is not the recorded one.`, { ...evidence, expected });
+    fail(`${name} was modified or is corrupt: ${algorithm} checksum mismatch.`, { ...evidence, expected });
   const pinned = probe.sha256 === undefined ? sha256 : normalizeDigest(probe.sha256);
   if (pinned !== sha256) return { fault: changed('SHA-256', pinned), weakness: null };
   if (sum === undefined || (await matchesChecksum(sum, path, { signal: context.signal, known: sha256 })))

@@ -27,7 +27,7 @@ const BODY_BYTES = 16 * 1024 * 1024;
 export const probeHttp: ProbeRunner<'http'> = async (probe, context) => {
   const url = URL.canParse(probe.url) ? new URL(probe.url) : null;
   if (url === null || (url.protocol !== 'http:' && url.protocol !== 'https:'))
-    return unknown('refused', `${probe.url} is not an http or https address.`);
+    return unknown('refused', `${probe.url} is not an HTTP or HTTPS URL.`);
   const evidence: Evidence = { url: probe.url };
   let answer: { status: number; body: CapturedText };
   try {
@@ -38,11 +38,11 @@ export const probeHttp: ProbeRunner<'http'> = async (probe, context) => {
   }
   evidence['status'] = answer.status;
   if (answer.status !== probe.status)
-    return fail(`${probe.url} answers ${answer.status}; ${probe.status} is expected.`, evidence);
-  if (probe.verify === undefined) return pass(`${probe.url} answers ${answer.status}.`, evidence);
+    return fail(`${probe.url} returned HTTP ${answer.status}; expected ${probe.status}.`, evidence);
+  if (probe.verify === undefined) return pass(`${probe.url} returned HTTP ${answer.status}.`, evidence);
   const output = { name: probe.url, stdout: answer.body, stderr: { text: '', truncated: false } };
   const failed = await judgeProgramOutput(probe.verify, output, evidence, context);
-  return failed ?? pass(`${probe.url} answers ${answer.status}, and its content is as expected.`, evidence);
+  return failed ?? pass(`${probe.url} returned HTTP ${answer.status} with the expected content.`, evidence);
 };
 
 /** Distinguishes a timeout from a cancelled check, since both abort the request. */
@@ -100,7 +100,7 @@ async function authorities(path: string | undefined, context: ProbeContext): Pro
   if (found.length === 0)
     throw new InconclusiveError(
       'refused',
-      `${path ?? ''} contains no certificate of an authority, so the server was not asked.`,
+      `${path ?? ''} does not contain a CA certificate, so no request was sent.`,
     );
   return { ca: found.map((one) => one.toString()) };
 }
@@ -117,7 +117,7 @@ function material(
   } catch {
     throw new InconclusiveError(
       'refused',
-      `The ${name === 'key' ? 'key' : 'certificate'} ${path} for the connection cannot be read.`,
+      `Cannot read the TLS ${name === 'key' ? 'key' : 'certificate'} ${path}.`,
     );
   }
 }
@@ -126,15 +126,15 @@ function material(
 function unanswered(thrown: unknown, url: URL, probe: Http, evidence: Evidence): ProbeResult {
   if (thrown instanceof InconclusiveError) throw thrown;
   if (thrown instanceof TimedOut)
-    return unknown('unreachable', `${probe.url} did not answer within ${probe.timeout}.`, evidence);
+    return unknown('unreachable', `${probe.url} did not respond within ${probe.timeout}.`, evidence);
   const codes = errorCodes(thrown);
   const code = codes.find(isUnreachable);
   if (code !== undefined)
-    return unknown('unreachable', `${url.host} cannot be reached (${code}).`, { ...evidence, code });
+    return unknown('unreachable', `${url.host} is unreachable (${code}).`, { ...evidence, code });
   const message = errorMessage(thrown);
   if (url.protocol === 'https:' && codes.some((one) => UNTRUSTED.test(one)))
-    return fail(`There is no secure connection to ${url.host}: ${message}.`, evidence);
-  return unknown('unreachable', `The answer of ${url.host} cannot be read: ${message}.`, evidence);
+    return fail(`The TLS connection to ${url.host} failed: ${message}.`, evidence);
+  return unknown('unreachable', `Cannot read the response from ${url.host}: ${message}.`, evidence);
 }
 
 /** Includes the codes inside an AggregateError, which has one error per address tried. */

@@ -55,7 +55,7 @@ export const probeImage: ProbeRunner<'image'> = async (probe, context) => {
   };
   if (wanted !== null && images.length === 0) {
     return fail(
-      `${basename(path)} is another image: its ${shown?.manifest === null ? 'config' : 'manifest'} digest is ${(judged[0]?.[0] ?? 'unknown').slice(0, 12)}…, not ${wanted.slice(0, 12)}….`,
+      `${basename(path)} is not the expected image: its ${shown?.manifest === null ? 'config' : 'manifest'} digest is ${(judged[0]?.[0] ?? 'unknown').slice(0, 12)}…, expected ${wanted.slice(0, 12)}….`,
       evidence,
     );
   }
@@ -63,12 +63,12 @@ export const probeImage: ProbeRunner<'image'> = async (probe, context) => {
   if (absent > 0)
     return unknown(
       'online-only',
-      `${basename(path)} lacks ${pluralize(absent, 'layer', 'layers')} that may not be copied: they are fetched from the server of their maker when the image is loaded. Load the image once on the machine that will need it.`,
+      `${basename(path)} is missing ${pluralize(absent, 'non-distributable layer', 'non-distributable layers')}, which must be downloaded from the vendor when the image is loaded. Load the image in advance on the host that will need it.`,
       evidence,
     );
   const many = images.length > 1 ? `${pluralize(images.length, 'image', 'images')}, ` : '';
   return pass(
-    `${basename(path)} is whole: ${many}${pluralize(reading.blobs, 'blob', 'blobs')} checked, ${pluralize(layers, 'layer', 'layers')}, ${platforms}.`,
+    `${basename(path)} is intact: ${many}${pluralize(reading.blobs, 'blob', 'blobs')} verified, ${pluralize(layers, 'layer', 'layers')}, ${platforms}.`,
     evidence,
   );
 };

@@ -14,7 +14,7 @@ import type { ProbeRunner } from '../probe.ts';
 export const probeKnownAnswer: ProbeRunner<'known-answer'> = async (probe, context) => {
   const secret = context.secrets.get(probe.secret);
   if (secret === null)
-    return unknown('secret-missing', `The secret ${probe.secret} is not available, so it was not tried.`, {
+    return unknown('secret-missing', `Secret ${probe.secret} is not available, so it was not tested.`, {
       missing_secret: probe.secret,
       secret: probe.secret,
     });
@@ -26,9 +26,9 @@ export const probeKnownAnswer: ProbeRunner<'known-answer'> = async (probe, conte
     ...(sample === null ? {} : { path: sample }),
   };
   if (probe.answer.kind === 'command')
-    return verdict(await proveByCommand(probe.answer, secret.bytes(), context), probe.secret, 'the command', evidence);
+    return verdict(await proveByCommand(probe.answer, secret.bytes(), context), probe.secret, 'the command\'s test data', evidence);
   if (named === null || sample === null)
-    return unknown('refused', 'The check names no sample. Add `file` to its `answer`.', evidence);
+    return unknown('refused', 'The check does not specify a sample. Add `file` to its `answer`.', evidence);
   if (probe.answer.kind === 'openpgp')
     return verdict(await proveByGpg(secret.bytes(), sample, context), probe.secret, basename(sample), evidence);
   const proof = await proveKnownAnswer(
@@ -56,12 +56,12 @@ function verdict(proof: KeyProof, secret: string, sample: string, about: Evidenc
   switch (proof.verdict) {
     case 'opens':
       return pass(
-        `The secret ${secret} opens ${sample}${proof.strength === 'authenticated' ? '. Only the right key can do this' : `: ${proof.detail}`}.`,
+        `Secret ${secret} unlocks ${sample}${proof.strength === 'authenticated' ? '. This is only possible with the correct key' : `: ${proof.detail}`}.`,
         evidence,
       );
     case 'refused':
-      return fail(`The secret ${secret} does not open ${sample}: ${proof.detail}.`, evidence);
+      return fail(`Secret ${secret} does not unlock ${sample}: ${proof.detail}.`, evidence);
     case 'cannot-tell':
-      return unknown('no-proof', `The secret ${secret} could not be tested: ${proof.detail}.`, evidence);
+      return unknown('no-proof', `Secret ${secret} could not be tested: ${proof.detail}.`, evidence);
   }
 }

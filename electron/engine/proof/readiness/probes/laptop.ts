@@ -21,8 +21,8 @@ export const probeDisk: ProbeRunner<'disk'> = async (probe, context) => {
   const [free, wanted] = [freeBytes(path), sizeBytes(probe.free)];
   const evidence: Evidence = { path, free, wanted };
   return free >= wanted
-    ? pass(`${formatBytes(free)} are free at ${path}.`, evidence)
-    : fail(`Only ${formatBytes(free)} are free at ${path}; ${formatBytes(wanted)} are needed.`, evidence);
+    ? pass(`${formatBytes(free)} free at ${path}.`, evidence)
+    : fail(`Only ${formatBytes(free)} free at ${path}; ${formatBytes(wanted)} required.`, evidence);
 };
 
 /** This is a point-in-time reading. Other processes may claim the memory later. */
@@ -30,10 +30,10 @@ export const probeMemory: ProbeRunner<'memory'> = async (probe) => {
   const [free, wanted] = [availableMemory(), sizeBytes(probe.free)];
   const evidence: Evidence = { free, wanted };
   if (process.platform === 'darwin' && free < wanted && wanted < totalmem())
-    return checkYourself(`macOS does not say whether it can free ${formatBytes(wanted)} of memory.`, evidence);
+    return checkYourself(`macOS does not report whether it can free ${formatBytes(wanted)} of memory.`, evidence);
   return free >= wanted
-    ? pass(`${formatBytes(free)} of memory are available.`, evidence)
-    : fail(`Only ${formatBytes(free)} of memory are available; ${formatBytes(wanted)} are needed.`, evidence);
+    ? pass(`${formatBytes(free)} of memory available.`, evidence)
+    : fail(`Only ${formatBytes(free)} of memory available; ${formatBytes(wanted)} required.`, evidence);
 };
 
 /** On Linux, this includes reclaimable caches. */
@@ -48,7 +48,7 @@ export const probePower: ProbeRunner<'power'> = async () => judgePower('/sys/cla
 /** @param folder A folder in the Linux sysfs layout, with one subfolder per power supply. */
 export function judgePower(folder: string): ProbeResult {
   if (process.platform !== 'linux')
-    return checkYourself('On this system, Blackstart cannot see whether the laptop is plugged in.');
+    return checkYourself('Cannot detect the power source on this platform.');
   const supplies = existsSync(folder) ? readdirSync(folder) : [];
   const says = (name: string, field: string, text: string): boolean => value(folder, name, field) === text;
   const batteries = supplies.filter((name) => says(name, 'type', 'Battery') && !says(name, 'scope', 'Device'));
@@ -56,7 +56,7 @@ export function judgePower(folder: string): ProbeResult {
     .filter((name) => says(name, 'type', 'Mains') || says(name, 'type', 'USB'))
     .some((name) => says(name, 'online', '1'));
   if (batteries.length === 0)
-    return pass('There is no battery: this is a desktop or a virtual machine.', {
+    return pass('No battery detected (desktop or virtual machine).', {
       batteries: 0,
       mains: true,
     });
@@ -64,11 +64,11 @@ export function judgePower(folder: string): ProbeResult {
   const evidence: Evidence = { batteries: batteries.length, mains, charge };
   if (mains)
     return charge >= LITTLE_BATTERY
-      ? pass(`Plugged in; the battery is at ${charge} %.`, evidence)
-      : warn(`Plugged in, but the battery is only at ${charge} %.`, evidence);
+      ? pass(`Plugged in, battery at ${charge}%.`, evidence)
+      : warn(`Plugged in, but the battery is only at ${charge}%.`, evidence);
   if (charge >= ENOUGH_BATTERY)
-    return warn(`On battery, at ${charge} %. Plug the laptop in before a recovery.`, evidence);
-  return fail(`On battery, with only ${charge} % left. Plug the laptop in.`, evidence);
+    return warn(`On battery power (${charge}%). Plug in the laptop before a recovery.`, evidence);
+  return fail(`On battery power with only ${charge}% left. Plug in the laptop.`, evidence);
 }
 
 /** The disk contains backups, keys and audit logs, and a laptop is easily lost or stolen. */
@@ -80,12 +80,12 @@ export const probeEncryption: ProbeRunner<'encryption'> = async (probe, context)
     case 'darwin':
       // FileVault status only applies to the startup disk.
       if (realpathSync(path).startsWith('/Volumes/'))
-        return checkYourself(`Blackstart cannot see whether the disk with ${path} is encrypted.`, { path });
+        return checkYourself(`Cannot determine whether the disk that contains ${path} is encrypted.`, { path });
       return asked(context, ['fdesetup', 'status'], /FileVault is On/u, /FileVault is Off/u, path);
     case 'win32':
       return asked(context, ['manage-bde', '-status', path.slice(0, 2)], /Protection On/u, /Protection Off/u, path);
     default:
-      return checkYourself('On this system, Blackstart cannot see whether the disk is encrypted.', { path });
+      return checkYourself('Cannot detect disk encryption on this platform.', { path });
   }
 };
 
@@ -96,7 +96,7 @@ async function linuxEncryption(path: string, context: ProbeContext): Promise<Pro
   if (findmnt === null || lsblk === null)
     return unknown(
       'tool-missing',
-      'Blackstart cannot see whether the disk is encrypted, because findmnt and lsblk are missing. Install the package util-linux.',
+      'Cannot detect disk encryption without findmnt and lsblk. Install the util-linux package.',
       {
         path,
       },
@@ -106,21 +106,21 @@ async function linuxEncryption(path: string, context: ProbeContext): Promise<Pro
   const device = source.replace(/\[.*\]$/u, '');
   const evidence: Evidence = { path, source: device, filesystem: type };
   if (/^(?:tmpfs|ramfs)$/u.test(type))
-    return warn('The folder is in memory. It is not encrypted, but it is gone when the power is off.', evidence);
+    return warn('The folder is on an in-memory file system. It is not encrypted, but its contents are lost at power-off.', evidence);
   if (!mount.ok || !device.startsWith('/dev/'))
     return checkYourself(
-      `Blackstart cannot see whether ${path} is encrypted: it is on ${type === '' ? 'an unknown file system' : type}.`,
+      `Cannot determine whether ${path} is encrypted: it is on ${type === '' ? 'an unknown file system' : type}.`,
       evidence,
     );
   const stack = await runProgram(context, { argv: [lsblk, '-s', '-n', '-l', '-o', 'NAME,TYPE', device], cwd: '/' });
-  if (!stack.ok) return checkYourself(`Blackstart cannot see whether ${device} is encrypted.`, evidence);
-  if (/\bcrypt\s*$/mu.test(stack.stdout.text)) return pass(`The disk with ${path} is encrypted.`, evidence);
+  if (!stack.ok) return checkYourself(`Cannot determine whether ${device} is encrypted.`, evidence);
+  if (/\bcrypt\s*$/mu.test(stack.stdout.text)) return pass(`The disk that contains ${path} is encrypted.`, evidence);
   if (/^(?:vd|xvd)[a-z]/mu.test(stack.stdout.text))
     return checkYourself(
-      'This is a virtual machine, and Blackstart cannot see whether its host encrypts the disk.',
+      'This is a virtual machine, so Blackstart cannot determine whether the host encrypts the disk.',
       evidence,
     );
-  return fail(`The disk with ${path} is not encrypted: anybody who finds the laptop can read it.`, evidence);
+  return fail(`The disk that contains ${path} is not encrypted. Anyone with physical access to the laptop can read it.`, evidence);
 }
 
 /** Queries the platform's own encryption tool. It may give no result without administrator rights. */
@@ -134,9 +134,9 @@ async function asked(
   const outcome = await runProgram(context, { argv, cwd: context.scratchDir, timeoutMs: 20_000 });
   if (yes.test(outcome.stdout.text)) return pass('The disk is encrypted.', { path });
   if (no.test(outcome.stdout.text))
-    return fail('The disk is not encrypted: anybody who finds the laptop can read it.', { path });
+    return fail('The disk is not encrypted. Anyone with physical access to the laptop can read it.', { path });
   return checkYourself(
-    `Blackstart cannot see whether the disk is encrypted, because ${argv[0] ?? ''} did not answer.`,
+    `Cannot determine whether the disk is encrypted: ${argv[0] ?? ''} did not report a status.`,
     {
       path,
     },
@@ -156,5 +156,5 @@ function nearestExisting(path: string): string {
 }
 
 function checkYourself(why: string, evidence?: Evidence): ProbeResult {
-  return unknown('undeterminable', `${why} Check it yourself.`, evidence);
+  return unknown('undeterminable', `${why} Check it manually.`, evidence);
 }

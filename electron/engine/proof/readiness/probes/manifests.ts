@@ -36,7 +36,7 @@ export const probeManifests: ProbeRunner<'manifests'> = async (probe, context) =
 /** Makes a bare clone, because `git bundle verify` does not read the objects. */
 async function judgeBundle(probe: Manifests, path: string, context: ProbeContext): Promise<ProbeResult> {
   const git = findProgramPath('git', context.env);
-  if (git === null) return unknown('tool-missing', "git was not found in the kit's toolbox or on the PATH.", { path });
+  if (git === null) return unknown('tool-missing', "git was not found in the kit's toolbox or in PATH.", { path });
   const folder = createTemporaryFolder(context.scratchDir);
   const env = {
     GIT_CONFIG_NOSYSTEM: '1',
@@ -54,7 +54,7 @@ async function judgeBundle(probe: Manifests, path: string, context: ProbeContext
     const heads = await call(['--git-dir', clone, 'for-each-ref', '--format=%(objectname) %(refname)']);
     const refs = heads.stdout.text.split('\n').filter((line) => line !== '');
     const evidence: Evidence = { path, refs: refs.slice(0, 50) };
-    if (refs.length === 0) return fail(`${basename(path)} contains no branch and no tag.`, evidence);
+    if (refs.length === 0) return fail(`${basename(path)} contains no branches or tags.`, evidence);
     const missing = (probe.contains ?? []).find(
       (wanted) => !refs.some((ref) => ref.startsWith(wanted) || ref.endsWith(`/${wanted}`)),
     );
@@ -62,7 +62,7 @@ async function judgeBundle(probe: Manifests, path: string, context: ProbeContext
     const checked = await call(['--git-dir', clone, 'fsck', '--full', '--no-dangling']);
     return checked.ok
       ? pass(`The Git bundle is complete: ${pluralize(refs.length, 'branch or tag', 'branches and tags')}.`, evidence)
-      : fail(`${basename(path)} is damaged: ${lastErrorLine(checked)}.`, evidence);
+      : fail(`${basename(path)} is corrupt: ${lastErrorLine(checked)}.`, evidence);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -76,18 +76,18 @@ async function judgeKustomization(probe: Manifests, path: string, context: Probe
   if (tool === undefined || tool.program === null)
     return unknown(
       'tool-missing',
-      "kubectl or kustomize is needed, and neither was found in the kit's toolbox or on the PATH.",
+      "kubectl or kustomize is required, but neither was found in the kit's toolbox or in PATH.",
       { path },
     );
   const argv = tool.name === 'kubectl' ? [tool.program, 'kustomize', path] : [tool.program, 'build', path];
   const outcome = await runProgram(context, { argv, cwd: context.scratchDir, timeoutMs: RENDER_MS });
-  if (!outcome.ok) return fail(`${basename(path)} cannot be rendered: ${lastErrorLine(outcome)}.`, { path });
+  if (!outcome.ok) return fail(`${basename(path)} failed to render: ${lastErrorLine(outcome)}.`, { path });
   const kinds = [...outcome.stdout.text.matchAll(/^kind: (\S+)/gmu)].map((match) => match[1] ?? '');
   const evidence: Evidence = { path, objects: kinds.length, kinds: [...new Set(kinds)].slice(0, 50) };
-  if (kinds.length === 0) return fail(`${basename(path)} renders to nothing.`, evidence);
+  if (kinds.length === 0) return fail(`${basename(path)} renders no objects.`, evidence);
   const missing = (probe.contains ?? []).find((text) => !outcome.stdout.text.includes(text));
-  if (missing !== undefined) return fail(`${basename(path)} renders to objects without "${missing}".`, evidence);
-  return pass(`${basename(path)} renders to ${pluralize(kinds.length, 'object', 'objects')}.`, evidence);
+  if (missing !== undefined) return fail(`The rendered output of ${basename(path)} does not contain "${missing}".`, evidence);
+  return pass(`${basename(path)} renders ${pluralize(kinds.length, 'object', 'objects')}.`, evidence);
 }
 
 /**
@@ -106,7 +106,7 @@ async function judgeSums(probe: Manifests, path: string, context: ProbeContext):
   const evidence: Evidence = { path, sums, checked };
   const isListed = statSync(path).isDirectory() || path === sums || findChecksum(listed, path) !== null;
   if (!isListed)
-    return fail(`${basename(sums)} does not list ${basename(path)}, so nothing says whether it was changed.`, evidence);
+    return fail(`${basename(sums)} does not list ${basename(path)}, so its integrity cannot be verified.`, evidence);
   const missing = (probe.contains ?? []).find(
     (wanted) =>
       !listed.some(
@@ -115,6 +115,6 @@ async function judgeSums(probe: Manifests, path: string, context: ProbeContext):
   );
   if (missing !== undefined) return fail(`${basename(sums)} does not list ${missing}.`, evidence);
   return fault === null
-    ? pass(`${pluralize(checked, 'file is', 'files are')} as recorded in ${basename(sums)}.`, evidence)
+    ? pass(`${pluralize(checked, 'file matches', 'files match')} ${basename(sums)}.`, evidence)
     : fail(fault, evidence);
 }

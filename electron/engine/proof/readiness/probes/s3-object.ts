@@ -59,10 +59,10 @@ async function examine(parts: Examination): Promise<ProbeResult> {
 /** An empty listing never passes. Mentions objects hidden by delete markers, because they can be recovered. */
 async function missing({ probe, address, store, evidence }: Examination): Promise<ProbeResult> {
   const deletions = await listDeletedObjects(store, address);
-  if (deletions === null || deletions.newest === null) return fail(`There is no object at ${probe.url}.`, evidence);
+  if (deletions === null || deletions.newest === null) return fail(`No object was found at ${probe.url}.`, evidence);
   const { key, deletedMs } = deletions.newest;
   return fail(
-    `There is no object at ${probe.url}: ${deletions.deleted === 1 ? `${basename(key)} was` : `${deletions.deleted} were`} deleted, last on ${day(deletedMs)}. The store still has the versions under the delete markers.`,
+    `No object was found at ${probe.url}: ${deletions.deleted === 1 ? `${basename(key)} was` : `${deletions.deleted} were`} deleted, most recently on ${day(deletedMs)}. The previous versions still exist behind delete markers.`,
     { ...evidence, deleted: deletions.deleted, newest_deleted: key },
   );
 }
@@ -90,8 +90,8 @@ function judgeSizeAndAge(probe: S3Probe, head: ObjectHead, evidence: Evidence, n
   if (head.size < least)
     return fail(
       head.size === 0
-        ? `${name} is empty: 0 bytes.`
-        : `${name} has ${formatBytes(head.size)}; at least ${formatBytes(least)} are expected.`,
+        ? `${name} is empty (0 bytes).`
+        : `${name} is ${formatBytes(head.size)}; expected at least ${formatBytes(least)}.`,
       evidence,
     );
   const age = judgeAge(name, head.modifiedMs, now, probe.max_age);
@@ -102,11 +102,11 @@ function judgeStorage(probe: S3Probe, head: ObjectHead, evidence: Evidence): Pro
   const name = basename(head.key);
   if (probe.encryption !== undefined && head.encryption !== probe.encryption)
     return fail(
-      `${name} is ${head.encryption === null ? 'not encrypted, as far as the store says' : `encrypted with ${head.encryption}`}; ${probe.encryption} is expected.`,
+      `${name} is ${head.encryption === null ? 'not encrypted, according to the store' : `encrypted with ${head.encryption}`}; expected ${probe.encryption}.`,
       evidence,
     );
   if (probe.storage_class !== undefined && head.storageClass !== probe.storage_class)
-    return fail(`${name} is in the storage class ${head.storageClass}; ${probe.storage_class} is expected.`, evidence);
+    return fail(`${name} has storage class ${head.storageClass}; expected ${probe.storage_class}.`, evidence);
   return null;
 }
 
@@ -134,21 +134,21 @@ async function judgeLock(
   if (lock === 'denied')
     return unknown(
       'denied',
-      `The lock of ${name} cannot be read: the credentials lack the permission s3:GetObjectRetention.`,
+      `Cannot read the Object Lock status of ${name}: the credentials lack the s3:GetObjectRetention permission.`,
       evidence,
     );
-  if (lock === null) return fail(`${name} is not locked: anybody with the right to delete can delete it.`, evidence);
+  if (lock === null) return fail(`${name} is not locked. Anyone with delete permission can delete it.`, evidence);
   if (probe.lock.mode === 'COMPLIANCE' && lock.mode !== 'COMPLIANCE')
     return fail(
-      `${name} is locked in the mode ${lock.mode}, which a privileged account can remove; COMPLIANCE is expected.`,
+      `${name} is locked in ${lock.mode} mode, which a privileged account can bypass; expected COMPLIANCE.`,
       evidence,
     );
   const [now, least] = [context.clock.now(), probe.lock.min_left];
   const left = lock.untilMs - now;
-  if (left <= 0) return fail(`The lock of ${name} ended ${formatDuration(-left / 1000)} ago.`, evidence);
+  if (left <= 0) return fail(`The lock on ${name} expired ${formatDuration(-left / 1000)} ago.`, evidence);
   if (least === undefined || addPeriod(new Date(now), least).getTime() <= lock.untilMs) return null;
   return fail(
-    `${name} is locked for another ${formatDuration(left / 1000)}; at least ${formatPeriod(least)} must be left.`,
+    `${name} is locked for another ${formatDuration(left / 1000)}; at least ${formatPeriod(least)} is required.`,
     evidence,
   );
 }
@@ -167,7 +167,7 @@ async function judgeContent(
   evidence['sha256'] = found;
   return found === normalizeDigest(probe.sha256)
     ? null
-    : fail(`${basename(head.key)} was changed or is damaged: its SHA-256 is not the recorded one.`, {
+    : fail(`${basename(head.key)} was modified or is corrupt: SHA-256 checksum mismatch.`, {
         ...evidence,
         expected: normalizeDigest(probe.sha256),
       });
@@ -190,7 +190,7 @@ async function readThrough(store: S3Store, head: ObjectHead, context: ProbeConte
   if (done !== head.size)
     throw new InconclusiveError(
       'unreachable',
-      `${store.where} ended the connection before ${basename(head.key)} was complete.`,
+      `${store.where} closed the connection before ${basename(head.key)} was fully downloaded.`,
     );
   return hash.digest('hex');
 }
@@ -210,7 +210,7 @@ async function judgeOtherCopies(
   const newer = deletions?.newest ?? null;
   if (newer !== null && newer.writtenMs > head.modifiedMs)
     return fail(
-      `${basename(head.key)} is not the newest one: ${basename(newer.key)} was deleted on ${day(newer.deletedMs)}. The store still has it under a delete marker.`,
+      `${basename(head.key)} is not the latest object: ${basename(newer.key)} was deleted on ${day(newer.deletedMs)}. It still exists behind a delete marker.`,
       { ...evidence, deleted: deletions?.deleted ?? 0, newest_deleted: newer.key },
     );
   const archived = archiveStateNow(head, now) !== null;

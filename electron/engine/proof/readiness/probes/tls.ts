@@ -23,7 +23,7 @@ export const probeTls: ProbeRunner<'tls'> = async (probe, context) => {
   const own = await certificatesAt(probe.cert, context);
   if (typeof own === 'string') return fail(own, { cert: at });
   const leaf = serverCertificate(own);
-  if (leaf === undefined) return fail(`${probe.cert} contains no certificate.`, { cert: at });
+  if (leaf === undefined) return fail(`${probe.cert} does not contain a certificate.`, { cert: at });
   const now = context.clock.now();
   const validity = validityOf(leaf, now);
   const evidence: Evidence = {
@@ -41,9 +41,9 @@ export const probeTls: ProbeRunner<'tls'> = async (probe, context) => {
   if (key !== null) return fail(key, evidence);
   const name = (probe.names ?? []).find((one) => !covers(leaf, one));
   if (name !== undefined)
-    return fail(`The certificate is not for ${name}: it names ${leaf.subjectAltName ?? 'nothing'}.`, evidence);
+    return fail(`The certificate is not valid for ${name}. Subject alternative names: ${leaf.subjectAltName ?? 'none'}.`, evidence);
   if (probe.names !== undefined && !isForServers(leaf))
-    return fail('The certificate is only for clients: clients refuse a server that uses it.', evidence);
+    return fail('The certificate is only valid for client authentication. Clients will reject a server that uses it.', evidence);
   const [chain, anchors] = [await certificatesAt(probe.chain, context), await certificatesAt(probe.ca, context)];
   if (typeof chain === 'string') return fail(chain, evidence);
   if (typeof anchors === 'string') return fail(anchors, evidence);
@@ -55,7 +55,7 @@ export const probeTls: ProbeRunner<'tls'> = async (probe, context) => {
   const holds = `The certificate is valid for another ${formatDuration(validity.left_s)}${proven(probe)}.`;
   if (leaf !== own[0] && probe.key !== undefined)
     return warn(
-      `${holds} It is not the first one in ${basename(at)}, where most servers look for it: put it at the top.`,
+      `${holds} It is not the first certificate in ${basename(at)}, which most servers require. Move it to the top.`,
       evidence,
     );
   return note === null ? pass(holds, evidence) : warn(`${holds} ${note}`, evidence);
@@ -69,7 +69,7 @@ function requireKnownKeys(certificates: readonly X509Certificate[]): void {
   if (unknown !== undefined)
     throw new InconclusiveError(
       'unsupported',
-      `The key of the certificate "${nameOf(unknown)}" cannot be read here, so it was not checked. The command line reads more kinds of keys than the window: run blackstart ready there.`,
+      `The key of certificate "${nameOf(unknown)}" cannot be read here, so it was not checked. The command line supports more key types than the window. To check it there, run: blackstart ready`,
     );
 }
 
@@ -82,9 +82,9 @@ function serverCertificate(own: readonly X509Certificate[]): X509Certificate | u
 /** Mentions only the properties that were actually checked. */
 function proven(probe: ProbeOf<'tls'>): string {
   const parts = [
-    probe.key === undefined ? [] : ['the key belongs to it'],
-    probe.ca === undefined && probe.chain === undefined ? [] : ['its chain is valid'],
-    probe.names === undefined ? [] : ['it is for the right names'],
+    probe.key === undefined ? [] : ['the key matches'],
+    probe.ca === undefined && probe.chain === undefined ? [] : ['the chain is valid'],
+    probe.names === undefined ? [] : ['the names match'],
   ].flat();
   return parts.length === 0 ? '' : `; ${parts.join(', ')}`;
 }
@@ -96,9 +96,9 @@ async function certificatesAt(path: string | undefined, context: ProbeContext): 
   if (typeof bytes === 'string') return bytes;
   try {
     const found = await readCertificates(bytes);
-    return found.length === 0 ? `${path} contains no certificate.` : found;
+    return found.length === 0 ? `${path} does not contain a certificate.` : found;
   } catch (thrown) {
-    return `${path} cannot be used: ${errorMessage(thrown)}.`;
+    return `${path} is invalid: ${errorMessage(thrown)}.`;
   }
 }
 
@@ -112,11 +112,11 @@ function keyFault(leaf: X509Certificate, path: string): string | null {
     if (locked)
       throw new InconclusiveError(
         'locked',
-        `The key ${basename(path)} is locked with a passphrase, so it was not checked. Check it with: openssl pkey -in ${basename(path)} -check`,
+        `Key ${basename(path)} is passphrase-protected, so it was not checked. To check it, run: openssl pkey -in ${basename(path)} -check`,
       );
-    return `The key ${basename(path)} does not exist, cannot be read, or is not a private key.`;
+    return `Key ${basename(path)} does not exist, is not readable or is not a private key.`;
   }
-  return leaf.checkPrivateKey(key) ? null : `The key ${basename(path)} does not belong to the certificate.`;
+  return leaf.checkPrivateKey(key) ? null : `Key ${basename(path)} does not match the certificate.`;
 }
 
 /** Matches only subject alternative names, as modern clients do. The common name is ignored. */
@@ -159,7 +159,7 @@ async function judgeChain(
     const late = path
       .slice(1)
       .map((issuer) =>
-        validityFault(`The issuer "${nameOf(issuer)}"`, validityOf(issuer, now), now, probe.min_validity),
+        validityFault(`Issuer "${nameOf(issuer)}"`, validityOf(issuer, now), now, probe.min_validity),
       )
       .find((one) => one !== null);
     const fault = late ?? brokenRule(path);
@@ -168,16 +168,16 @@ async function judgeChain(
     else if (anchors.length === 0 || isSelfIssued(end)) {
       const outdated = outdatedPart(path);
       if (outdated === null) return { fault: null, note: null };
-      note ??= `${outdated}, which today's browsers and libraries refuse.`;
+      note ??= `${outdated}, which modern browsers and libraries reject.`;
     } else
-      note ??= `${basename(probe.ca ?? '')} contains no root certificate, only "${nameOf(end)}". Programs that use OpenSSL, such as Python and Node, need the root as well.`;
+      note ??= `${basename(probe.ca ?? '')} contains no root certificate, only "${nameOf(end)}". Programs that use OpenSSL, such as Python and Node, also require the root.`;
   }
   if (note !== null) return { fault: null, note };
   return {
     note,
     fault:
       faults[0] ??
-      `The certificate was not issued by ${probe.ca === undefined ? 'the given chain' : basename(probe.ca)}: no valid chain leads there.`,
+      `The certificate was not issued by ${probe.ca === undefined ? 'the given chain' : basename(probe.ca)}: no valid certificate path was found.`,
   };
 }
 

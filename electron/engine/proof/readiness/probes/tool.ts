@@ -21,7 +21,7 @@ const ANY_VERSION = String.raw`(\d+\.\d+(?:\.\d+)?(?:-[0-9A-Za-z.-]+)?|\d+)`;
 export const probeTool: ProbeRunner<'tool'> = async (probe, context) => {
   const path = findProgramPath(/[\\/]/u.test(probe.tool) ? context.resolve(probe.tool) : probe.tool, context.env);
   if (path === null)
-    return fail(`${probe.tool} was not found in the kit's toolbox or on the PATH.`, { tool: probe.tool });
+    return fail(`${probe.tool} was not found in the kit's toolbox or in PATH.`, { tool: probe.tool });
   const evidence: Evidence = {
     path,
     from: toolboxFolders(context.dataDir).some((folder) => path.startsWith(folder)) ? 'toolbox' : 'PATH',
@@ -31,23 +31,23 @@ export const probeTool: ProbeRunner<'tool'> = async (probe, context) => {
     const { sha256 } = await hashFile(path, { signal: context.signal });
     evidence['sha256'] = sha256;
     if (sha256 !== pinned)
-      return fail(`${path} is not the pinned ${probe.tool}: its SHA-256 is different.`, { ...evidence, pinned });
+      return fail(`${path} does not match the pinned SHA-256 for ${probe.tool}.`, { ...evidence, pinned });
   }
   if (probe.version === undefined && probe.version_run === undefined)
-    return pass(`${probe.tool} is available${pinned === undefined ? '' : ', with the pinned digest'}.`, evidence);
+    return pass(`${probe.tool} is available${pinned === undefined ? '' : ' and matches the pinned digest'}.`, evidence);
   if (probe.version !== undefined && semver.validRange(probe.version) === null)
-    return fail(`"${probe.version}" is not a range of versions. Write it as >=15.2 <17, for example.`, evidence);
+    return fail(`"${probe.version}" is not a valid version range. Use a range such as >=15.2 <17.`, evidence);
   const argv = versionArgv(probe, path);
   const outcome = await runProgram(context, { argv, cwd: context.scratchDir, timeoutMs: VERSION_MS });
   if (!outcome.ok)
     return fail(
-      `${probe.tool} does not run: ${outcome.how === 'timed-out' ? 'it gave no version within 20 s' : lastErrorLine(outcome)}.`,
+      `${probe.tool} failed to run: ${outcome.how === 'timed-out' ? 'the version command timed out after 20 s' : lastErrorLine(outcome)}.`,
       evidence,
     );
   const version = findVersion(`${outcome.stdout.text}\n${outcome.stderr.text}`, probe.version_match);
   if (version === null)
     return fail(
-      `${basename(path)} shows no version${probe.version_match === undefined ? '' : ` that /${probe.version_match}/ finds`}.`,
+      `${basename(path)} did not print a version${probe.version_match === undefined ? '' : ` that matches /${probe.version_match}/`}.`,
       evidence,
     );
   evidence['version'] = version.written;
@@ -56,7 +56,7 @@ export const probeTool: ProbeRunner<'tool'> = async (probe, context) => {
   const fits = semver.satisfies(version.comparable, probe.version, { includePrerelease: true });
   return fits
     ? pass(`${probe.tool} ${version.written} is available.`, evidence)
-    : fail(`${probe.tool} is ${version.written}; ${probe.version} is needed.`, evidence);
+    : fail(`${probe.tool} ${version.written} is installed, but ${probe.version} is required.`, evidence);
 };
 
 /** If `version_run` starts with the tool's name, that name is replaced with the resolved path. */
