@@ -16,7 +16,7 @@ function pieceOf(part: string): CommandPiece {
   const template = /^\{\{\s*(.*?)\s*\}\}$/u.exec(part)?.[1];
   if (template === undefined) return { kind: 'text', text: escapeInvisible(part) };
   if (template.startsWith('secret_file:'))
-    return { kind: 'secret', text: `file of ${escapeInvisible(template.slice(12))}` };
+    return { kind: 'secret', text: `file containing ${escapeInvisible(template.slice(12))}` };
   return { kind: 'param', text: escapeInvisible(template.replace(/\|.*/u, '')) };
 }
 

@@ -23,7 +23,7 @@ interface Pending {
   fail(error: EngineError): void;
 }
 
-const GONE = { hint: 'It is starting again. Wait a moment; an open run continues from its record.' };
+const GONE = { hint: 'It is restarting. Try again in a moment. Open runs resume from the audit log.' };
 
 export class EngineClient {
   readonly #door: EngineTransport;
@@ -75,7 +75,7 @@ export class EngineClient {
           if (read.success) resolve(read.data);
           else
             reject(
-              new EngineError('internal', `The engine sent an invalid answer to ${method}`, {
+              new EngineError('internal', `The engine sent an invalid response to ${method}`, {
                 cause: read.error,
               }),
             );
@@ -106,7 +106,7 @@ export class EngineClient {
     this.#state = state;
     if (state !== 'connected') {
       this.#unread.length = 0;
-      this.#voidCalls(new EngineError('internal', 'The engine stopped before it answered', GONE));
+      this.#voidCalls(new EngineError('internal', 'The engine stopped before responding', GONE));
     }
     for (const listener of this.#stateListeners) listener();
   }
@@ -126,8 +126,8 @@ export class EngineClient {
         for (const frame of this.#unread.splice(0)) this.#read(frame, contract);
       },
       (thrown: unknown) => {
-        this.#missing = new EngineError('internal', 'A part of Blackstart is missing', {
-          hint: 'Install Blackstart again, or use the command line.',
+        this.#missing = new EngineError('internal', 'The Blackstart installation is incomplete', {
+          hint: 'Reinstall Blackstart, or use the command line.',
           cause: thrown,
         });
         this.#voidCalls(this.#missing);

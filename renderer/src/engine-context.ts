@@ -23,7 +23,7 @@ export const EngineContext = createContext<{ client: EngineClient; dialogs: Shel
 
 export function useEngine(): { client: EngineClient; dialogs: ShellDialogs } {
   const engine = useContext(EngineContext);
-  if (engine === null) throw new EngineError('internal', 'A screen was drawn outside the engine context');
+  if (engine === null) throw new EngineError('internal', 'A screen was rendered outside the engine context');
   return engine;
 }
 

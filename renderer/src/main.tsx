@@ -14,7 +14,7 @@ import { EngineContext } from './engine-context.ts';
 const place = document.getElementById('root');
 const bridge = window.blackstart;
 if (place !== null && bridge === undefined)
-  place.textContent = 'This page belongs to the Blackstart window and does nothing in a browser.';
+  place.textContent = 'This page only works in the Blackstart app, not in a browser.';
 if (place !== null && bridge !== undefined) {
   const engine = { client: new EngineClient(bridge), dialogs: bridge };
   const root = createRoot(place);

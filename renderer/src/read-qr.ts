@@ -35,8 +35,8 @@ export async function readQrCodes(picture: Blob): Promise<string[]> {
 }
 
 function noCodeFound(cause: unknown): EngineError {
-  return new EngineError('bad', 'No QR code could be read in this picture.', {
-    hint: 'Take a new picture from straight above, in better light, with the whole code and a white border. Or type the text.',
+  return new EngineError('bad', 'No readable QR code was found in this image.', {
+    hint: 'Retake the photo from directly above, in good light, and include the entire code and its white border. Or enter the text manually.',
     cause: cause instanceof Error ? cause.name : undefined,
   });
 }
@@ -44,12 +44,12 @@ function noCodeFound(cause: unknown): EngineError {
 async function pixelsOf(picture: Blob, longestSide: number): Promise<ImageData> {
   const image = await createImageBitmap(picture).catch(() => null);
   if (image === null)
-    throw new EngineError('bad', 'This picture cannot be opened.', { hint: 'Save it as PNG or JPEG.' });
+    throw new EngineError('bad', 'The image could not be opened.', { hint: 'Save it as PNG or JPEG.' });
   const scale = Math.min(1, longestSide / Math.max(image.width, image.height));
   const [width, height] = [image.width, image.height].map((side) => Math.max(1, Math.round(side * scale)));
   const canvas = new OffscreenCanvas(width ?? 1, height ?? 1);
   const context = canvas.getContext('2d', { willReadFrequently: true });
-  if (context === null) throw new EngineError('internal', 'Pictures cannot be read here.');
+  if (context === null) throw new EngineError('internal', 'Image decoding is not available.');
   context.fillStyle = '#fff';
   context.fillRect(0, 0, canvas.width, canvas.height);
   context.drawImage(image, 0, 0, canvas.width, canvas.height);

@@ -9,7 +9,7 @@ import type { Mode } from '../../electron/contract/vocabulary.ts';
 export const MODE_LABELS: Readonly<Record<Mode, string>> = {
   live: 'Live recovery',
   rehearsal: 'Rehearsal',
-  tabletop: 'Tabletop',
+  tabletop: 'Tabletop exercise',
 };
 
 export { systemName } from '../../electron/contract/wording.ts';
@@ -65,7 +65,7 @@ export function formatStepClock(seconds: number): string {
 /** Formats a deadline as `in 4 min` or `3 min overdue`. */
 export function formatUntilDue(due: string, now: number): string {
   const seconds = (Date.parse(due) - now) / 1000;
-  return seconds >= 0 ? `in ${formatRoughDuration(seconds)}` : `${formatRoughDuration(-seconds)} late`;
+  return seconds >= 0 ? `in ${formatRoughDuration(seconds)}` : `${formatRoughDuration(-seconds)} overdue`;
 }
 
 const UNITS: Readonly<Record<string, string>> = { h: 'hour', d: 'day', w: 'week', mo: 'month', y: 'year' };
@@ -82,7 +82,7 @@ export function formatEvery(interval: string): string {
 export function formatAgainstTarget(measured: number | null, target: number | null): string {
   if (measured === null) return 'not measured';
   const taken = formatMeasured(measured, target);
-  return target === null ? `${taken}, no target` : `${taken} of ${formatDuration(target)}`;
+  return target === null ? `${taken}, no objective` : `${taken} of ${formatDuration(target)}`;
 }
 
 /** Parses an RFC 3339 time to epoch milliseconds. Returns null if it is missing or invalid. */

@@ -5,6 +5,6 @@ export const NavigationContext = createContext<Navigation | null>(null);
 
 export function useNavigation(): Navigation {
   const navigation = useContext(NavigationContext);
-  if (navigation === null) throw new Error('A screen was drawn outside the navigation context');
+  if (navigation === null) throw new Error('A screen was rendered outside the navigation context');
   return navigation;
 }

@@ -2,8 +2,8 @@
 
 export const TOP_BAR = {
   clock: (time: string) => `${time} UTC`,
-  switchTheme: (isDark: boolean) => (isDark ? 'Switch to the light theme' : 'Switch to the dark theme'),
-  network: (isOnline: boolean) => (isOnline ? 'Network not needed' : 'Offline, network not needed'),
+  switchTheme: (isDark: boolean) => (isDark ? 'Switch to light theme' : 'Switch to dark theme'),
+  network: (isOnline: boolean) => (isOnline ? 'Works offline' : 'No network, works offline'),
   brand: 'Blackstart',
 };
 
@@ -14,22 +14,22 @@ export const ENTRY_TITLES = {
   exercises: 'Exercises',
   keys: 'Keys',
   reports: 'Reports',
-  laptop: 'This laptop',
+  laptop: 'Settings',
 };
 
 /** Tab labels, also used in search results. */
 export const PART_TITLES = {
-  oneSystem: 'One system',
-  outage: (mode: string) => (mode === 'live' ? 'The open outage' : 'The rehearsed outage'),
+  oneSystem: 'Single system',
+  outage: (mode: string) => (mode === 'live' ? 'Open incident' : 'Incident rehearsal'),
   anotherSystem: 'Another system',
-  severalSystems: 'Several systems',
-  services: 'Services that are down',
-  runs: 'Outages and runs',
+  severalSystems: 'Multiple systems',
+  services: 'Service status',
+  runs: 'Incidents and runs',
   actionItems: 'Action items',
-  record: 'Record and credentials',
+  record: 'Audit log and credentials',
   people: 'People',
   runbooks: 'Runbooks',
-  kit: 'Kit',
+  kit: 'Recovery kit',
 };
 
 /** Sidebar labels and badge tooltips. */
@@ -38,25 +38,25 @@ export const NAVIGATION = {
   openRuns: 'Open runs',
   search: 'Search',
   shortcuts: 'Shortcuts',
-  parts: 'Parts of this entry',
+  parts: 'Sections',
   badSystems: (count: number) => `${count} down or not recoverable as planned`,
-  unknownSystems: (count: number) => `${count} not known to be recoverable`,
-  laptop: (what: string) => `Not good: ${what}`,
+  unknownSystems: (count: number) => `${count} not verified as recoverable`,
+  laptop: (what: string) => `Needs attention: ${what}`,
   servicesDown: (services: string) => `${services} marked as down`,
   openOutages: (count: number) => `${count} open`,
-  lateDrills: (count: number) => `${count} late`,
+  lateDrills: (count: number) => `${count} overdue`,
   overdueItems: (count: number) => `${count} overdue action ${count === 1 ? 'item' : 'items'}`,
   keys: (count: number) => `${count} ${count === 1 ? 'key needs' : 'keys need'} attention`,
 };
 
 export const NOTICES = {
-  engineStarting: 'Blackstart’s background process is starting. This screen shows older data. Please wait a moment.',
-  engineStopped: 'Blackstart’s background process stopped.',
+  engineStarting: 'The background process is starting. This screen may be out of date until it is ready.',
+  engineStopped: 'The background process stopped.',
   engineRestarts:
-    'It is starting again. Everything that you confirmed is saved. Until then, this screen shows older data.',
+    'It is restarting. Everything you confirmed has been saved. This screen may be out of date until it reconnects.',
   unreadMessages: (count: number) =>
-    `${count === 1 ? 'One message' : `${count} messages`} from the background process could not be read and ${count === 1 ? 'was' : 'were'} ignored. Close the window and open it again. The run continues meanwhile.`,
-  hideMessage: 'Hide message',
+    `${count === 1 ? 'One invalid message' : `${count} invalid messages`} from the background process ${count === 1 ? 'was' : 'were'} ignored. Close and reopen the window. The run is not affected.`,
+  hideMessage: 'Dismiss',
 };
 
 export const SEARCH = {
@@ -65,16 +65,16 @@ export const SEARCH = {
   startRecovery: 'Start recovery…',
   action: 'Action',
   screen: 'Screen',
-  switchTheme: 'Switch between the dark and light theme',
+  switchTheme: 'Toggle dark or light theme',
   runbook: 'Runbook',
   system: 'System',
   checks: 'Checks',
-  prove: 'Prove a backup…',
+  prove: 'Test a backup…',
   search: 'Search',
   placeholder: 'Search screens, systems, runbooks and open runs',
   searchResults: 'Search results',
   results: 'Results',
-  nothingFound: 'Nothing found. Try another word.',
+  nothingFound: 'No results. Try a different search term.',
 };
 
 export const SHORTCUTS = {
@@ -83,10 +83,10 @@ export const SHORTCUTS = {
   search: 'Search and commands',
   show: 'Show keyboard shortcuts',
   close: 'Close',
-  noMainButton: 'main button (there is none now)',
+  noMainButton: 'primary action (none available)',
   key: (withCtrl: boolean, key: string) => `${withCtrl ? 'Ctrl ' : ''}${key}`,
-  hint: 'While you type in a field, single letters are not shortcuts. Holding Enter down acts only once.',
-  escapeKey: 'close or decide later; changes nothing',
+  hint: 'Single-key shortcuts are disabled while you type in a field. Holding Enter triggers an action only once.',
+  escapeKey: 'close or decide later, without changes',
 };
 
 export const KEY_NAMES: Readonly<Record<string, string>> = {
@@ -98,16 +98,16 @@ export const KEY_NAMES: Readonly<Record<string, string>> = {
 
 export const REPORT_PAGE = {
   title: (title: string | null) => `Report${title === null ? '' : `, ${title}`}`,
-  saveTitle: (format: string) => `Save the report as ${format}`,
+  saveTitle: (format: string) => `Save report as ${format}`,
   saveAs: 'Save as',
   pdf: 'PDF…',
-  preparing: 'Blackstart is preparing the report.',
+  preparing: 'Generating report…',
   report: 'Report',
 };
 
 export const FAILED_SCREEN = {
-  head: { title: 'This screen failed to load', detail: 'Your runs continue and nothing is lost. Reload the screen.' },
-  reloadScreen: 'Reload the screen',
+  head: { title: 'This screen failed to load', detail: 'Runs are not affected and no data was lost. Reload the screen.' },
+  reloadScreen: 'Reload screen',
   advice:
-    'If it happens again, close the window and open it again. The command line shows the run too: blackstart status last.',
+    'If this happens again, close and reopen the window. You can also view the run from the command line: blackstart status last.',
 };

@@ -11,10 +11,10 @@ export const FORM = {
   browseFor: (label: string) => `Choose… ${label}`,
   needName: 'Enter your name.',
   needReason: 'Enter a reason.',
-  reasonHint: 'This is recorded. In this field, Ctrl Enter confirms.',
+  reasonHint: 'Recorded in the audit log. Press Ctrl Enter to confirm.',
   needPassphrase: 'Enter the passphrase.',
   passphrase: 'Your Blackstart passphrase',
-  choose: { value: '', label: 'Choose' },
+  choose: { value: '', label: 'Select' },
 };
 
 export const CONTROLS = {
@@ -31,17 +31,17 @@ export const FIELDS = {
   yourName: 'Your name',
   newPassphrase: 'New passphrase',
   passphraseHint:
-    'At least eight characters. Four random words are easy to type when you are tired. Blackstart cannot show it again.',
-  repeatPassphrase: 'Repeat the passphrase',
-  passphrasesDiffer: 'The passphrases are different. Type both again.',
+    'At least 8 characters. Four random words are easy to type under stress. The passphrase cannot be shown again.',
+  repeatPassphrase: 'Confirm passphrase',
+  passphrasesDiffer: 'The passphrases do not match. Enter both again.',
   secretHint: (bytes: number) =>
-    `${bytes === 0 ? '' : `${bytes} bytes. `}Never shown and never recorded. Only its length is recorded.`,
+    `${bytes === 0 ? '' : `${bytes} bytes. `}The secret is never displayed or logged. Only its length is recorded.`,
 };
 
 export const CONTENT = {
   bytesLeftOut: (bytes: number) =>
-    `\r\n[${bytes.toLocaleString('en')} bytes are left out here; open the full output to see them]\r\n`,
-  picture: (alt: string) => `[picture: ${alt}]`,
+    `\r\n[${bytes.toLocaleString('en')} bytes omitted; open the full output to see them]\r\n`,
+  picture: (alt: string) => `[image: ${alt}]`,
   saved: 'Saved:',
 };
 
@@ -56,17 +56,17 @@ const CONFIRMED_KINDS: ReadonlySet<string> = new Set(['manual', 'decide', 'appro
 type Judged = Pick<StepView, 'kind' | 'simulated' | 'by_hand' | 'assertions' | 'unjudged'>;
 
 function handMeasure({ assertions, unjudged }: Judged): string {
-  if (assertions.length === 0) return 'not measured';
-  return unjudged === undefined ? 'then measured' : 'partly measured';
+  if (assertions.length === 0) return 'not verified';
+  return unjudged === undefined ? 'verified' : 'partly verified';
 }
 
 /** Automated results and manual confirmations always use different icons. */
 function doneLabel(step: Judged): StatusLabel {
   if (step.simulated) return { word: 'Simulated', shape: 'sim', tone: 'violet' };
-  if (step.by_hand === true) return { word: `Done by hand, ${handMeasure(step)}`, shape: 'confirmed', tone: 'green' };
+  if (step.by_hand === true) return { word: `Done manually, ${handMeasure(step)}`, shape: 'confirmed', tone: 'green' };
   return CONFIRMED_KINDS.has(step.kind)
     ? { word: 'Done, confirmed', shape: 'confirmed', tone: 'green' }
-    : { word: 'Done by Blackstart', shape: 'sensed', tone: 'green' };
+    : { word: 'Done, automated', shape: 'sensed', tone: 'green' };
 }
 
 export function stepStatusLabel(
@@ -75,12 +75,12 @@ export function stepStatusLabel(
   switch (step.state) {
     case 'pending':
       return step.point_of_no_return
-        ? { word: 'Not started; cannot be undone', shape: 'ponr', tone: 'amber' }
+        ? { word: 'Not started; irreversible', shape: 'ponr', tone: 'amber' }
         : { word: 'Not started', shape: 'pending', tone: 'grey' };
     case 'waiting':
       return step.waiting_for === 'third-party'
         ? { word: 'Third party', shape: 'blocked', tone: 'grey' }
-        : { word: 'Needs you', shape: 'needs', tone: 'amber' };
+        : { word: 'Action needed', shape: 'needs', tone: 'amber' };
     case 'running':
       return { word: 'Running', shape: 'running', tone: 'blue' };
     case 'succeeded':
@@ -90,7 +90,7 @@ export function stepStatusLabel(
     case 'skipped':
       return { word: 'Skipped', shape: 'skipped', tone: 'grey' };
     case 'deferred':
-      return { word: 'Left for later', shape: 'deferred', tone: 'grey' };
+      return { word: 'Deferred', shape: 'deferred', tone: 'grey' };
     case 'overridden':
       return { word: 'Overridden', shape: 'overridden', tone: 'amber' };
     case 'unknown':
@@ -102,9 +102,9 @@ export function stepStatusLabel(
 
 export const RUN_LABELS: Readonly<Record<RunStatus, StatusLabel>> = {
   running: { word: 'Running', shape: 'running', tone: 'blue' },
-  waiting: { word: 'Needs you', shape: 'needs', tone: 'amber' },
-  succeeded: { word: 'Finished', shape: 'sensed', tone: 'green' },
-  failed: { word: 'A step failed', shape: 'failed', tone: 'red' },
+  waiting: { word: 'Action needed', shape: 'needs', tone: 'amber' },
+  succeeded: { word: 'Complete', shape: 'sensed', tone: 'green' },
+  failed: { word: 'Step failed', shape: 'failed', tone: 'red' },
   aborted: { word: 'Aborted', shape: 'skipped', tone: 'grey' },
   interrupted: { word: 'Interrupted', shape: 'unknown', tone: 'amber' },
 };
@@ -114,18 +114,18 @@ export const FAILED_BACKUP_LABEL: StatusLabel = { word: FAILED_BACKUP, shape: 'f
 export const READINESS_LABELS: Readonly<Record<ReadinessState, StatusLabel>> = {
   READY: { word: 'Ready', shape: 'sensed', tone: 'green' },
   READY_WITH_OVERRIDES: { word: 'Ready with overrides', shape: 'overridden', tone: 'amber' },
-  NEEDS_VERIFICATION: { word: 'Not proven', shape: 'unknown', tone: 'amber' },
+  NEEDS_VERIFICATION: { word: 'Not verified', shape: 'unknown', tone: 'amber' },
   NOT_READY: { word: 'Not ready', shape: 'failed', tone: 'red' },
 };
 
 export function checkStatusLabel(check: Pick<CheckResult, 'outcome' | 'expired' | 'kind' | 'checked_at'>): StatusLabel {
   if (check.outcome === 'overridden') return { word: 'Overridden', shape: 'overridden', tone: 'amber' };
-  if (check.checked_at === null) return { word: 'Not checked yet', shape: 'pending', tone: 'grey' };
+  if (check.checked_at === null) return { word: 'Not checked', shape: 'pending', tone: 'grey' };
   if (check.expired) return { word: 'Expired', shape: 'stale', tone: 'amber' };
   switch (check.outcome) {
     case 'pass':
       return check.kind === 'attest'
-        ? { word: 'Confirmed by a person', shape: 'confirmed', tone: 'green' }
+        ? { word: 'Confirmed manually', shape: 'confirmed', tone: 'green' }
         : { word: 'Passed', shape: 'sensed', tone: 'green' };
     case 'warn':
       return { word: 'Warning', shape: 'needs', tone: 'amber' };
@@ -138,8 +138,8 @@ export function checkStatusLabel(check: Pick<CheckResult, 'outcome' | 'expired' 
 
 export const SIGNATURE_LABELS: Readonly<Record<SignatureState['state'], StatusLabel>> = {
   signed: { word: 'Signed', shape: 'sensed', tone: 'green' },
-  unsigned: { word: 'Not signed', shape: 'unknown', tone: 'amber' },
-  untrusted: { word: 'Signed by somebody unknown', shape: 'unknown', tone: 'amber' },
-  outdated: { word: 'Older than a version seen before', shape: 'stale', tone: 'amber' },
-  altered: { word: 'Altered', shape: 'failed', tone: 'red' },
+  unsigned: { word: 'Unsigned', shape: 'unknown', tone: 'amber' },
+  untrusted: { word: 'Unknown signer', shape: 'unknown', tone: 'amber' },
+  outdated: { word: 'Outdated version', shape: 'stale', tone: 'amber' },
+  altered: { word: 'Modified', shape: 'failed', tone: 'red' },
 };

@@ -87,13 +87,13 @@ export function ShortcutScope({ children }: { children: ReactNode }) {
 
 export function useShortcutManager(): ShortcutManager {
   const manager = useContext(ManagerContext);
-  if (manager === null) throw new Error('Keys were used outside the shortcut manager');
+  if (manager === null) throw new Error('Shortcuts were used outside the shortcut manager');
   return manager;
 }
 
 function useLayer(): ShortcutLayer {
   const layer = useContext(LayerContext);
-  if (layer === null) throw new Error('Keys were used outside a layer');
+  if (layer === null) throw new Error('Shortcuts were used outside a shortcut layer');
   return layer;
 }
 

@@ -1,37 +1,37 @@
 /** UI strings for the participants' window. */
 
 export const WALL = {
-  wrongWindow: 'This page belongs to the participants’ window of an exercise.',
-  mode: (isStopped: boolean) => (isStopped ? 'Exercise stopped' : 'Exercise, nothing runs'),
-  outdated: 'This screen shows older data. Blackstart is starting again.',
-  day: (day: string) => `Exercise of ${day}`,
-  aboutToBegin: 'The exercise is about to begin',
+  wrongWindow: 'This page only works in the participants’ window of an exercise.',
+  mode: (isStopped: boolean) => (isStopped ? 'Exercise stopped' : 'Exercise (simulated)'),
+  outdated: 'Blackstart is restarting. This screen may be out of date.',
+  day: (day: string) => `Exercise on ${day}`,
+  aboutToBegin: 'The exercise will start shortly',
   clock: (isPaused: boolean) => (isPaused ? 'Exercise time, paused' : 'Exercise time'),
-  situation: (isPlanned: boolean) => (isPlanned ? 'Before the exercise' : 'The situation'),
+  situation: (isPlanned: boolean) => (isPlanned ? 'Before the exercise' : 'Situation'),
   objectives: 'Objectives',
   rules: 'Rules',
-  page: (page: number, pages: number) => `Page ${page} of ${pages}. Click to turn it.`,
+  page: (page: number, pages: number) => `Page ${page} of ${pages}. Click for the next page.`,
   newAt: (time: string, asked: readonly string[]) =>
     `New at ${time}${asked.length === 0 ? '' : `, for ${asked.join(', ')}`}`,
-  question: 'What do you do next, and whom do you notify?',
+  question: 'What do you do next, and who do you notify?',
   withdrawn: (heading: string) => `Withdrawn: ${heading}`,
 };
 
 /** Service status and recovery progress. */
 export const FACTS = {
-  whatIsKnown: 'What is known',
-  down: 'Known to be down',
-  stillUp: 'Still up',
-  notKnown: 'Not known',
-  notAvailable: 'Not available',
+  whatIsKnown: 'Current status',
+  down: 'Confirmed down',
+  stillUp: 'Up',
+  notKnown: 'Unknown',
+  notAvailable: 'Unavailable',
   earlier: 'Earlier',
-  allDone: 'All steps are done',
+  allDone: 'All steps complete',
   step: (number: number, total: number) => `Step ${number} of ${total}`,
-  phases: 'Phases',
+  phases: 'Stages',
   phase: (title: string, done: number, steps: number) => `${title}: ${done} of ${steps}`,
   targetLeft: (isOver: boolean, target: string) =>
-    isOver ? `Past the recovery target of ${target}` : `Until the recovery target of ${target}`,
-  timeLeft: (isOver: boolean) => (isOver ? 'Time is up, over by' : 'Time left'),
+    isOver ? `RTO exceeded (target ${target})` : `RTO remaining (target ${target})`,
+  timeLeft: (isOver: boolean) => (isOver ? 'Over time by' : 'Time left'),
 };
 
 export const DEBRIEF = {
@@ -39,17 +39,17 @@ export const DEBRIEF = {
   notRated: 'Not rated yet',
   decisions: 'Decisions',
   strengths: 'What went well',
-  askStrengths: 'What would you do the same way again?',
+  askStrengths: 'What would you do the same way next time?',
   lessons: 'Lessons',
-  askLessons: 'What must change, who does it, and by when?',
-  owner: (owner: string | null, due: string | null) => `${owner ?? 'No owner yet'}${due === null ? '' : `, by ${due}`}`,
+  askLessons: 'What needs to change, who owns it, and by when?',
+  owner: (owner: string | null, due: string | null) => `${owner ?? 'Unassigned'}${due === null ? '' : `, due ${due}`}`,
 };
 
 export const ENDED = {
   after: (duration: string) => `Ended after ${duration}`,
-  exerciseIsOver: 'The exercise is over',
+  exerciseIsOver: 'The exercise has ended',
   thanks: 'Thank you for taking part.',
   stoppedAt: (time: string) => `Stopped at ${time} UTC`,
   emergency: 'Real emergency. This is not an exercise.',
-  allReal: 'The exercise is over. From now on everything is real. Follow your emergency procedure.',
+  allReal: 'The exercise has been stopped. Everything from now on is real. Follow your emergency procedure.',
 };

@@ -12,26 +12,26 @@ import { MODE_LABELS, formatShortDay } from '../../wording.ts';
 
 export const DRILLS = {
   title: 'Exercises',
-  loading: 'Loading the exercises.',
-  howToPlan: 'To be reminded of a drill, open the system under Systems and choose “Plan a regular drill…”.',
+  loading: 'Loading exercises…',
+  howToPlan: 'To get reminders, open a system under Systems and select “Schedule exercise…”.',
   late: (count: number, title: string) =>
-    `${pluralize(count, 'drill is', 'drills are')} late. The most overdue is “${title}”.`,
+    `${pluralize(count, 'exercise is', 'exercises are')} overdue. The most overdue is “${title}”.`,
   start: ({ rehearsal_emulates }: ScheduledDrill) =>
-    rehearsal_emulates === undefined ? 'Start the most overdue drill…' : 'Rehearse it anyway…',
+    rehearsal_emulates === undefined ? 'Start overdue exercise…' : 'Rehearse anyway…',
 };
 
 export const PRACTISE = {
   title: 'Practise a runbook',
   rehearse: 'Rehearse…',
   rehearseNamed: (title: string) => `Rehearse: ${title}`,
-  talk: 'Talk it through…',
-  talkNamed: (title: string) => `Talk it through: ${title}`,
-  firstDrill: 'First drill',
-  aboutFirstDrill: 'Bring an invented service back. Nothing real is touched.',
-  startFirstDrill: 'Run the First drill',
+  talk: 'Run tabletop…',
+  talkNamed: (title: string) => `Run tabletop: ${title}`,
+  firstDrill: 'Demo',
+  aboutFirstDrill: 'Recover a sample service. The demo does not touch your systems.',
+  startFirstDrill: 'Run the demo',
   examples: 'Examples',
-  aboutExamples: 'Talk through a runbook that comes with Blackstart.',
-  chooseExample: 'Choose a runbook…',
+  aboutExamples: 'Run a tabletop exercise with a built-in runbook.',
+  chooseExample: 'Select runbook…',
 };
 
 const NO_BREAK = '\u00a0';
@@ -48,29 +48,29 @@ export function inDays(at: string, now: number): string {
 }
 
 export function dueState({ overdue_days, at }: ScheduledDrill, now: number): StatusLabel {
-  if (overdue_days > 0) return { word: `${pluralize(overdue_days, 'day', 'days')} late`, shape: 'failed', tone: 'red' };
+  if (overdue_days > 0) return { word: `${pluralize(overdue_days, 'day', 'days')} overdue`, shape: 'failed', tone: 'red' };
   return Date.parse(at) - now < 14 * DAY_MS
     ? { word: 'Due soon', shape: 'needs', tone: 'amber' }
-    : { word: 'Not due yet', shape: 'pending', tone: 'grey' };
+    : { word: 'Scheduled', shape: 'pending', tone: 'grey' };
 }
 
 /** Scheduled and event-triggered exercises. */
 export const CALENDAR = {
-  title: 'Planned drills',
-  goal: (objective: string) => `Goal: ${objective}`,
-  passesWhen: 'Passes when:',
+  title: 'Exercise schedule',
+  goal: (objective: string) => `Objective: ${objective}`,
+  passesWhen: 'Success criteria:',
   scope: (scope: string) => `Scope: ${scope}`,
   drill: (kind: string, runbook: string, seconds: number | null) =>
-    `${kind} of “${runbook}”${seconds === null ? '' : `, takes about ${formatDuration(seconds).replaceAll(' ', NO_BREAK)}`}`,
-  columns: ['State', 'Due', 'Drill and purpose', 'Last done', { hidden: 'Action' }],
+    `${kind} of “${runbook}”${seconds === null ? '' : `, about ${formatDuration(seconds).replaceAll(' ', NO_BREAK)}`}`,
+  columns: ['Status', 'Due', 'Exercise', 'Last run', { hidden: 'Action' }],
   never: 'never',
   realExercise: 'Real-world test',
   emulation: describeEmulation,
   startNamed: ({ title, rehearsal_emulates }: ScheduledDrill | TriggeredDrill) =>
     `${rehearsal_emulates === undefined ? 'Start' : 'Rehearse anyway'}: ${title}`,
-  afterEvents: 'Drills after an event',
+  afterEvents: 'Event-triggered exercises',
   afterEvent: (event: string, runbook: string) => `after ${event}, “${runbook}”`,
-  lastDone: (last: string | null, now: number) => (last === null ? 'never done' : `last ${formatShortDay(last, now)}`),
+  lastDone: (last: string | null, now: number) => (last === null ? 'never run' : `last run ${formatShortDay(last, now)}`),
   start: ({ kind, rehearsal_emulates }: ScheduledDrill | TriggeredDrill) => {
     if (rehearsal_emulates !== undefined) return 'Rehearse anyway…';
     return DRILL_KINDS[kind].mode === null ? 'Check…' : 'Start…';
@@ -78,27 +78,27 @@ export const CALENDAR = {
 };
 
 export const RESULTS = {
-  title: 'Drill results',
+  title: 'Exercise results',
   recordedAs: (verdict: string) => `recorded as “${verdict}”`,
   source: (mode: Mode | null, note: string | null) =>
-    `${mode === null ? 'from the runbook’s history' : MODE_LABELS[mode]}${note === null ? '' : `: ${note}`}`,
+    `${mode === null ? 'from runbook history' : MODE_LABELS[mode]}${note === null ? '' : `: ${note}`}`,
   reportOf: (drill: string) => `Report: ${drill}`,
   report: 'Report',
-  empty: 'No results yet. Finished rehearsals and tabletops appear here, and earlier results from the runbooks.',
+  empty: 'No results yet. Completed rehearsals and tabletop exercises appear here, along with past results listed in runbooks.',
   resultsOf: (runbook: string) => `Results: ${runbook}`,
   rto: 'Recovery time (RTO)',
   rpo: 'Data loss (RPO)',
-  columns: ['Day', 'Drill', 'Recovery time', 'Data loss', 'Against target', { hidden: 'Action' }],
-  last: (value: string) => `last ${value}`,
-  legend: 'dashed: target',
+  columns: ['Date', 'Exercise', 'Recovery time', 'Data loss', 'RTO and RPO', { hidden: 'Action' }],
+  last: (value: string) => `latest ${value}`,
+  legend: 'dashed line: objective',
 };
 
 export const TABLETOPS = {
-  title: 'Earlier tabletops',
-  columns: ['Day', 'Tabletop', 'Result', 'Still to do', { hidden: 'Action' }],
-  why: (summary: string, counts: boolean) => (counts ? summary : `${summary} It moves no due date.`),
+  title: 'Past tabletop exercises',
+  columns: ['Date', 'Exercise', 'Result', 'Open items', { hidden: 'Action' }],
+  why: (summary: string, counts: boolean) => (counts ? summary : `${summary} The due date is unchanged.`),
   toDo: (open: number, all: number) =>
-    open === 0 ? 'nothing' : `${open} of ${pluralize(all, 'action item', 'action items')}`,
+    open === 0 ? 'none' : `${open} of ${pluralize(all, 'action item', 'action items')}`,
 };
 
 export const RESULT_LABELS: Readonly<Record<DrillResult['status'], StatusLabel>> = {

@@ -5,67 +5,67 @@ import type { StatusLabel } from '../../components/texts.ts';
 import { formatMinutes, systemName } from '../../wording.ts';
 
 export const HOME = {
-  loading: { title: 'Systems', detail: 'Loading your systems.' },
-  start: 'Something is down…',
-  afterPause: 'Open each system, and prove its backups again.',
-  backToRun: 'Back to the open run',
+  loading: { title: 'Systems', detail: 'Loading systems…' },
+  start: 'Start recovery…',
+  afterPause: 'Open each system and test its backups again.',
+  backToRun: 'Return to open run',
 };
 
 const named = (system: string): string => systemName(system);
 const progress = (done: number, all: number): string => (all < 2 ? '' : ` ${done} of ${all} systems done.`);
 
 export const FIRST_STEPS = {
-  label: 'First things to do',
+  label: 'Getting started',
   done: 'done',
   next: 'next',
-  needsRunbook: 'needs a runbook',
+  needsRunbook: 'requires a runbook',
   prove: {
-    title: 'Prove a backup',
-    detail: 'Restore one on this laptop and count what came back.',
-    action: 'Prove a backup…',
+    title: 'Test a backup',
+    detail: 'Restore a backup on this laptop and verify its contents.',
+    action: 'Test a backup…',
   },
   drill: {
-    title: 'See a recovery',
-    detail: 'Bring an invented service back from its backup. Nothing real is touched.',
-    action: 'Run the First drill (5 min)',
+    title: 'See a full recovery',
+    detail: 'Restore a sample service from its backup. The demo does not touch your systems.',
+    action: 'Run the demo (5 min)',
   },
   runbook: {
     title: 'Add your runbook',
     detail: (systems: number) =>
       systems === 0
-        ? 'Blackstart checks it and shows what to correct.'
+        ? 'Blackstart validates it and lists any errors.'
         : `${pluralize(systems, 'system has', 'systems have')} a runbook.`,
-    action: 'Add a runbook…',
+    action: 'Add runbook…',
   },
   people: {
-    title: 'Enrol two people',
+    title: 'Enroll two people',
     detail: ([first, ...others]: readonly string[]) => {
-      if (first === undefined) return 'One runs the recovery. The other approves what cannot be undone.';
+      if (first === undefined) return 'One runs the recovery, and the other approves irreversible steps.';
       return others.length === 0
-        ? `${first} is enrolled. A second person approves what cannot be undone.`
+        ? `${first} is enrolled. Enroll a second person to approve irreversible steps.`
         : `${others.length + 1} people are enrolled.`;
     },
-    action: 'Enrol a person…',
+    action: 'Enroll person…',
   },
   check: {
-    title: 'Run the checks',
-    detail: (done: number, all: number) => `See whether backups, keys and tools are there.${progress(done, all)}`,
+    title: 'Run readiness checks',
+    detail: (done: number, all: number) => `Check that backups, keys and tools are available.${progress(done, all)}`,
     action: (system: string) => `Check ${named(system)}…`,
   },
   rehearse: {
     title: 'Rehearse a recovery',
-    detail: (done: number, all: number) => `Recover into temporary copies, against the clock.${progress(done, all)}`,
+    detail: (done: number, all: number) => `Run a timed recovery in a sandbox.${progress(done, all)}`,
     action: (system: string) => `Rehearse ${named(system)}…`,
   },
 };
 
 export const EXAMPLES = {
   summary: (count: number, hidden: boolean) =>
-    `Examples (${pluralize(count, 'system', 'systems')}${hidden ? '' : '; the warnings in the menu include them'})`,
-  introduction: (systems: readonly string[]) => `These come with Blackstart: ${systems.map(named).join(', ')}.`,
-  read: 'Read their runbooks',
-  drill: 'Try the First drill',
-  hide: 'Keep the examples out of the systems, outages, action items, drills, the call tree and the kit',
+    `Examples (${pluralize(count, 'system', 'systems')}${hidden ? '' : ', included in sidebar warnings'})`,
+  introduction: (systems: readonly string[]) => `Built-in examples: ${systems.map(named).join(', ')}.`,
+  read: 'View runbooks',
+  drill: 'Run the demo',
+  hide: 'Hide examples from systems, incidents, action items, exercises, the call tree and the kit',
   systems: 'Example systems',
 };
 
@@ -73,20 +73,20 @@ export const SYSTEMS = {
   label: 'Systems',
   columns: [
     'System',
-    'Could we recover it now?',
-    'How long would it take?',
-    'How much would be lost?',
+    'Recoverable',
+    'Recovery time',
+    'Data loss',
     { hidden: 'Action' },
   ],
   about: ({ system, title, runbooks }: SystemRow) => {
     if (runbooks.length > 1) return `${runbooks.length} runbooks`;
     return title.toLowerCase() === systemName(system).toLowerCase() ? '' : title;
   },
-  notKnown: 'Not known',
-  noTarget: 'no target',
-  target: (target: number, isOver: boolean) => `${isOver ? 'over the target of' : 'target'} ${formatDuration(target)}`,
+  notKnown: 'Unknown',
+  noTarget: 'no objective set',
+  target: (target: number, isOver: boolean) => `${isOver ? 'exceeds RTO of' : 'RTO'} ${formatDuration(target)}`,
   allowed: (target: number, isOver: boolean) =>
-    isOver ? `over the ${formatDuration(target)} you allow` : `${formatDuration(target)} allowed`,
+    isOver ? `exceeds RPO of ${formatDuration(target)}` : `RPO ${formatDuration(target)}`,
   recover: 'Recover…',
   recoverNamed: (system: string) => `Recover ${named(system)}…`,
 };
@@ -94,7 +94,7 @@ export const SYSTEMS = {
 export const MARK_UP = {
   open: 'Mark as up…',
   title: (system: string) => `Mark ${named(system)} as up`,
-  consequence: 'Confirm that the system works again. The audit log records your name and the time.',
+  consequence: 'Confirm that the system is working again. Your name and the time are recorded in the audit log.',
   submit: 'Mark as up',
 };
 
@@ -112,11 +112,11 @@ export const OPEN_WORK = {
   open: 'Open',
   resume: 'Resume…',
   runClock: (since: number, target: number | null) =>
-    `${formatMinutes(since)} since the outage${target === null ? '' : `, target ${formatDuration(target)}`}`,
-  outage: (title: string) => `Open outage: ${title}`,
-  back: (toRun: boolean): string => (toRun ? 'Back to the recovery' : 'Open the outage'),
+    `${formatMinutes(since)} since incident start${target === null ? '' : `, RTO ${formatDuration(target)}`}`,
+  outage: (title: string) => `Open incident: ${title}`,
+  back: (toRun: boolean): string => (toRun ? 'Return to recovery' : 'View incident'),
   clock: (since: number, target: number | null) => {
-    if (target === null) return 'Down for';
-    return `${since > target ? 'Over the target' : 'Time left'} of ${formatDuration(target)}`;
+    if (target === null) return 'Downtime';
+    return `${since > target ? 'RTO exceeded' : 'RTO remaining'} (target ${formatDuration(target)})`;
   },
 };

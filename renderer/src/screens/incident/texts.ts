@@ -5,29 +5,29 @@ import { type StatusLabel, RUN_LABELS } from '../../components/texts.ts';
 import { formatDayTime, formatHourMinute, formatMinutes, systemName } from '../../wording.ts';
 
 export const INCIDENT = {
-  title: 'Is more than one system down?',
-  introduction: 'Put them into one outage. Blackstart then shows their order, and when the last one is back.',
-  openIncident: 'Choose the systems…',
+  title: 'Recover multiple systems',
+  introduction: 'Group the affected systems into one incident to see the recovery order and the estimated finish time.',
+  openIncident: 'Select systems…',
   goTo: (system: string) => `Go to ${system}`,
   addShortcut: 'Add systems',
-  empty: 'This outage has no systems yet. Add the systems that are down, in the order to recover them.',
+  empty: 'This incident has no systems yet. Add the affected systems in recovery order.',
   report: 'Report',
-  closeIncident: 'Close the outage…',
+  closeIncident: 'Close incident…',
   addSystems: 'Add systems…',
-  otherIncidents: 'Other open outages',
-  columns: ['Outage', 'Down since, UTC', 'State', 'Total'],
-  state: (state: string, recovered: number, total: number) => `${state}, ${recovered} of ${total} back`,
+  otherIncidents: 'Other open incidents',
+  columns: ['Incident', 'Started, UTC', 'Status', 'Total'],
+  state: (state: string, recovered: number, total: number) => `${state}, ${recovered} of ${total} recovered`,
   total: (duration: string, met: boolean | null) =>
-    `${duration}${met === null ? '' : met ? ', every target met' : ', missed'}`,
+    `${duration}${met === null ? '' : met ? ', all RTOs met' : ', RTO missed'}`,
   reportFormats: { html: 'HTML document', json: 'JSON' },
-  backToIncident: 'Back to the outage',
+  backToIncident: 'Back to incident',
 };
 
-export const LOADING = { title: 'Outage', loading: 'Loading the outage.' };
+export const LOADING = { title: 'Incident', loading: 'Loading incident…' };
 
 export const ATTEMPTS = {
   label: 'Attempts',
-  columns: ['Attempt', 'State', 'Ended, UTC'],
+  columns: ['Attempt', 'Status', 'Ended, UTC'],
   attempt: (number: number, title: string) => `${number}. ${title}`,
 };
 
@@ -36,8 +36,8 @@ export function headline({ opened, closed, total, state }: IncidentView, now: nu
     return `Closed by ${closed.by}, ${formatDayTime(closed.at, now)} UTC${closed.reason === null ? '.' : `: “${closed.reason}”`}`;
   const back =
     total.achieved_s === null
-      ? `${total.recovered} of ${pluralize(total.of, 'system is', 'systems are')} back`
-      : `All are back, ${formatDuration(total.achieved_s)} after the outage`;
+      ? `${total.recovered} of ${pluralize(total.of, 'system', 'systems')} recovered`
+      : `All systems recovered in ${formatDuration(total.achieved_s)}`;
   return `${back}. ${state === 'open' ? `Opened by ${opened.by}, ${formatDayTime(opened.at, now)} UTC.` : ''}`;
 }
 
@@ -45,11 +45,11 @@ export function headline({ opened, closed, total, state }: IncidentView, now: nu
 export const NEXT_ACTION = {
   report: 'Report',
   addSystems: 'Add systems…',
-  closeIncident: 'Close the outage…',
+  closeIncident: 'Close incident…',
   start: (name: string) => `Start ${name}…`,
-  startAgain: (name: string) => `Start ${name} again…`,
+  startAgain: (name: string) => `Retry ${name}…`,
   goTo: (name: string) => `Go to ${name}`,
-  waitsFor: (systems: string) => `It waits for ${systems}.`,
+  waitsFor: (systems: string) => `Waiting for ${systems}.`,
 };
 
 export const OVER: ReadonlySet<string> = new Set(['succeeded', 'aborted']);
@@ -57,14 +57,14 @@ export const OVER: ReadonlySet<string> = new Set(['succeeded', 'aborted']);
 export function memberStatusLabel({ state, run }: IncidentMember): StatusLabel {
   switch (state) {
     case 'blocked':
-      return { word: 'Waits for another system', shape: 'blocked', tone: 'grey' };
+      return { word: 'Waiting for dependency', shape: 'blocked', tone: 'grey' };
     case 'ready':
-      return { word: 'Can start', shape: 'needs', tone: 'amber' };
+      return { word: 'Ready to start', shape: 'needs', tone: 'amber' };
     case 'ended':
-      return { word: 'Run ended, not back', shape: 'failed', tone: 'red' };
+      return { word: 'Ended, not recovered', shape: 'failed', tone: 'red' };
     case 'recovered':
       return {
-        word: run !== null && !OVER.has(run.state) ? 'Back, steps remain' : 'Back',
+        word: run !== null && !OVER.has(run.state) ? 'Recovered, steps remain' : 'Recovered',
         shape: 'sensed',
         tone: 'green',
       };
@@ -74,47 +74,47 @@ export function memberStatusLabel({ state, run }: IncidentMember): StatusLabel {
 }
 
 export const CLOCKS = {
-  label: 'Clocks of the outage',
+  label: 'Incident clocks',
   totalRecoveryTime: 'Total recovery time',
-  elapsed: (isClosed: boolean) => (isClosed ? 'Closed before all systems were back' : 'Since the outage'),
+  elapsed: (isClosed: boolean) => (isClosed ? 'Closed before full recovery' : 'Since incident start'),
   outage: (time: string, target: number | null) =>
-    `outage ${time} UTC${target === null ? '' : `, longest target ${formatDuration(target)}`}`,
-  systemsBack: 'Systems back',
+    `started ${time} UTC${target === null ? '' : `, longest RTO ${formatDuration(target)}`}`,
+  systemsBack: 'Systems recovered',
   ofTotal: (total: number) => `of ${total}`,
   outlook: (endangered: number) =>
-    endangered === 0 ? 'every target can be met' : `${endangered} expected to miss the target`,
-  everyTargetMet: 'every target met',
-  missed: (missed: number) => (missed > 0 ? `${missed} missed` : 'not met'),
-  lastSystem: (isBack: boolean) => (isBack ? 'Last system back' : 'Last system expected back'),
+    endangered === 0 ? 'all RTOs can still be met' : `${endangered} expected to miss RTO`,
+  everyTargetMet: 'all RTOs met',
+  missed: (missed: number) => (missed > 0 ? `${missed} missed RTO` : 'RTO not met'),
+  lastSystem: (isBack: boolean) => (isBack ? 'Last system recovered' : 'Last system (estimated)'),
   time: (time: string) => `${time} UTC`,
-  afterOutage: (duration: string) => `${duration} after the outage`,
+  afterOutage: (duration: string) => `${duration} after incident start`,
   forecast: (seconds: number | null) =>
     seconds === null
-      ? 'not known: a system has no time estimate'
-      : `${formatDuration(seconds)} after the outage, from planned and measured times`,
+      ? 'unknown: a system has no time estimate'
+      : `${formatDuration(seconds)} after incident start, based on planned and measured times`,
 };
 
 /** Labels on a system's card. */
 export const MEMBER = {
   criticalPath: 'on the critical path',
   startedEarly: (systems: string, by: string, reason: string) =>
-    `Started before ${systems} was back. Reason from ${by}: “${reason}”`,
+    `Started before recovery of ${systems}. Reason given by ${by}: “${reason}”`,
   takenOver: (from: string) => `Taken over from ${from}`,
-  openNamed: (isInterrupted: boolean, name: string) => `${isInterrupted ? 'Resume' : 'Open'} the run of ${name}`,
-  open: (isInterrupted: boolean) => (isInterrupted ? 'Resume…' : 'Open the run'),
+  openNamed: (isInterrupted: boolean, name: string) => `${isInterrupted ? 'Resume' : 'Open'} run for ${name}`,
+  open: (isInterrupted: boolean) => (isInterrupted ? 'Resume…' : 'Open run'),
   startNamed: (name: string) => `Start ${name}`,
-  start: (isEnded: boolean) => (isEnded ? 'Start again…' : 'Start…'),
+  start: (isEnded: boolean) => (isEnded ? 'Retry…' : 'Start…'),
   startAnywayNamed: (name: string) => `Start anyway: ${name}`,
   startAnyway: 'Start anyway…',
   orderNamed: (name: string) => `Change order: ${name}`,
   order: 'Change order…',
   removeNamed: (name: string) => `Remove: ${name}`,
   remove: 'Remove…',
-  notBack: 'not back',
+  notBack: 'not recovered',
 };
 
 function describeSlack(seconds: number | null): string {
-  return seconds === null ? '' : ` (${formatMinutes(Math.abs(seconds))} ${seconds < 0 ? 'past' : 'before'} the target)`;
+  return seconds === null ? '' : ` (${formatMinutes(Math.abs(seconds))} ${seconds < 0 ? 'over' : 'under'} RTO)`;
 }
 
 /** Describes a system's current step, or the dependencies that it is waiting for. */
@@ -122,14 +122,14 @@ export function describeMember(view: IncidentView, member: IncidentMember): stri
   const { state, run, recovered_at, begins_at, forecast_at, slack_s } = member;
   const current = run?.current ?? null;
   const forecast =
-    forecast_at === null ? '' : ` Expected back at ${formatHourMinute(forecast_at)}${describeSlack(slack_s)}.`;
+    forecast_at === null ? '' : ` Estimated recovery at ${formatHourMinute(forecast_at)}${describeSlack(slack_s)}.`;
   if (state === 'blocked')
-    return `Waits for ${missingDependencyNames(view, member)}${begins_at === null ? '' : `. Earliest start: ${formatHourMinute(begins_at)}`}.${forecast}`;
-  if (state === 'ready') return `Not started yet.${forecast}`;
-  if (state === 'ended') return `Its run ended, but the system is not back.${forecast}`;
+    return `Waiting for ${missingDependencyNames(view, member)}${begins_at === null ? '' : `. Earliest start: ${formatHourMinute(begins_at)}`}.${forecast}`;
+  if (state === 'ready') return `Not started.${forecast}`;
+  if (state === 'ended') return `The run ended without recovering the system.${forecast}`;
   const step = current === null ? '' : `Step ${current.number} of ${run?.steps ?? 0}: ${current.title}.`;
   if (state === 'recovered')
-    return `Back at ${recovered_at === null ? '' : formatHourMinute(recovered_at)} UTC. ${step === '' ? 'Its run has ended.' : step}`;
+    return `Recovered at ${recovered_at === null ? '' : formatHourMinute(recovered_at)} UTC. ${step === '' ? 'The run has finished.' : step}`;
   return `${step}${forecast}`;
 }
 
@@ -139,23 +139,23 @@ export function describeTarget(
   late: boolean,
   spent: number | null,
 ): string {
-  const what = spent === null ? '' : achieved_s === null ? 'down so far · ' : 'recovery time · ';
-  if (target_s === null) return `${what}no target`;
+  const what = spent === null ? '' : achieved_s === null ? 'downtime so far · ' : 'recovery time · ';
+  if (target_s === null) return `${what}no RTO set`;
   const target = formatDuration(target_s);
-  if (met === true) return `${what}within the target of ${target}`;
-  return late || achieved_s !== null ? `${what}over the target of ${target}` : `${what}target ${target}`;
+  if (met === true) return `${what}within the ${target} RTO`;
+  return late || achieved_s !== null ? `${what}exceeds the ${target} RTO` : `${what}RTO ${target}`;
 }
 
 export const CRITICAL_PATH = {
-  title: 'Critical path: what delays the full recovery',
+  title: 'Critical path to full recovery',
   label: 'Critical path',
-  period: (from: string, to: string) => `chart from ${from} to ${to} UTC`,
-  targetMark: 'Target',
+  period: (from: string, to: string) => `${from} to ${to} UTC`,
+  targetMark: 'RTO',
   critical: 'done, on the critical path',
   planned: 'forecast',
   notCritical: 'not on the critical path',
-  target: 'target',
-  unknown: 'Not known yet: at least one system has no time estimate.',
+  target: 'RTO',
+  unknown: 'Unknown: at least one system has no time estimate.',
   span: (from: string, to: string, isMeasured: boolean) => `${from} to ${to}${isMeasured ? '' : ', forecast'}`,
 };
 
@@ -167,51 +167,51 @@ export function describePathPart(
   const names = critical.map(({ system }) => systemName(system));
   const index = critical.indexOf(part);
   const [before, next] = [names[index - 1], names[index + 1]];
-  const last = part.measured ? 'It was the last system back.' : 'It is expected to be back last.';
+  const last = part.measured ? 'It was the last system to recover.' : 'It is expected to recover last.';
   const role = next === undefined ? last : `${next} depends on it.`;
   const state = members.find(({ runbook }) => runbook === part.runbook)?.state;
-  if (state === 'ready') return `Its recovery can start now. ${role}`;
-  if (state === 'ended') return `${role} Its recovery must start again.`;
-  if (state === 'blocked') return before === undefined ? role : `${role} It can start when ${before} is back.`;
-  const delay = part.idle_s < 60 ? 'right' : formatMinutes(part.idle_s);
-  return `${role} Its recovery started ${delay} after ${before === undefined ? 'the outage' : `${before} was back`}.`;
+  if (state === 'ready') return `Recovery can start now. ${role}`;
+  if (state === 'ended') return `${role} Recovery must be retried.`;
+  if (state === 'blocked') return before === undefined ? role : `${role} Recovery can start once ${before} has recovered.`;
+  const delay = part.idle_s < 60 ? 'immediately' : formatMinutes(part.idle_s);
+  return `${role} Recovery started ${delay} after ${before === undefined ? 'the incident began' : `${before} recovered`}.`;
 }
 
 export const OPEN_INCIDENT = {
-  dialog: { title: 'Open an outage of several systems', label: 'Open the outage' },
+  dialog: { title: 'Open a multi-system incident', label: 'Open incident' },
   none: 'None.',
-  noRunbook: 'No system to choose. Add its runbook under This laptop, Runbooks.',
-  whatHappened: { label: 'What happened', placeholder: 'Data centre lost' },
+  noRunbook: 'No systems are available. Add a runbook under Settings > Runbooks.',
+  whatHappened: { label: 'Summary', placeholder: 'Data centre lost' },
   mode: 'Mode',
-  systems: 'Tick the systems that are down, in the order to recover them',
-  describeWhatHappened: 'Describe what happened.',
-  needOutage: 'Enter when the outage began.',
+  systems: 'Affected systems (select in recovery order)',
+  describeWhatHappened: 'Enter a summary.',
+  needOutage: 'Enter the incident start time.',
 };
 
 export const MODES = [
-  { value: 'live', label: 'Live', detail: 'Systems are really down.' },
-  { value: 'rehearsal', label: 'Rehearsal', detail: 'Real programs on temporary copies.' },
+  { value: 'live', label: 'Live recovery', detail: 'Production systems are down.' },
+  { value: 'rehearsal', label: 'Rehearsal', detail: 'Runs real commands in a sandbox.' },
 ] as const;
 
 /** The dialog that adds systems or changes their order. */
 export const MEMBERS = {
   addTitle: 'Add systems',
-  orderTitle: (system: string) => `When to recover ${system}`,
-  systems: 'Other systems that are down',
-  beforeThese: 'Must be back before these systems start',
-  beforeIt: 'Systems that must be back first',
-  positionInOrder: { label: 'Position in the order', hint: 'If empty, it comes last.' },
+  orderTitle: (system: string) => `Recovery order for ${system}`,
+  systems: 'Other affected systems',
+  beforeThese: 'Dependencies of these systems',
+  beforeIt: 'Dependencies to recover first',
+  positionInOrder: { label: 'Position in recovery order', hint: 'Leave empty to recover last.' },
   invalidPosition: 'Enter 1 or more.',
-  chooseSystem: 'Choose a system.',
+  chooseSystem: 'Select a system.',
   needPosition: 'The position must be 1 or more.',
-  submit: (isNew: boolean) => (isNew ? 'Add systems' : 'Save the order'),
+  submit: (isNew: boolean) => (isNew ? 'Add systems' : 'Save order'),
 };
 
 export const REMOVE_MEMBER = {
-  title: (system: string) => `Remove ${system} from the outage`,
-  consequence: 'Other systems no longer wait for it. You can add it again.',
-  reason: 'Why is it not a part of this outage?',
-  submit: 'Remove the system',
+  title: (system: string) => `Remove ${system} from the incident`,
+  consequence: 'Other systems will no longer wait for it. You can add it again later.',
+  reason: 'Reason for removal',
+  submit: 'Remove system',
 };
 
 export function missingDependencyNames(

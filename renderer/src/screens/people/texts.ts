@@ -6,15 +6,15 @@ import { formatShortDay } from '../../wording.ts';
 export const PEOPLE = {
   title: 'People',
   introduction:
-    'Each person has a passphrase. This laptop checks it without a network, and uses it to sign what the person approves.',
+    'Each person has a passphrase, which is verified offline and used to sign their approvals.',
   enrolled: (count: number) =>
     count === 0
-      ? 'Nobody is enrolled yet'
+      ? 'No people enrolled yet'
       : `${count} ${count === 1 ? 'person is' : 'people are'} enrolled on this laptop`,
-  enrolPerson: 'Enrol a person…',
-  aboutEndorsing: '“Confirm identity” is needed only for an approver who is enrolled after an outage began.',
-  endorsed: (name: string) => `The identity of ${name} is confirmed. The record shows by whom.`,
-  columns: ['Name', 'Roles', 'State', 'Since', 'Public key', { hidden: 'Actions' }],
+  enrolPerson: 'Enroll person…',
+  aboutEndorsing: '“Confirm identity” is only required for approvers who were enrolled after an incident started.',
+  endorsed: (name: string) => `Identity of ${name} confirmed. The audit log records who confirmed it.`,
+  columns: ['Name', 'Roles', 'Status', 'Since', 'Public key', { hidden: 'Actions' }],
   period: (day: string, revokedAt: string | null, now: number) =>
     `${day}${revokedAt === null ? '' : `, until ${formatShortDay(revokedAt, now)}`}`,
   endorseNamed: (name: string) => `Confirm identity of ${name}`,
@@ -28,53 +28,53 @@ export const REVOKED = { word: 'Revoked', shape: 'out', tone: 'grey' } as const;
 
 export const CONTACTS = {
   contacts: 'Contacts',
-  contactsOfRunbooks: 'Contacts of the runbooks',
+  contactsOfRunbooks: 'Runbook contacts',
   status: (outdated: number) =>
     outdated === 0
       ? 'All contacts were verified recently.'
-      : `${pluralize(outdated, 'contact needs', 'contacts need')} a test call or mail. Then write its date after “verified:” in the contacts file named below.`,
-  printCallTree: 'Print the call tree…',
+      : `${pluralize(outdated, 'contact needs', 'contacts need')} a test call or email. Afterwards, update the “verified:” date in the contacts file shown below.`,
+  printCallTree: 'Print call tree…',
   file: (path: string, count: number, maxAgeDays: number) =>
-    `${path}, for ${pluralize(count, 'runbook', 'runbooks')}; verify contacts every ${maxAgeDays} days`,
-  rules: (rules: readonly string[]) => `${rules.length > 1 ? 'depends on the runbook: ' : ''}${rules.join('; ')}`,
+    `${path}, used by ${pluralize(count, 'runbook', 'runbooks')}; verify contacts every ${maxAgeDays} days`,
+  rules: (rules: readonly string[]) => `${rules.length > 1 ? 'varies by runbook: ' : ''}${rules.join('; ')}`,
   audience: ({ cadence, channels }: ContactBook['groups'][number]['audiences'][number]) =>
-    `notify ${cadence}, by ${channels.map(({ kind }) => kind).join(', else ')}`,
-  unused: 'not used by a runbook',
-  empty: 'There are no contacts in this group.',
+    `notify ${cadence}, by ${channels.map(({ kind }) => kind).join(', then ')}`,
+  unused: 'not used by any runbook',
+  empty: 'No contacts in this group.',
   phone: (withSms: boolean) => (withSms ? 'Phone, SMS' : 'Phone'),
   sms: 'SMS',
-  mail: 'Mail',
+  mail: 'Email',
 };
 
 export const ENROL = {
-  title: 'Enrol a person',
+  title: 'Enroll a person',
   name: 'Name',
-  roles: 'Roles decide who may approve steps and sign reports',
+  roles: 'Roles (control who can approve steps and sign reports)',
   role: (role: string, systems: readonly string[]) =>
     systems.length === 0 ? role : `${role} (${systems.length > 2 ? `${systems.length} systems` : systems.join(', ')})`,
-  otherRoles: 'Other roles, for runbooks that you add later',
+  otherRoles: 'Additional roles, for future runbooks',
   unused: (roles: readonly string[]) => `No runbook on this laptop uses “${roles.join('”, “')}”. Check the spelling.`,
-  passphrase: 'Passphrase to approve and sign with, typed by the person',
-  invalidRole: (role: string) => `“${role}” is not a valid role. Use a-z, 0-9 and “-”, and start with a letter.`,
-  enterName: 'Enter the name.',
-  enterRole: 'Choose a role.',
-  typePassphraseTwice: 'Type the passphrase twice.',
-  submit: (name: string) => (name === '' ? 'Enrol' : `Enrol ${name}`),
+  passphrase: 'Passphrase for approvals and signatures (entered by this person)',
+  invalidRole: (role: string) => `Invalid role “${role}”. Use a-z, 0-9 and “-”, starting with a letter.`,
+  enterName: 'Enter a name.',
+  enterRole: 'Select a role.',
+  typePassphraseTwice: 'Enter the passphrase twice.',
+  submit: (name: string) => (name === '' ? 'Enroll' : `Enroll ${name}`),
 };
 
 /** The "Confirm identity" dialog. */
 export const ENDORSE = {
   title: (name: string) => `Confirm the identity of ${name}`,
   introduction:
-    'A person who was enrolled after an outage began cannot approve in that recovery. To allow it, somebody who was enrolled before the outage confirms who they are, with their own passphrase.',
-  whoEndorses: 'Who confirms it',
-  chooseWhoEndorses: 'Choose who confirms it.',
+    'A person enrolled after an incident started cannot approve steps in that recovery. To allow this, someone who was enrolled before the incident must confirm the person’s identity with their own passphrase.',
+  whoEndorses: 'Confirmed by',
+  chooseWhoEndorses: 'Select who is confirming.',
 };
 
 export const REVOKE = {
   title: (name: string) => `Revoke ${name}`,
   consequence:
-    'This person can no longer run or approve recoveries on this laptop. Their earlier signatures stay valid.',
+    'This person will no longer be able to run or approve recoveries on this laptop. Their existing signatures remain valid.',
   confirm: (name: string) => `Type the name to confirm: ${name}`,
   needName: 'Type the name to confirm.',
 };

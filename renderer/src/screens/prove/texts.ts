@@ -38,149 +38,149 @@ const holdsFiles = (backup: RecognisedBackup): boolean => unitsOf(backup).item =
 export function proofStatus({ outcome, level }: Pick<BackupProof, 'outcome' | 'level'>): StatusLabel {
   if (outcome === 'fail') return { shape: 'failed', tone: 'red', word: 'Failed' };
   if (outcome === 'unknown' || level === null || !countsAsBackup(level))
-    return { shape: 'unknown', tone: 'amber', word: 'Not proven' };
+    return { shape: 'unknown', tone: 'amber', word: 'Not verified' };
   return outcome === 'warn'
-    ? { shape: 'needs', tone: 'amber', word: 'Restored, with a warning' }
-    : { shape: 'sensed', tone: 'green', word: 'Restored' };
+    ? { shape: 'needs', tone: 'amber', word: 'Verified with warning' }
+    : { shape: 'sensed', tone: 'green', word: 'Verified' };
 }
 
 export const CHOOSE = {
-  title: 'Prove a backup',
-  detail: 'Blackstart restores it on this laptop and counts what came back. The backup itself is only read.',
+  title: 'Test a backup',
+  detail: 'Blackstart restores the backup on this laptop and verifies its contents. The backup is never modified.',
   drop: 'Drop a backup here',
-  kinds: 'A dump, a database file, a folder of backups or a backup repository. Or paste an s3:// address.',
-  file: 'Choose a file…',
-  folder: 'Choose a folder…',
-  address: 'Path or address of the backup',
+  kinds: 'Drop a dump, database file, backup folder or repository, or paste an s3:// URL.',
+  file: 'Choose file…',
+  folder: 'Choose folder…',
+  address: 'Backup path or URL',
   example: '/mnt/nas/backups or s3://bucket/folder/',
   open: 'Open backup',
 };
 
 export const EARLIER = {
-  title: 'Earlier proofs',
-  columns: ['Copy', 'Result', 'Details', { numeric: 'Tested, UTC' }],
-  more: 'Show older proofs',
+  title: 'Past restore tests',
+  columns: ['Backup', 'Result', 'Details', { numeric: 'Tested, UTC' }],
+  more: 'Show older tests',
 };
 
 export const LEVEL_QUESTIONS = {
-  listed: 'Can it be read?',
-  intact: 'Is the file complete?',
-  restored: 'Does it restore?',
-  asserted: 'Is the data there?',
-  'key-proven': 'Does the app’s key decrypt its data?',
+  listed: 'List the contents',
+  intact: 'Verify file integrity',
+  restored: 'Restore the backup',
+  asserted: 'Check the restored data',
+  'key-proven': 'Decrypt data with the app key',
 };
 
 export const ACCESS = {
-  encrypted: 'This backup is encrypted. Enter its key file or its passphrase.',
+  encrypted: 'This backup is encrypted. Provide its key file or passphrase.',
   keyFile: 'Key file',
   passphrase: 'Passphrase',
-  notStored: 'Blackstart does not save the key or the passphrase.',
-  where: 'Where is the backup?',
-  stillClosed: 'The backup is not open yet. Check the key file or the passphrase, then try again.',
-  enterAgain: 'Enter the passphrase of the backup again.',
-  endpoint: { label: 'Endpoint', hint: 'Such as https://s3.example.com. Empty: from your AWS settings.' },
-  region: { label: 'Region', hint: 'Only if the store asks for one, such as garage.' },
+  notStored: 'The key and passphrase are not stored.',
+  where: 'Backup location',
+  stillClosed: 'The backup could not be decrypted. Check the key file or passphrase and try again.',
+  enterAgain: 'Enter the backup passphrase again.',
+  endpoint: { label: 'Endpoint', hint: 'For example, https://s3.example.com. Defaults to your AWS configuration.' },
+  region: { label: 'Region', hint: 'Only if the object store requires one, such as garage.' },
   credentials: {
     label: 'Access keys',
-    hint: 'A file with the keys, or an AWS profile. Empty: the keys of this laptop.',
+    hint: 'A credentials file or an AWS profile. Defaults to the credentials on this laptop.',
   },
-  database: 'Database, if the backup has several',
+  database: 'Database (if the backup contains several)',
 };
 
 export const CHOSEN = {
-  loading: { title: CHOOSE.title, detail: 'Reading the backup.' },
+  loading: { title: CHOOSE.title, detail: 'Reading backup…' },
   head: (backup: RecognisedBackup | null, hasFailed: boolean) => {
-    if (backup === null) return { title: hasFailed ? 'No backup could be opened' : 'A backup in an object store' };
+    if (backup === null) return { title: hasFailed ? 'The backup could not be opened' : 'Backup in an object store' };
     if (backup.needs === 'store-keys')
-      return { title: 'The object store needs access keys', detail: sentence(backup.summary) };
+      return { title: 'The object store requires access keys', detail: sentence(backup.summary) };
     const [title = '', ...rest] = backup.summary.split(/[;:] /u);
     return { title, detail: rest.map((part) => toSentence(capitalize(part))).join(' ') };
   },
-  another: 'Choose another',
-  start: 'Restore and count',
-  levels: 'What will be proven',
-  plan: 'What will happen',
+  another: 'Change backup',
+  start: 'Run restore test',
+  levels: 'Verification levels',
+  plan: 'Test steps',
   steps: (backup: RecognisedBackup) => [
     `Restore into a temporary ${holdsFiles(backup) ? 'folder' : 'database'} on this laptop.`,
     holdsFiles(backup)
-      ? 'Count the files, and restore the dumps and databases among them.'
-      : 'Count tables and rows, and find the newest entries.',
-    'Remove everything that was restored or decrypted.',
+      ? 'Count the files, and restore any dumps and databases found.'
+      : 'Count tables and rows, and find the latest records.',
+    'Delete all restored and decrypted data.',
   ],
-  unchanged: 'The backup is not changed.',
-  name: 'Your name, for the signed page',
-  fullSize: 'Is the real backup larger? Its size, to estimate the restore time (such as 300 GB)',
-  needSize: 'Write the size as 300 GB.',
-  others: 'Also in this place',
-  proveOthers: 'These backups need a proof of their own. Afterwards you can add each to the same system.',
+  unchanged: 'The backup is not modified.',
+  name: 'Your name (for the test report)',
+  fullSize: 'Full backup size, if this is a sample (for the restore time estimate, such as 300 GB)',
+  needSize: 'Enter a size such as 300 GB.',
+  others: 'Also in this location',
+  proveOthers: 'These backups must be tested separately. You can then add them to the same system.',
   uncovered: (count: number) =>
-    `${pluralize(count, 'file here is', 'files here are')} not covered by this proof. To cover plain files, back them up as an archive, prove it, and add it to the same system.`,
+    `${pluralize(count, 'file in this location is', 'files in this location are')} not covered by this test. To cover loose files, back them up as an archive, test it and add it to the same system.`,
 };
 
 export const COPIES = {
-  count: (count: number) => pluralize(count, 'copy', 'copies'),
+  count: (count: number) => pluralize(count, 'restore point', 'restore points'),
   dayAndSize: ({ made_at, size }: DatedCopy) =>
     `${formatShortDay(made_at, Date.now())}${size === 0 ? '' : `, ${formatBytes(size)}`}`,
-  newest: 'Newest',
-  place: 'Place',
+  newest: 'Latest',
+  place: 'Location',
   version: 'Version',
 };
 
 export const PICK = {
-  legend: 'Which copy?',
+  legend: 'Restore point',
   ways: [
-    { value: 'newest', label: 'The newest' },
-    { value: 'older', label: 'An older one' },
-    { value: 'auditor', label: 'The auditor picks' },
+    { value: 'newest', label: 'Latest' },
+    { value: 'older', label: 'Older' },
+    { value: 'auditor', label: 'Auditor’s sample' },
   ] as const,
-  copy: 'Copy to restore',
+  copy: 'Backup to restore',
   option: ({ name, made_at }: DatedCopy) => `${formatMoment(made_at)} UTC, ${name}`,
-  words: 'Any words that the auditor gives',
-  wordsHint: 'The copy and some rows are drawn by lot from these words. The signed page shows them.',
-  needWords: 'Enter the auditor’s words.',
-  scan: 'Read a QR code…',
+  words: 'Seed (any text from the auditor)',
+  wordsHint: 'The seed selects a restore point and sample rows at random. It is shown in the test report.',
+  needWords: 'Enter the auditor’s seed.',
+  scan: 'Scan QR code…',
 };
 
-const TASKS = { restore: 'Restoring', keep: 'Trying the runbook of', search: 'Searching older copies of' };
+const TASKS = { restore: 'Restoring', keep: 'Rehearsing the runbook for', search: 'Searching older restore points of' };
 
 export const PROVING = {
-  loading: { title: CHOOSE.title, loading: 'Starting the restore.' },
+  loading: { title: CHOOSE.title, loading: 'Starting restore…' },
   title: ({ task, name, state }: ProveActivity) =>
-    state === 'stopping' ? 'Stopping, and removing the temporary data' : `${TASKS[task]} ${named(name)}`,
-  detail: 'You can leave this page; the restore continues. Closing Blackstart stops it.',
-  ended: (name: string) => `The restore of ${named(name)} has ended.`,
+    state === 'stopping' ? 'Stopping and deleting temporary data' : `${TASKS[task]} ${named(name)}`,
+  detail: 'The restore continues if you leave this page. Closing Blackstart stops it.',
+  ended: (name: string) => `The restore test of ${named(name)} has finished.`,
   showResult: 'Show result',
   showProgress: 'Show progress',
-  running: 'running; not proven yet',
-  elapsed: 'Time so far',
-  left: 'Time left, expected',
-  soFar: (seconds: number) => `${formatStepClock(seconds)} so far`,
+  running: 'running; not verified yet',
+  elapsed: 'Elapsed',
+  left: 'Estimated time left',
+  soFar: (seconds: number) => `${formatStepClock(seconds)} elapsed`,
   doing: (doing: string | null, done: number | null, total: number | null) =>
     `${named(doing ?? 'starting')}${done === null || total === null ? '' : `, ${formatBytes(done)} of ${formatBytes(total)}`}`,
   columns: (done: number) => ['Table', { numeric: 'Rows' }, `${done} done`],
   done: 'done',
   notDone: 'in progress',
   failed: {
-    restore: 'The restore could not start',
+    restore: 'The restore failed to start',
     keep: 'The runbook could not be completed',
     search: 'The search could not be completed',
   },
-  back: 'Back to the backup',
-  interrupted: { title: 'The restore was interrupted', detail: 'Blackstart had to restart. Nothing is proven.' },
-  chooseAgain: 'Choose a backup',
+  back: 'Back to backup',
+  interrupted: { title: 'The restore was interrupted', detail: 'Blackstart restarted during the test. The backup was not verified.' },
+  chooseAgain: 'Select backup',
 };
 
 export const STOP = {
-  open: 'Stop the restore…',
+  open: 'Stop restore…',
   title: 'Stop the restore?',
-  consequence: 'The temporary data is removed, and this restore proves nothing. The backup is not changed.',
-  submit: 'Stop the restore',
-  stopped: { title: 'The restore was stopped', detail: 'The temporary data is removed. The backup was not changed.' },
+  consequence: 'The temporary data will be deleted and this test will not verify the backup. The backup is not modified.',
+  submit: 'Stop restore',
+  stopped: { title: 'Restore stopped', detail: 'The temporary data was deleted. The backup was not modified.' },
 };
 
 export const TREE = {
-  label: 'What is inside',
-  columns: ['What is inside', 'Result', 'What Blackstart found'],
+  label: 'Backup contents',
+  columns: ['Contents', 'Result', 'Details'],
   status: (node: ProofNode): StatusLabel => ({
     ...proofStatus({ outcome: node.outcome, level: 'restored' }),
     word: describeNodeOutcome(node),
@@ -189,30 +189,30 @@ export const TREE = {
 
 export const COMPARED = {
   title: ({ before }: Comparison) =>
-    before === null ? 'Suspicious files' : `Compared with the copy of ${formatMoment(before.made_at)} UTC`,
-  columns: ['Counted', { numeric: 'Before' }, { numeric: 'Now' }, { numeric: 'Change' }],
+    before === null ? 'Suspicious files' : `Compared with the backup from ${formatMoment(before.made_at)} UTC`,
+  columns: ['Metric', { numeric: 'Previous' }, { numeric: 'Current' }, { numeric: 'Change' }],
   changed: ({ kind }: CopyChange): StatusLabel =>
     kind === 'ransomware'
       ? { shape: 'failed', tone: 'red', word: RANSOMWARE }
       : { ...proofStatus({ outcome: 'warn', level: 'restored' }), word: 'Changed' },
   accepted: { shape: 'sensed', tone: 'green', word: 'Accepted' } as const,
-  intended: 'This is intended…',
+  intended: 'Mark as expected…',
   question: 'Accept these changes?',
   caution:
-    'Accept only if you know who encrypted or renamed these files. This backup will then be offered as verified.',
-  meaning: 'Later backups are compared with this one. The audit log records your name.',
+    'Accept only if you know who encrypted or renamed these files. The backup will then be listed as verified.',
+  meaning: 'This backup becomes the baseline for later comparisons. Your name is recorded in the audit log.',
   by: 'Your name',
-  accept: 'Accept the changes',
-  acceptedBy: (name: string) => `Accepted by ${name}. Later copies are compared with this one.`,
+  accept: 'Accept changes',
+  acceptedBy: (name: string) => `Accepted by ${name}. This backup is the baseline for later comparisons.`,
 };
 
 export const TABLES = {
-  label: 'What came back',
-  labelOf: ({ part }: TableGroup): string => (part === null ? TABLES.label : `Counted in ${part}`),
+  label: 'Restored contents',
+  labelOf: ({ part }: TableGroup): string => (part === null ? TABLES.label : `Contents of ${part}`),
   columns: (group: TableGroup) => [
     titleOfGroup(group),
     { numeric: capitalize(`${group.units.item}s`) },
-    { numeric: 'Newest entry, UTC' },
+    { numeric: 'Latest record, UTC' },
   ],
   empty: 'empty',
   noDate: 'no date',
@@ -220,7 +220,7 @@ export const TABLES = {
 };
 
 export const RESULT = {
-  loading: { title: 'Proof of a backup', loading: 'Loading the proof.' },
+  loading: { title: 'Restore test', loading: 'Loading restore test…' },
   head: (
     { backup, outcome, summary, evidence, comparison }: BackupProof,
     isRestored: boolean,
@@ -229,67 +229,67 @@ export const RESULT = {
     const took = factsOf(evidence).restore_ms;
     const restored = `was restored${took === undefined ? '' : ` in ${formatElapsed(took)}`}`;
     const done = factsOf(evidence).streamed === true ? 'was read in full' : restored;
-    const good = until === null ? done : `is proven until ${formatMoment(until)} UTC`;
+    const good = until === null ? done : `is verified until ${formatMoment(until)} UTC`;
     if (findAlarm(evidence) !== undefined)
       return { title: `${RANSOMWARE} in ${named(backup.name)}`, detail: sentence(summary) };
     if (comparison?.before != null && needsAccepting(comparison))
-      return { title: `${named(backup.name)} differs from the copy before`, detail: sentence(summary) };
-    const verdict = outcome === 'fail' ? 'failed the test' : isRestored ? good : 'could not be proven on this laptop';
+      return { title: `${named(backup.name)} differs from the previous backup`, detail: sentence(summary) };
+    const verdict = outcome === 'fail' ? 'failed the restore test' : isRestored ? good : 'could not be verified on this laptop';
     return { title: `${named(backup.name)} ${verdict}`, detail: sentence(summary) };
   },
-  copy: ({ copy }: BackupProof) => `${copy.name}, ${formatBytes(copy.size)}, made ${formatMoment(copy.made_at)} UTC`,
-  ransomware: 'Do not restore this backup. Isolate the server, and protect the older backups from rotation.',
-  failed: 'Do not rely on this copy. Check the job that writes the backup, and find the last good copy.',
+  copy: ({ copy }: BackupProof) => `${copy.name}, ${formatBytes(copy.size)}, created ${formatMoment(copy.made_at)} UTC`,
+  ransomware: 'Do not restore this backup. Isolate the server and protect older backups from rotation.',
+  failed: 'Do not rely on this backup. Check the backup job and find the last good restore point.',
   unknown:
-    'This does not mean that the backup is broken. The test did not finish, for the reason above. Prove it again.',
+    'The test did not finish, for the reason shown above. This does not mean that the backup is corrupt. Run the test again.',
   tested: ({ by, ended_at, choice: { words } }: BackupProof) =>
-    `Tested by ${by}, ${formatMoment(ended_at)} UTC.${words === undefined ? '' : ` The copy was drawn by lot, from the auditor’s words “${words}”.`}`,
-  removed: 'The temporary data is removed. The backup was not changed.',
-  projected: (time: string) => `${time}. A small sample overstates the time.`,
-  pickedRows: 'Show the picked rows (real data, not recorded)',
+    `Tested by ${by}, ${formatMoment(ended_at)} UTC.${words === undefined ? '' : ` The restore point was selected at random from the auditor’s seed “${words}”.`}`,
+  removed: 'The temporary data was deleted. The backup was not modified.',
+  projected: (time: string) => `${time}. Estimates from a small sample tend to be too high.`,
+  pickedRows: 'Show sampled rows (real data, not recorded)',
   checks: 'Checks',
   passed: { shape: 'sensed', tone: 'green', word: 'Passed' } as const,
   notPassed: { shape: 'failed', tone: 'red', word: 'Failed' } as const,
-  again: 'Prove it again…',
-  page: 'Open the signed page',
+  again: 'Test again…',
+  page: 'Open test report',
   pageFormats: { html: 'Signed HTML' },
-  back: 'Back to the proof',
+  back: 'Back to restore test',
 };
 
 export const KEEP = {
-  checks: 'What must be true every time',
-  open: (count: number) => `Make a system with ${pluralize(count, 'check', 'checks')}…`,
-  limitOf: (title: string) => `Limit: ${title}`,
+  checks: 'Checks for future tests',
+  open: (count: number) => `Save as system with ${pluralize(count, 'check', 'checks')}…`,
+  limitOf: (title: string) => `Threshold: ${title}`,
   unit: ({ unit, limit }: ProposedCheck) => (unit === 'hour' ? '' : `${unit}${limit === 1 ? '' : 's'}`),
   invalidLimit: ({ unit }: ProposedCheck) =>
-    unit === 'hour' ? 'Enter hours or days, such as 36 hours.' : 'Enter a whole number above 0.',
-  needLimits: 'Correct the marked limit.',
-  found: (amount: string, holds: boolean) => `${holds ? 'now' : 'would fail now:'} ${amount}`,
-  title: 'Make a system of this backup',
-  what: 'Blackstart writes a system file and a runbook, rehearses it, and shows you both. You can add more backups later.',
+    unit === 'hour' ? 'Enter hours or days, such as 36 hours.' : 'Enter an integer greater than 0.',
+  needLimits: 'Fix the highlighted threshold.',
+  found: (amount: string, holds: boolean) => `${holds ? 'currently' : 'currently fails:'} ${amount}`,
+  title: 'Save backup as a system',
+  what: 'Blackstart generates a system file and a runbook, rehearses the runbook and shows both files for review. You can add more backups later.',
   whatIsAdded:
-    'Blackstart adds the backup to the system file and its runbook. Your edits stay, and both must be signed again.',
-  system: 'Add it to',
-  newSystem: 'A new system',
-  sudo: 'Use sudo there. It must not ask for a password',
+    'The backup is added to the system file and its runbook. Your edits are kept, and both files must be signed again.',
+  system: 'Add to',
+  newSystem: 'New system',
+  sudo: 'Use sudo on this host (must be passwordless)',
   login: { port: 'Port', user: 'Database user' },
-  needPart: 'Tick at least one part.',
-  needAnswers: 'Correct the marked field.',
-  name: 'Name of the system',
+  needPart: 'Select at least one part.',
+  needAnswers: 'Fix the highlighted field.',
+  name: 'System name',
   needName: 'Enter a name.',
-  folder: 'Folder for its files',
-  needFolder: 'Choose a folder.',
-  rehearse: 'Rehearse now, in temporary targets on this laptop',
+  folder: 'Output folder',
+  needFolder: 'Select a folder.',
+  rehearse: 'Rehearse now in a sandbox on this laptop',
   rehearseWithoutIsolation: 'Rehearse now, without isolation',
-  secret: 'Also check that the backup holds a value that you know, such as a stored password',
-  place: { label: 'Where is it stored?', hint: 'A column, such as settings.smtp_password, or a file of the archive.' },
-  needPlace: 'Enter where the value is stored.',
-  keyFile: 'Key file of the application, if the value is encrypted',
+  secret: 'Also check that the backup contains a known value, such as a stored password',
+  place: { label: 'Location of the value', hint: 'A column, such as settings.smtp_password, or a file in the archive.' },
+  needPlace: 'Enter the location of the value.',
+  keyFile: 'Application key file (if the value is encrypted)',
   value: (hasKey: boolean) => ({
     label: 'Expected value',
     hint: hasKey
-      ? 'Optional. It is compared once and never saved.'
-      : 'Without a key file, this value is written into the system file.',
+      ? 'Optional. Compared once and never stored.'
+      : 'Without a key file, this value is stored in the system file.',
   }),
   needValue: 'Enter a key file or the expected value.',
   submit: 'Save system',
@@ -297,49 +297,49 @@ export const KEEP = {
 
 export const KEPT = {
   title: (title: string) => `Runbook: ${title}`,
-  unsigned: { shape: 'needs', tone: 'amber', word: 'Not signed' } as const,
+  unsigned: { shape: 'needs', tone: 'amber', word: 'Unsigned' } as const,
   signed: { shape: 'sensed', tone: 'green', word: 'Signed' } as const,
   sign: 'Sign both files…',
-  whySign: 'Read both files and sign them now. Without a signature, a live recovery asks for a reason.',
+  whySign: 'Review and sign both files. A live recovery with unsigned files requires a reason.',
   open: 'Open runbook',
-  took: ({ tried, took_ms }: KeptStep) => (!tried ? 'not tried' : took_ms === null ? 'worked' : formatElapsed(took_ms)),
-  rehearse: 'Rehearse it…',
-  nightly: 'Prove it every night…',
+  took: ({ tried, took_ms }: KeptStep) => (!tried ? 'not tested' : took_ms === null ? 'passed' : formatElapsed(took_ms)),
+  rehearse: 'Rehearse…',
+  nightly: 'Schedule nightly test…',
 };
 
 export const OLDER = {
-  title: 'Older copies',
-  question: 'Question',
-  fails: 'Since when does it fail?',
-  isEmpty: (table: string) => `Since when is ${table} empty?`,
-  goodMeans: (table: string) => `In this search, a copy is good only if the table ${table} has rows.`,
-  search: 'Search older copies',
+  title: 'Older restore points',
+  question: 'Search for',
+  fails: 'First failing backup',
+  isEmpty: (table: string) => `First backup with ${table} empty`,
+  goodMeans: (table: string) => `In this search, a backup passes only if the table ${table} has rows.`,
+  search: 'Search older backups',
   cost: (copies: number) =>
-    `About ${pluralize(Math.min(copies, Math.ceil(Math.log2(copies)) + 3), 'restore', 'restores')} for ${copies} copies. Each result is recorded.`,
+    `Takes about ${pluralize(Math.min(copies, Math.ceil(Math.log2(copies)) + 3), 'restore', 'restores')} for ${copies} backups. Each result is recorded.`,
 };
 
 export const STARTER = {
-  title: 'Or start from a ready runbook',
+  title: 'Or start from a template',
   difference:
-    'It is written for this application, and you fill in your values. “Make a system” writes a runbook from this proof instead, with your checks.',
-  save: 'Save it to a folder…',
+    'The template is written for this application; you only set its parameters. “Save as system” instead generates a runbook from this test and your checks.',
+  save: 'Save to folder…',
 };
 
 export const NIGHTLY = {
-  title: 'Prove your backups every night',
-  what: 'The timer of this laptop restores and checks the backups of all your runbooks. Leave the laptop on. The window may stay open.',
-  at: 'Time of day, local',
-  mail: { label: 'Mail the result to', hint: 'Optional. It is sent by the sendmail of this laptop.' },
-  webhook: 'File with the address of a webhook, optional',
-  prometheus: 'File for Prometheus (.prom), optional',
-  nobody: 'Nobody is notified of a failure, unless you enter a mail address or a webhook.',
-  service: 'Service of the webhook',
-  byAddress: 'Recognise it by its address',
-  vault: 'File with the passphrase of the credential file, optional',
-  trying: 'Trying what the night will need…',
-  mayFail: 'The timer is set, but the night may fail. Correct this, then set the timer again:',
-  submit: (isSet: boolean) => (isSet ? 'Replace timer' : 'Set timer'),
-  remove: 'Remove timer',
-  replaces: 'A new timer replaces this command and its notifications:',
-  isSet: ({ at, system, note }: TimerView) => `The timer is set for ${at} every night (${system}). ${note}`,
+  title: 'Schedule nightly restore tests',
+  what: 'A scheduled job on this laptop restores and checks the backups of all your runbooks. Leave the laptop on. The window can stay open.',
+  at: 'Start time (local)',
+  mail: { label: 'Email results to', hint: 'Optional. Sent with sendmail on this laptop.' },
+  webhook: 'Webhook URL file (optional)',
+  prometheus: 'Prometheus .prom file (optional)',
+  nobody: 'Failures are not reported unless you enter an email address or a webhook.',
+  service: 'Webhook service',
+  byAddress: 'Detect from URL',
+  vault: 'Passphrase file for the credential store (optional)',
+  trying: 'Checking the scheduled job…',
+  mayFail: 'The schedule was saved, but the nightly run may fail. Fix the following, then save the schedule again:',
+  submit: (isSet: boolean) => (isSet ? 'Replace schedule' : 'Save schedule'),
+  remove: 'Remove schedule',
+  replaces: 'A new schedule replaces this command and its notifications:',
+  isSet: ({ at, system, note }: TimerView) => `The nightly run is scheduled for ${at} (${system}). ${note}`,
 };

@@ -18,22 +18,22 @@ import { isFailedBackup } from '../../../../electron/contract/failed-backup.ts';
 
 export const READINESS = {
   title: 'Checks',
-  expiredShortcut: 'Check only what expired or never ran',
-  stopChecking: 'Stop checking',
-  changeValues: 'Runbook values…',
-  checkWhatExpired: 'Check what expired',
+  expiredShortcut: 'Run only expired and new checks',
+  stopChecking: 'Stop checks',
+  changeValues: 'Parameters…',
+  checkWhatExpired: 'Run expired checks',
   checkAll: (seconds: number | null) =>
-    seconds === null ? 'Check everything' : `Check everything (about ${formatDuration(seconds)})`,
+    seconds === null ? 'Run all checks' : `Run all checks (about ${formatDuration(seconds)})`,
   runbook: 'Runbook',
-  forgetShortcut: 'Forget the secrets that are in memory',
+  forgetShortcut: 'Clear cached secrets',
   cachedSecrets: (names: ReactNode, isOne: boolean) =>
-    rich`In memory for these checks: ${names}. ${isOne ? 'It is' : 'They are'} never saved, and removed when you close Blackstart.`,
-  forget: (isOne: boolean) => (isOne ? 'Forget secret' : 'Forget secrets'),
-  running: (count: number) => pluralize(count, 'check is running', 'checks are running or waiting'),
-  waiting: 'Waiting for the first check to report.',
-  servicesDown: 'Services that are down',
+    rich`Cached in memory for these checks: ${names}. ${isOne ? 'It is' : 'They are'} never written to disk and will be cleared when you close Blackstart.`,
+  forget: (isOne: boolean) => (isOne ? 'Clear secret' : 'Clear secrets'),
+  running: (count: number) => pluralize(count, 'check running', 'checks running or queued'),
+  waiting: 'Waiting for the first result…',
+  servicesDown: 'Services down',
   serviceNeeded: (because: string, count: number) =>
-    `${because}; ${pluralize(count, 'step or check needs', 'steps or checks need')} it`,
+    `${because}; required by ${pluralize(count, 'step or check', 'steps or checks')}`,
   openServiceStatus: 'Open service status',
   noChecks: 'This runbook has no checks.',
 };
@@ -55,30 +55,30 @@ export function describeProgress(progress: CheckProgress): string {
 export const DOWN = { word: 'Down', shape: 'dead', tone: 'red' } as const;
 export const WHY_DOWN = {
   marked: 'is marked as down',
-  scenario: 'is lost in this scenario, so the recovery cannot use it',
+  scenario: 'is unavailable in this scenario, so the recovery cannot use it',
 } as const;
 
 /** The check table and the detail panel. */
 export const CHECKS = {
   checks: 'Checks',
-  columns: [{ hidden: 'State' }, 'Check', 'What was found', { numeric: 'Valid for' }],
+  columns: [{ hidden: 'Status' }, 'Check', 'Result', { numeric: 'Valid for' }],
   checking: { word: 'Checking', shape: 'running', tone: 'blue' },
-  waiting: 'waiting',
-  proveShortcut: 'Prove this backup: restore it here',
+  waiting: 'queued',
+  proveShortcut: 'Run a restore test of this backup',
   selectedCheck: 'Selected check',
-  severity: (severity: string) => (severity === 'blocker' ? 'a recovery needs this' : 'only a warning if it fails'),
+  severity: (severity: string) => (severity === 'blocker' ? 'required for recovery' : 'warning only'),
   checked: ({ duration_ms, expires_at }: CheckResult, time: string, now: number) =>
-    `Checked ${time} UTC${duration_ms === null || duration_ms < 1000 ? '' : `, took ${formatDuration(duration_ms / 1000)}`}${expires_at === null ? '' : `, check again by ${formatDayTime(expires_at, now)} UTC`}`,
-  whatToDo: 'What to do',
+    `Checked ${time} UTC${duration_ms === null || duration_ms < 1000 ? '' : `, took ${formatDuration(duration_ms / 1000)}`}${expires_at === null ? '' : `, expires ${formatDayTime(expires_at, now)} UTC`}`,
+  whatToDo: 'Suggested fix',
   signOff: 'Sign off…',
-  run: (busy: boolean) => (busy ? 'Checking' : 'Run this check'),
-  proveThisBackup: 'Prove this backup',
+  run: (busy: boolean) => (busy ? 'Checking…' : 'Run check'),
+  proveThisBackup: 'Run restore test',
   provideSecret: 'Provide secret…',
   overrideCheck: 'Override check…',
 } as const;
 
 export function validFor(check: CheckResult, now: number): string {
-  if (check.checked_at === null) return 'never checked';
+  if (check.checked_at === null) return 'not checked';
   if (check.outcome === 'fail') return 'failed';
   if (check.outcome === 'unknown') return 'unknown';
   if (check.outcome === 'overridden') return 'overridden';
@@ -91,55 +91,55 @@ export function validFor(check: CheckResult, now: number): string {
 /** Verification levels and restore speed. */
 export const BACKUP = {
   age: (age: string) => `${age} old`,
-  label: (title: string, level: string | null) => `Proof of ${title}: ${level ?? 'nothing proven'}`,
-  hint: 'A backup is proven when it reaches “Restored”',
+  label: (title: string, level: string | null) => `Restore test of ${title}: ${level ?? 'not verified'}`,
+  hint: 'A backup is verified once it reaches “Restored”',
   failed: 'failed',
   notProven: 'not tested',
   notAsked: 'not part of this test',
   fetched: (duration: string) => `Fetched in ${duration}. `,
   restored: (fetched: string, size: string, duration: string, rate: string) =>
-    `${fetched}Restored ${size} in ${duration}, ${rate} a second.`,
-  projected: (size: string, duration: string) => `At this speed, all ${size} take ${duration}`,
-  overTarget: (factor: string | number, target: string) => `${factor} times the RTO of ${target}`,
+    `${fetched}Restored ${size} in ${duration} (${rate}/s).`,
+  projected: (size: string, duration: string) => `At this rate, ${size} would take ${duration}`,
+  overTarget: (factor: string | number, target: string) => `${factor} times the ${target} RTO`,
   withinTarget: (share: number, target: string) =>
-    `${share < 0.01 ? 'less than 1' : Math.round(share * 100)} % of the RTO of ${target}`,
+    `${share < 0.01 ? 'less than 1' : Math.round(share * 100)} % of the ${target} RTO`,
 };
 export const LEVEL_MEANINGS: Readonly<Record<ProofLevel, string>> = {
-  seen: 'it exists',
-  listed: 'its contents can be listed',
-  intact: 'its checksums match',
+  seen: 'backup exists',
+  listed: 'contents can be listed',
+  intact: 'checksums match',
   restored: 'on this laptop',
-  asserted: 'its content is correct',
-  'key-proven': 'the key opens its encrypted data',
+  asserted: 'data checks passed',
+  'key-proven': 'key decrypts the data',
 };
 
 /** The dialog that signs off or overrides a check. */
 export const SIGN_OFF = {
   title: (title: string) => `Override: ${title}`,
   consequence:
-    'The check has still not passed. It counts as overridden, with your name and reason, until it runs again.',
-  reason: (override: boolean) => (override ? 'Why can you ignore this check?' : 'How do you know?'),
+    'An override does not make the check pass. The check is marked as overridden, with your name and reason, until it runs again.',
+  reason: (override: boolean) => (override ? 'Reason for override' : 'Evidence'),
   hint: FORM.reasonHint,
-  needReason: (isOverride: boolean) => (isOverride ? 'Enter a reason.' : 'Enter how you know this.'),
+  needReason: (isOverride: boolean) => (isOverride ? 'Enter a reason.' : 'Describe the evidence.'),
   submit: (override: boolean) => (override ? 'Override check' : 'Sign off'),
 };
 
 export const SECRET = {
   dialog: { title: 'Provide a secret for the checks', label: 'Provide secret' },
   introduction:
-    'The secret stays in memory for the checks of this runbook until you press “Forget secret” or close Blackstart. It is never saved.',
-  whichSecret: 'Which secret',
+    'The secret is cached in memory for this runbook’s checks until you select “Clear secret” or close Blackstart. It is never written to disk.',
+  whichSecret: 'Secret name',
   secret: 'Secret',
   noSecrets: 'This runbook uses no secrets.',
   needSecret: 'Type or paste the secret.',
-  tooShort: 'The secret must have at least 6 bytes, so that it can be hidden in outputs.',
+  tooShort: 'The secret must be at least 6 bytes long to be masked in output.',
 };
 
 export const VALUES = {
-  title: 'Values for the checks',
-  resetToRunbook: 'Use the runbook’s values',
-  useTheseValues: 'Use these values',
-  empty: 'This runbook asks for no values.',
+  title: 'Check parameters',
+  resetToRunbook: 'Reset to defaults',
+  useTheseValues: 'Apply',
+  empty: 'This runbook has no parameters.',
 };
 
 /** Returns true if the check has never run or its result has expired. */
@@ -150,7 +150,7 @@ export function isStale(check: CheckResult): boolean {
 /** Returns a summary such as `11 of 13 checks passed, 1 overridden, 1 expired.` */
 export function summariseChecks(report: ReadinessReport): string {
   const { checks } = report;
-  if (checks.length === 0) return 'This runbook has no checks, so nothing proves that a recovery would work.';
+  if (checks.length === 0) return 'This runbook has no checks, so its readiness cannot be verified.';
   const counted = checks.filter((check) => check.outcome !== 'overridden');
   const fresh = counted.filter((check) => !isStale(check));
   const holds = fresh.filter((check) => check.outcome === 'pass').length;
@@ -162,21 +162,21 @@ export function summariseChecks(report: ReadinessReport): string {
     !checks.some(isFailedBackup) &&
     required.every((check) => fresh.includes(check) && check.outcome === 'pass');
   const say = (count: number, one: string, many: string): void => {
-    if (count > 0) parts.push(count === 1 ? `one ${one}` : `${count} ${many}`);
+    if (count > 0) parts.push(count === 1 ? `1 ${one}` : `${count} ${many}`);
   };
   say(fresh.filter((check) => check.outcome === 'fail').length, 'failed', 'failed');
   say(fresh.filter((check) => check.outcome === 'unknown').length, 'could not be checked', 'could not be checked');
-  say(fresh.filter((check) => check.outcome === 'warn').length, 'has a warning', 'have warnings');
-  say(checks.length - counted.length, 'is overridden', 'are overridden');
-  say(counted.filter((check) => check.checked_at !== null && check.expired).length, 'has expired', 'have expired');
-  say(counted.filter((check) => check.checked_at === null).length, 'never ran', 'never ran');
-  return `${parts.join(', ')}.${areOthersOptional ? ' Every check that a recovery needs has passed.' : ''}`;
+  say(fresh.filter((check) => check.outcome === 'warn').length, 'with a warning', 'with warnings');
+  say(checks.length - counted.length, 'overridden', 'overridden');
+  say(counted.filter((check) => check.checked_at !== null && check.expired).length, 'expired', 'expired');
+  say(counted.filter((check) => check.checked_at === null).length, 'not checked', 'not checked');
+  return `${parts.join(', ')}.${areOthersOptional ? ' All required checks passed.' : ''}`;
 }
 
 type EvidenceValue = Evidence[string];
 
 const EVIDENCE_LABELS: Readonly<Record<string, string>> = {
-  level: 'Proven',
+  level: 'Verification level',
   path: 'File',
   size: 'Size',
   age_s: 'Age',
@@ -186,13 +186,13 @@ const EVIDENCE_LABELS: Readonly<Record<string, string>> = {
   not_after: 'Valid until',
   free: 'Free',
   rows: 'Rows',
-  dated_by: 'Backup dated by',
-  made_at: 'Backup made',
-  asked: 'Asked of',
+  dated_by: 'Backup date source',
+  made_at: 'Backup created',
+  asked: 'Requested from',
   by: 'Confirmed by',
   samples: 'Samples tested',
   opened: 'Samples decrypted',
-  strength: 'Kind of proof',
+  strength: 'Verification method',
 };
 const MOMENT = /^\d{4}-\d\d-\d\dT[\d:.]+Z$/u;
 
@@ -208,8 +208,8 @@ export function formatEvidence(key: string, value: EvidenceValue): string {
     if (key === 'size' || key.endsWith('bytes') || key === 'free') return formatBytes(value);
     return value.toLocaleString('en');
   }
-  if (key === 'reason' && value === 'not-attested') return 'nobody has signed off yet';
-  if (key === 'strength' && value === 'authenticated') return 'a wrong key always fails';
+  if (key === 'reason' && value === 'not-attested') return 'not signed off yet';
+  if (key === 'strength' && value === 'authenticated') return 'authenticated (a wrong key always fails)';
   if (typeof value === 'boolean') return value ? 'yes' : 'no';
   if (typeof value === 'string') return MOMENT.test(value) ? formatUtcDateTime(value) : value;
   if (value === null) return 'none';

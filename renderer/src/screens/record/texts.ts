@@ -9,32 +9,32 @@ import { rich } from '../../rich.ts';
 
 /** The audit log section in Settings. */
 export const RECORD = {
-  title: 'The record of this laptop',
+  title: 'Audit log',
   introduction:
-    'The signed history of every decision, output and result. Anybody can verify it without Blackstart. A checkpoint is a signed hash of it.',
-  checkpointKeptElsewhere: 'A checkpoint kept elsewhere',
-  verifyWithFile: 'Verify with a checkpoint file…',
+    'A signed history of every decision, output and result. It can be verified without Blackstart. A checkpoint is a signed hash of the log.',
+  checkpointKeptElsewhere: 'External checkpoint',
+  verifyWithFile: 'Verify with checkpoint file…',
   createCheckpoint: 'Create checkpoint…',
-  compareWithCheckpoint: 'Compare with a checkpoint…',
-  verify: (busy: boolean) => (busy ? 'Verifying every entry' : 'Verify the record'),
+  compareWithCheckpoint: 'Compare with checkpoint…',
+  verify: (busy: boolean) => (busy ? 'Verifying entries…' : 'Verify audit log'),
 };
 
 /** Results of verifying the audit log or a report. */
 export const VERIFICATION = {
-  recordIsIntact: 'The record is intact.',
+  recordIsIntact: 'The audit log is intact.',
   verified: (entries: number, checkpoints: number) =>
-    `${pluralize(entries, 'entry was', 'entries were')} verified${checkpoints === 0 ? '. Create a checkpoint and keep it away from this laptop: it will show whether the whole record was replaced by an older copy' : `; ${pluralize(checkpoints, 'checkpoint matches', 'checkpoints match')}. To find out whether the whole record was replaced by an older copy, compare it with a checkpoint that you keep elsewhere`}.`,
+    `${pluralize(entries, 'entry', 'entries')} verified${checkpoints === 0 ? '. To detect a rollback to an older copy of the log, create a checkpoint and store it off this laptop' : `; ${pluralize(checkpoints, 'checkpoint matches', 'checkpoints match')}. To detect a rollback to an older copy of the log, compare it with a checkpoint stored elsewhere`}.`,
   withoutFirstDrill:
-    'The First drill keeps a record of its own, which was not verified here. Open its report to verify it.',
+    'The demo has a separate audit log, which was not verified. Open the demo report to verify it.',
   rootHash: (count: number, hash: ReactNode) => rich`Entries: ${count}, root hash ${hash}`,
   damaged: (count: number, entries: number) =>
-    `The record was altered or is damaged: ${pluralize(count, 'problem', 'problems')} in ${pluralize(entries, 'entry', 'entries')}.`,
+    `The audit log was modified or is corrupt: ${pluralize(count, 'problem', 'problems')} in ${pluralize(entries, 'entry', 'entries')}.`,
   problem: (seq: number | null, message: string) => `${seq === null ? '' : `Entry ${seq}: `}${message}`,
   reportValid: (run: string, revision: number, count: number) =>
     `The report is valid: run ${run}, revision ${revision}, ${pluralize(count, 'signature', 'signatures')}.`,
-  reportInvalid: 'The report is not valid.',
+  reportInvalid: 'The report is invalid.',
   signer: (name: string, role: string, at: string, isKnown: boolean) =>
-    `${name}, ${role}, ${at}${isKnown ? '' : ': this laptop does not know the key'}`,
+    `${name}, ${role}, ${at}${isKnown ? '' : ': unknown key'}`,
   digest: (sha256: string) => `SHA-256 ${sha256}`,
 };
 
@@ -42,94 +42,94 @@ export const RUNS = {
   missed: (text: string) => `${text}, missed`,
   evidenceBundleSaved: 'Evidence bundle saved:',
   digest: (sha256: string) => `SHA-256 ${sha256}`,
-  columns: ['Run', 'State', 'Down since, UTC', 'Recovery time (RTO)', 'Data loss (RPO)', { hidden: 'Actions' }],
-  reportOf: (title: string, id: string) => `Report of ${title}, ${id}`,
+  columns: ['Run', 'Status', 'Incident start, UTC', 'Recovery time (RTO)', 'Data loss (RPO)', { hidden: 'Actions' }],
+  reportOf: (title: string, id: string) => `Report for ${title}, ${id}`,
   report: 'Report',
-  exportOf: (title: string, id: string) => `Export evidence bundle of ${title}, ${id}`,
+  exportOf: (title: string, id: string) => `Export evidence bundle for ${title}, ${id}`,
   export: 'Export…',
-  saveEvidenceBundle: 'Save the evidence bundle',
+  saveEvidenceBundle: 'Save evidence bundle',
   bundleKinds: [{ name: 'Evidence bundle', extensions: ['zip'] }],
 };
 
 /** Runs imported from other laptops. */
 export const IMPORTED = {
-  title: 'From other laptops, read-only',
-  columns: ['Run', 'From', 'Bundle', 'Run status', 'Recovery time (RTO)', { hidden: 'Actions' }],
+  title: 'Imported runs (read-only)',
+  columns: ['Run', 'Source', 'Bundle', 'Run status', 'Recovery time (RTO)', { hidden: 'Actions' }],
   importedAt: (time: string) => `imported ${time}`,
   takeOverNamed: (title: string, run: string, device: string) => `Take over ${title}, ${run}, from ${device}`,
   takeOver: 'Take over…',
   openTakeoverOf: (run: string) => `Open the run that took over ${run}`,
   openTakeover: 'Open takeover',
-  reportOf: (title: string, run: string, device: string) => `Report of ${title}, ${run}, from ${device}`,
+  reportOf: (title: string, run: string, device: string) => `Report for ${title}, ${run}, from ${device}`,
   report: 'Report',
 };
 
 export const BROKEN = { word: 'Invalid', shape: 'failed', tone: 'red' } as const;
 export const VERIFIED = { word: 'Verified', shape: 'sensed', tone: 'green' } as const;
-export const UNKNOWN_LAPTOP = { word: 'Valid, laptop unknown', shape: 'unknown', tone: 'amber' } as const;
+export const UNKNOWN_LAPTOP = { word: 'Valid, unknown device', shape: 'unknown', tone: 'amber' } as const;
 
 export const TAKE_OVER = {
-  dialog: { title: 'Take over the run', label: 'Take over the run' },
+  dialog: { title: 'Take over run', label: 'Take over run' },
   introduction: (run: ReactNode, device: ReactNode) =>
-    rich`${run} was started on ${device}. Steps that were finished there stay finished. Blackstart asks you how the unfinished steps ended. The clocks continue from the outage. You must provide secrets and approvals again. Files that exist only on the other laptop are not available here.`,
-  warning: 'Make sure that nobody continues this run on the other laptop. Otherwise both laptops do the same steps.',
-  whoTakesOver: 'Who takes over',
-  reason: { label: 'Reason', hint: 'For the record and the report.' },
-  whyTrust: 'This laptop does not know the key of the other laptop. Why do you trust it?',
-  whyRunbook: 'This laptop does not have this version of the runbook. Why do you use the one from the bundle?',
+    rich`${run} was started on ${device}. Completed steps are kept, and you will be asked for the outcome of unfinished steps. The clocks still count from the incident start. Secrets and approvals must be provided again. Files stored only on the other laptop are not available.`,
+  warning: 'Make sure that the run is not continued on the other laptop. Otherwise, steps will run twice.',
+  whoTakesOver: 'New operator',
+  reason: { label: 'Reason', hint: 'Recorded in the audit log and the report.' },
+  whyTrust: 'Reason for trusting the other laptop (unknown device key)',
+  whyRunbook: 'Reason for using the bundled runbook (this version is not on this laptop)',
   values: {
-    label: 'Values to change on this laptop (optional)',
-    hint: 'One per line, for example backup=/media/kit/newest.dump. All other values stay the same.',
+    label: 'Parameter overrides (optional)',
+    hint: 'One per line, for example backup=/media/kit/latest.dump. Other parameters are unchanged.',
   },
-  needOperator: 'Choose who takes over the run.',
-  needTrust: 'Enter why you trust the other laptop.',
-  needRunbook: 'Enter why you use the runbook from the bundle.',
-  valueFormat: 'Write each value as name=value.',
+  needOperator: 'Select the new operator.',
+  needTrust: 'Enter a reason for trusting the other laptop.',
+  needRunbook: 'Enter a reason for using the bundled runbook.',
+  valueFormat: 'Enter each parameter as name=value.',
 };
 
 export const CHECKPOINT = {
-  title: 'Checkpoint of the record',
+  title: 'Audit log checkpoint',
   print: 'Print',
   close: 'Close',
-  signing: 'Blackstart is signing the checkpoint.',
+  signing: 'Signing checkpoint…',
   advice:
-    'Write the number of entries and the twelve words on paper, or photograph the QR code. You do not need to copy anything else. Keep the paper or photo away from this laptop. Later, it shows whether somebody changed the record.',
+    'Write down the entry count and the 12 words, or photograph the QR code. Nothing else is needed. Store the copy away from this laptop. You can use it later to detect tampering with the audit log.',
   entries: 'Entries',
   time: 'Time',
   rootHash: 'Root hash',
-  qrCode: 'The signed note below as a QR code',
-  aboutNote: 'Signed note: the content of the QR code, as text',
+  qrCode: 'QR code of the signed note',
+  aboutNote: 'Signed note (the text in the QR code)',
   signedNote: 'Signed note',
 };
 
 export const COMPARE = {
-  dialog: { title: 'Compare the record with a checkpoint', label: 'Compare the words', escape: 'close' },
+  dialog: { title: 'Compare audit log with checkpoint', label: 'Compare', escape: 'close' },
   introduction:
-    'A checkpoint that you printed, photographed or saved shows what the record contained then. If it does not match, somebody changed the record or replaced it with an older copy.',
-  chooseFile: { title: 'A checkpoint that you keep elsewhere', kinds: [] },
-  loadPicture: 'Load a picture of the QR code…',
-  loadCheckpointFile: 'Load a checkpoint file…',
+    'A printed, photographed or saved checkpoint captures the state of the audit log at that time. A mismatch means that the log was modified or replaced with an older copy.',
+  chooseFile: { title: 'Select a checkpoint file', kinds: [] },
+  loadPicture: 'Load QR code image…',
+  loadCheckpointFile: 'Load checkpoint file…',
   words: {
-    label: 'Number of entries and the twelve words',
-    hint: 'As on the paper. The first four letters of each word are enough.',
+    label: 'Entry count and 12 words',
+    hint: 'Enter them as written down. The first four letters of each word are enough.',
   },
   signer: (name: string, kind: string, time: string | null, isUnknown: boolean) =>
-    `${name}, ${kind === 'witness' ? 'a witness' : kind === 'run' ? 'the run' : 'this laptop'}${time === null ? '' : `, seen ${formatUtcDateTime(time)}`}${isUnknown ? ': this laptop does not know the key' : ''}`,
-  typeWordsFirst: 'Type the words first.',
+    `${name}, ${kind === 'witness' ? 'witness' : kind === 'run' ? 'run' : 'this laptop'}${time === null ? '' : `, seen ${formatUtcDateTime(time)}`}${isUnknown ? ': unknown key' : ''}`,
+  typeWordsFirst: 'Enter the checkpoint words.',
 };
 
 /** Copies of the audit log in an Object Lock bucket. */
 export const COPIES = {
-  title: 'Copies in a locked bucket',
+  title: 'Immutable copies',
   aws: 'AWS',
-  signedUpTo: (entry: number) => `${entry} of them signed`,
-  problems: (first: string, count: number) => `${first}${count > 1 ? ` And ${count - 1} more.` : ''}`,
+  signedUpTo: (entry: number) => `${entry} signed`,
+  problems: (first: string, count: number) => `${first}${count > 1 ? ` (and ${count - 1} more)` : ''}`,
   objects: (objects: number, created: number, size: string) =>
     `${pluralize(objects, 'file', 'files')}, ${created} new, ${size}`,
-  copyRecord: 'Copy the record…',
+  copyRecord: 'Copy audit log…',
   empty:
-    'There is no copy yet. In a bucket with Object Lock, nobody can change or delete the copy before the lock ends, not even with the keys of this laptop.',
-  columns: ['When, UTC', 'Where', 'Entries copied', 'State', 'Locked until'],
+    'No copies yet. A copy in a bucket with Object Lock cannot be modified or deleted until the lock expires, even with this laptop’s keys.',
+  columns: ['Time, UTC', 'Destination', 'Entries copied', 'Status', 'Locked until'],
 };
 
 export function copyLabel({ state }: Replication, running: boolean): StatusLabel {
@@ -137,7 +137,7 @@ export function copyLabel({ state }: Replication, running: boolean): StatusLabel
     case 'done':
       return { word: 'Copied and verified', shape: 'sensed', tone: 'green' };
     case 'differs':
-      return { word: 'Differs', shape: 'failed', tone: 'red' };
+      return { word: 'Mismatch', shape: 'failed', tone: 'red' };
     case 'failed':
       return { word: 'Failed', shape: 'needs', tone: 'amber' };
     case 'open':
@@ -149,49 +149,49 @@ export function copyLabel({ state }: Replication, running: boolean): StatusLabel
 
 /** The dialog that copies the audit log to a bucket. */
 export const COPY = {
-  resultTitle: (isDone: boolean) => (isDone ? 'The record is copied' : 'The copy is not valid'),
-  title: (busy: boolean) => (busy ? 'Copying the record' : 'Copy the record into a locked bucket'),
+  resultTitle: (isDone: boolean) => (isDone ? 'Audit log copied' : 'The copy is invalid'),
+  title: (busy: boolean) => (busy ? 'Copying audit log…' : 'Copy audit log to an Object Lock bucket'),
   close: 'close',
   stop: 'Stop',
   done: 'Done',
   bucketAndPrefix: {
     label: 'Bucket and prefix',
     placeholder: 'e.g. s3://records/laptops',
-    hint: 'The bucket needs Object Lock. Blackstart creates a folder for this laptop in it.',
+    hint: 'The bucket must have Object Lock enabled. Blackstart creates a folder in it for this laptop.',
   },
   endpoint: {
     label: 'Endpoint',
     placeholder: 'e.g. https://s3.example.org',
-    hint: 'Only for your own store. Leave it empty for AWS.',
+    hint: 'For S3-compatible storage. Leave empty for AWS.',
   },
   lockedFor: {
-    label: 'Locked for',
-    hint: 'For example 90d (days), 6mo (months) or 7y (years). Nobody can remove the lock earlier.',
+    label: 'Retention period',
+    hint: 'For example, 90d (days), 6mo (months) or 7y (years). The lock cannot be removed early.',
   },
   accessKeys: (credential: ReactNode) =>
-    rich`Blackstart takes the access keys from the environment, or from the credential ${credential}.`,
-  connecting: { doing: 'connecting to the store', done: 0, total: 0 },
+    rich`Access keys are read from the environment or from the credential ${credential}.`,
+  connecting: { doing: 'connecting to the object store', done: 0, total: 0 },
   progress: (doing: string, total: number, done: number) =>
     `${doing}${total === 0 ? '' : `: ${done} of ${pluralize(total, 'file', 'files')}`}`,
-  stopHint: 'If you stop it, the next copy continues from here.',
+  stopHint: 'If you stop now, the next copy resumes from this point.',
   copied: (entries: number, objects: number) =>
-    `The bucket holds ${pluralize(entries, 'entry', 'entries')} of the record, in ${pluralize(objects, 'file', 'files')}. Each file is verified and locked against change.`,
-  problems: (count: number) => pluralize(count, 'problem was found.', 'problems were found.'),
-  added: (created: number, size: string) => `Uploaded now: ${pluralize(created, 'file', 'files')}, ${size}.`,
-  enterBucket: 'Enter the bucket.',
-  lockFormat: 'Write the lock time like this: 90d, 6mo or 7y.',
+    `The bucket contains ${pluralize(entries, 'audit log entry', 'audit log entries')} in ${pluralize(objects, 'file', 'files')}. All files are verified and locked.`,
+  problems: (count: number) => pluralize(count, 'problem found.', 'problems found.'),
+  added: (created: number, size: string) => `Uploaded ${pluralize(created, 'file', 'files')}, ${size}.`,
+  enterBucket: 'Enter a bucket.',
+  lockFormat: 'Enter a retention period such as 90d, 6mo or 7y.',
   escape: (busy: boolean) => (busy ? 'continue in the background' : 'cancel'),
-  submit: (busy: boolean) => (busy ? 'Copying' : 'Copy and verify'),
+  submit: (busy: boolean) => (busy ? 'Copying…' : 'Copy and verify'),
 };
 
 /** The device key and credentials cards. */
 export const KEYS = {
-  signingKey: 'The key that signs this record',
+  signingKey: 'Device key',
   unlock: 'Unlock…',
-  protect: (protections: number) => (protections === 0 ? 'Protect the key…' : 'Change protection…'),
+  protect: (protections: number) => (protections === 0 ? 'Protect key…' : 'Change protection…'),
   credentials: 'Credentials',
   aboutCredentials:
-    'Access keys and passwords that runbooks use by name. They are kept in the keyring of this system or in an encrypted file, never in the record.',
+    'Access keys and passwords that runbooks reference by name. They are stored in the system keyring or an encrypted file, never in the audit log.',
   manageCredentials: 'Manage credentials…',
 };
 
@@ -203,68 +203,68 @@ export function keyState({ guards, locked }: DeviceKeyView): StatusLabel {
 }
 
 export const PROTECT = {
-  title: 'Protect the signing key of this laptop',
+  title: 'Protect device key',
   introduction:
-    'This key signs every checkpoint and report. Anybody who has it can write a false record in the name of this laptop.',
-  protectItWith: 'Protect it with',
+    'This key signs all checkpoints and reports. Anyone who has it can forge an audit log for this laptop.',
+  protectItWith: 'Protection method',
   currentPassphrase: 'Current passphrase',
-  needNew: 'Type the new passphrase twice.',
-  typeCurrentPassphrase: 'Type the current passphrase.',
-  submit: (isNone: boolean) => (isNone ? 'Remove protection' : 'Protect the key'),
+  needNew: 'Enter the new passphrase twice.',
+  typeCurrentPassphrase: 'Enter the current passphrase.',
+  submit: (isNone: boolean) => (isNone ? 'Remove protection' : 'Protect key'),
 };
 
 export const PROTECTIONS = [
   {
     value: 'both',
-    label: 'The keyring of this system, and a passphrase as a backup',
-    detail: 'You type nothing while the keyring works. If it is lost, the passphrase unlocks the key.',
+    label: 'System keyring with a fallback passphrase',
+    detail: 'The key unlocks automatically. If the keyring is lost, use the passphrase.',
   },
   {
     value: 'passphrase',
-    label: 'A passphrase',
-    detail: 'You type it after each start. Until then, runs continue and are signed later.',
+    label: 'Passphrase',
+    detail: 'Required after every start. Until you enter it, runs continue and are signed later.',
   },
   {
     value: 'keyring',
-    label: 'Only the keyring of this system',
-    detail: 'If the keyring is lost, the key is lost too, and you must start a new record. The old one stays readable.',
+    label: 'System keyring only',
+    detail: 'If the keyring is lost, so is the key, and you must start a new audit log. The old log remains readable.',
   },
   {
     value: 'none',
-    label: 'Only the permissions of its file',
-    detail: 'Anybody who can read the files of this account can copy the key.',
+    label: 'File permissions only',
+    detail: 'Anyone who can read this account’s files can copy the key.',
   },
 ] as const;
 
 export const UNLOCK = {
-  dialog: { title: 'Unlock the signing key of this laptop', escape: 'cancel' },
-  introduction: 'Runs continue while the key is locked. Their record is signed as soon as you unlock it.',
-  tryKeyringAgain: 'Try the keyring again',
-  unlockKey: 'Unlock the key',
-  passphraseOfKey: 'Passphrase of the key',
+  dialog: { title: 'Unlock device key', escape: 'cancel' },
+  introduction: 'Runs continue while the key is locked. Their audit log entries are signed as soon as you unlock it.',
+  tryKeyringAgain: 'Retry keyring',
+  unlockKey: 'Unlock key',
+  passphraseOfKey: 'Key passphrase',
   stillLocked: (why: string) => `The key is still locked: ${why}.`,
   locked: (why: string) => `The key is locked: ${why}.`,
 };
 
 export const CREDENTIALS = {
-  title: 'Credentials of this laptop',
-  loading: 'Blackstart is reading the keyring.',
-  add: 'Add or replace a credential…',
-  defaultStore: 'New credentials go to',
-  store: (store: CredentialStore | null) => `${store === null ? 'Not chosen yet' : STORE_LABELS[store]}.`,
+  title: 'Stored credentials',
+  loading: 'Reading keyring…',
+  add: 'Add or replace credential…',
+  defaultStore: 'Default store',
+  store: (store: CredentialStore | null) => `${store === null ? 'Not selected' : STORE_LABELS[store]}.`,
   encryptedFile: 'Encrypted file',
   empty: (forBucket: ReactNode, forAll: ReactNode, field: ReactNode) =>
-    rich`There are no credentials yet. Name the access keys of an object store ${forBucket} or ${forAll}, and write them as KEY_ID:SECRET. For other credentials, use the name that the runbook has after ${field}.`,
-  columns: ['Name', 'Where', 'State', 'Since', { hidden: 'Actions' }],
+    rich`No credentials yet. For an object store, use the name ${forBucket} or ${forAll} and the value KEY_ID:SECRET. For other credentials, use the name that follows ${field} in the runbook.`,
+  columns: ['Name', 'Store', 'Status', 'Since', { hidden: 'Actions' }],
   removeNamed: (name: string) => `Remove ${name}`,
   remove: 'Remove',
-  passphrase: 'Passphrase of the encrypted file',
-  unlockEncryptedFile: 'Unlock the encrypted file',
+  passphrase: 'Encrypted file passphrase',
+  unlockEncryptedFile: 'Unlock encrypted file',
 };
 
 export const STORE_LABELS: Readonly<Record<CredentialStore, string>> = {
-  keyring: 'Keyring of this system',
-  keytar: 'Keyring of this system (keytar)',
+  keyring: 'System keyring',
+  keytar: 'System keyring (keytar)',
   vault: 'Encrypted file',
 };
 export const STORED = { word: 'Stored', shape: 'sensed', tone: 'green' } as const;
@@ -274,123 +274,123 @@ export const FILE_STATES: Readonly<Record<CredentialsView['vault']['state'], str
   none: 'Not created yet.',
   locked: 'Locked.',
   open: 'Unlocked.',
-  broken: 'Blackstart cannot use it.',
+  broken: 'Unusable.',
 };
 
 export const ADD_CREDENTIAL = {
-  dialog: { title: 'Add or replace a credential', label: 'Save credential' },
+  dialog: { title: 'Add or replace credential', label: 'Save credential' },
   name: {
     label: 'Name',
-    hint: 'SERVICE/ACCOUNT. For an object store: blackstart-s3/BUCKET, or blackstart-s3/default for any.',
+    hint: 'SERVICE/ACCOUNT. For an object store, use blackstart-s3/BUCKET, or blackstart-s3/default for all buckets.',
   },
   value: 'Value (for an object store: KEY_ID:SECRET)',
-  saveItIn: 'Save it in',
-  fileHint: 'It is in the data folder. The age program can open it on any computer.',
+  saveItIn: 'Store',
+  fileHint: 'Stored in the data folder. It can be decrypted with age on any computer.',
   newPassphrase: {
     label: 'Passphrase for the new encrypted file',
-    hint: 'At least eight characters. Without it, nobody can open the file again.',
+    hint: 'At least 8 characters. The file cannot be decrypted without it.',
   },
-  passphrase: 'Passphrase of the encrypted file',
-  nameFormat: 'Write the name as SERVICE/ACCOUNT.',
-  enterValue: 'Enter the value.',
-  tooShort: 'The value must have at least 6 bytes, so that it can be hidden in outputs.',
-  typePassphraseTwice: 'Type the passphrase twice.',
-  needPassphrase: 'Enter the passphrase of the encrypted file.',
+  passphrase: 'Encrypted file passphrase',
+  nameFormat: 'Enter the name as SERVICE/ACCOUNT.',
+  enterValue: 'Enter a value.',
+  tooShort: 'The value must be at least 6 bytes long to be masked in output.',
+  typePassphraseTwice: 'Enter the passphrase twice.',
+  needPassphrase: 'Enter the passphrase for the encrypted file.',
 };
 
 /** The run report and its side panel. */
 export const REPORT = {
-  inThisReport: 'In this report',
-  verifyItYourself: 'Verify it yourself',
+  inThisReport: 'Contents',
+  verifyItYourself: 'Independent verification',
   howToVerify:
-    'The evidence bundle contains verify.py. It needs python3, but not Blackstart. “blackstart report verify” shows whether a report that was saved as HTML or JSON was changed.',
-  formats: { html: 'HTML document', json: 'JSON', csv: 'CSV of the steps', md: 'Markdown' },
+    'The evidence bundle includes verify.py, which requires only python3. To check a saved HTML or JSON report for changes, run “blackstart report verify”.',
+  formats: { html: 'HTML document', json: 'JSON', csv: 'CSV (steps)', md: 'Markdown' },
   importedFrom: (device: string) => `From ${device}, read-only`,
-  verified: (entries: number) => `Record verified, ${pluralize(entries, 'entry', 'entries')}`,
-  backToRun: 'Back to the run',
-  backToRecord: 'Back to the reports',
+  verified: (entries: number) => `Audit log verified, ${pluralize(entries, 'entry', 'entries')}`,
+  backToRun: 'Back to run',
+  backToRecord: 'Back to reports',
   saveEvidenceBundle: 'Save evidence bundle',
   signed: 'Signatures',
   notSigned: 'Not signed',
-  emptyFields: (count: number) => `Optional: an auditor may ask for ${pluralize(count, 'more fact', 'more facts')}.`,
-  noSigner: 'Nobody on this laptop may sign this report. Enrol the person who led the run first.',
+  emptyFields: (count: number) => `Optional: auditors may ask for ${pluralize(count, 'more detail', 'more details')}.`,
+  noSigner: 'No enrolled person can sign this report. Enroll the person who led the run first.',
   sign: 'Sign…',
-  enrolToSign: 'Enrol to sign…',
-  completeReport: 'Add facts…',
-  afterwards: 'Afterwards',
-  noDebrief: 'No debrief is recorded yet.',
+  enrolToSign: 'Enroll to sign…',
+  completeReport: 'Add audit details…',
+  afterwards: 'Follow-up',
+  noDebrief: 'No debrief recorded yet.',
   debriefBy: (by: string) => `Debrief recorded by ${by}.`,
   retested: 'retested',
-  debrief: (isNew: boolean) => (isNew ? 'Record debrief…' : 'Correct debrief…'),
+  debrief: (isNew: boolean) => (isNew ? 'Record debrief…' : 'Edit debrief…'),
   addActionItem: 'Add action item…',
 };
 
-export const INTACT = { word: 'Record verified', shape: 'sensed', tone: 'green' } as const;
-export const ALTERED = { word: 'The record was altered', shape: 'failed', tone: 'red' } as const;
+export const INTACT = { word: 'Audit log verified', shape: 'sensed', tone: 'green' } as const;
+export const ALTERED = { word: 'Audit log modified', shape: 'failed', tone: 'red' } as const;
 export const FROM_OTHER_LAPTOP = { word: 'From another laptop', shape: 'confirmed', tone: 'grey' } as const;
 
 export function signingStatus({ issued, over }: ReportStatus): string {
-  if (!over) return 'The run is not finished. You can sign its report afterwards.';
-  if (issued === null) return 'Draft: nobody has signed it yet.';
+  if (!over) return 'The report can be signed once the run has finished.';
+  if (issued === null) return 'Draft, not signed yet.';
   return issued.current
     ? `Revision ${issued.number}.`
-    : `The record changed after revision ${issued.number}: this is a draft of the next revision.`;
+    : `Draft of the next revision. The audit log has changed since revision ${issued.number}.`;
 }
 
 /** The "Add audit details" dialog. */
 export const COMPLETE = {
-  dialog: { title: 'Add facts to the report', label: 'Add to the report' },
+  dialog: { title: 'Add audit details', label: 'Add to report' },
   introduction: (isUnsigned: boolean) =>
-    `Only the fields that you fill in are added, under your name. Earlier answers stay in the record${isUnsigned ? '' : '. The signed report gets a new revision'}.`,
-  lacking: (count: number) => `Optional: an auditor may ask for ${count === 1 ? 'this fact' : `these ${count} facts`}`,
-  others: 'Other facts, and corrections',
-  reasonForCorrection: 'Reason for a correction',
-  correctionHint: { hint: 'Only if you change an earlier answer.' },
+    `Only the fields you fill in are added, under your name. Previous answers remain in the audit log${isUnsigned ? '' : '. This creates a new revision of the signed report'}.`,
+  lacking: (count: number) => `Optional: auditors may ask for ${count === 1 ? 'this detail' : `these ${count} details`}`,
+  others: 'Other details and corrections',
+  reasonForCorrection: 'Reason for correction',
+  correctionHint: { hint: 'Required only when you change a previous answer.' },
   trigger: 'Trigger',
   severity: 'Severity',
   declaredBy: 'Declared by',
-  criterion: 'Criterion for starting the recovery',
-  deactivatedBy: 'Recovery declared over by',
-  deactivatedAtUtc: 'Recovery declared over at, UTC',
+  criterion: 'Activation criterion',
+  deactivatedBy: 'Recovery declared complete by',
+  deactivatedAtUtc: 'Declared complete at, UTC',
   witness: 'Witness',
-  witnessHint: { hint: 'Somebody who was not an operator.' },
-  theirOrganisation: 'Their organisation',
-  regulator: 'Regulator that was notified',
+  witnessHint: { hint: 'Someone who was not an operator.' },
+  theirOrganisation: 'Witness organisation',
+  regulator: 'Regulator notified',
   notifiedAtUtc: 'Notified at, UTC',
-  reviewer: 'Reviewer of this report',
-  keepReportFor: 'Keep the report for',
+  reviewer: 'Report reviewer',
+  keepReportFor: 'Retention period',
   nextTestDue: 'Next test due',
   thirdParties: 'Third parties',
   onePerLine: 'One per line.',
   dataClasses: 'Data classes',
   assumptions: 'Assumptions',
   outOfScope: 'Out of scope',
-  outOfScopeHint: 'One per line: “What: why”.',
-  timeFormat: 'Write the time like this: 2026-09-15 04:43, in UTC.',
-  dateFormat: 'Write the date like this: 2026-12-15.',
-  lineFormat: 'Write each line like this: “What: why”.',
+  outOfScopeHint: 'One per line, as “item: reason”.',
+  timeFormat: 'Enter a UTC time such as 2026-09-15 04:43.',
+  dateFormat: 'Enter a date such as 2026-12-15.',
+  lineFormat: 'Enter each line as “item: reason”.',
   needBoth: 'Enter both the regulator and the time.',
-  correctMarkedField: 'Correct the marked field.',
+  correctMarkedField: 'Fix the highlighted field.',
   needField: 'Fill in at least one field.',
 };
 
 export const NO_CHANGE = { value: '', label: 'No change' };
 
 export const SIGN_REPORT = {
-  dialog: { title: 'Sign the report', label: 'Sign the report' },
-  firstSignature: 'You sign the report as it is now. Later changes get a new revision.',
-  laterSignature: (revision: number | string) => `You sign revision ${revision}, the same one as the others.`,
+  dialog: { title: 'Sign report', label: 'Sign report' },
+  firstSignature: 'You are signing the current version of the report. Later changes create a new revision.',
+  laterSignature: (revision: number | string) => `You are signing revision ${revision}, the same revision as the other signers.`,
   role: 'Role',
-  whoSigns: 'Who signs',
-  noSigner: 'Nobody on this laptop can sign in this role.',
+  whoSigns: 'Signer',
+  noSigner: 'No enrolled person can sign in this role.',
 };
 
 export const DEBRIEF = {
   title: 'Debrief',
   introduction:
-    'Ask everybody who took part, before they leave. The answers appear in the report. If something must be done, add an action item.',
+    'Ask all participants before they leave. The answers appear in the report. Add an action item for any follow-up work.',
   recordedBy: (by: string, at: string) =>
-    `${by} recorded this at ${at}. If you change it, the earlier answers stay in the record.`,
+    `Recorded by ${by} at ${at}. If you edit it, the previous answers remain in the audit log.`,
   needAnswer: 'Answer at least one question.',
-  submit: (isNew: boolean) => (isNew ? 'Save debrief' : 'Save correction'),
+  submit: (isNew: boolean) => (isNew ? 'Save debrief' : 'Save changes'),
 };

@@ -9,34 +9,34 @@ import { rich } from '../../rich.ts';
 
 export const REPORTS = {
   title: 'Reports',
-  loading: 'Loading the reports.',
+  loading: 'Loading reports…',
   count: (outages: number, runs: number) => {
-    if (outages + runs === 0) return 'No report yet';
+    if (outages + runs === 0) return 'No reports yet';
     const others = outages === 0 ? pluralize(runs, 'run', 'runs') : pluralize(runs, 'other run', 'other runs');
     const parts = [
-      ...(outages === 0 ? [] : [pluralize(outages, 'outage', 'outages')]),
+      ...(outages === 0 ? [] : [pluralize(outages, 'incident', 'incidents')]),
       ...(runs === 0 ? [] : [others]),
     ];
     return `${parts.join(' and ')} ${outages + runs === 1 ? 'is' : 'are'} recorded`;
   },
-  introduction: 'An outage has one report, with all its attempts. Each rehearsal and tabletop has its own.',
+  introduction: 'Each incident has one report that covers all attempts. Each rehearsal and tabletop exercise has its own report.',
   chooseBundle: 'Evidence bundle from another laptop',
   reportToVerify: 'Report to verify',
-  importedReadOnly: 'Imported, read-only:',
+  importedReadOnly: 'Imported (read-only):',
   imported: (run: string, device: ReactNode, isKnown: boolean) =>
-    rich`run ${run} from ${device}${isKnown ? '.' : '. This laptop does not know that laptop. To trust it, get its file keys/device.vkey from the sender, and put it into the folder trust/ of the data folder here.'}`,
-  importEvidenceBundle: 'Import an evidence bundle…',
-  verifySavedReport: 'Verify a saved report…',
+    rich`run ${run} from ${device}${isKnown ? '.' : '. The device is unknown. To trust it, get keys/device.vkey from the sender and copy it to trust/ in your data folder.'}`,
+  importEvidenceBundle: 'Import evidence bundle…',
+  verifySavedReport: 'Verify saved report…',
 };
 
 export const OUTAGES = {
-  label: 'Outages',
-  columns: ['Outage', 'State', 'Down since, UTC', 'Recovery time (RTO)', 'Data loss (RPO)', { hidden: 'Actions' }],
+  label: 'Incidents',
+  columns: ['Incident', 'Status', 'Started, UTC', 'Recovery time (RTO)', 'Data loss (RPO)', { hidden: 'Actions' }],
   rehearsed: 'Rehearsal',
-  attempts: (count: number) => (count === 0 ? 'No attempt' : pluralize(count, 'attempt', 'attempts')),
+  attempts: (count: number) => (count === 0 ? 'No attempts' : pluralize(count, 'attempt', 'attempts')),
   attempt: (number: number, title: string, state: string) => `${number}. ${title}: ${state}`,
-  reportOf: (title: string, time: string) => `Report of ${title}, ${time}`,
-  exportOf: (title: string, time: string) => `Export evidence bundle of ${title}, ${time}`,
+  reportOf: (title: string, time: string) => `Report for ${title}, ${time}`,
+  exportOf: (title: string, time: string) => `Export evidence bundle for ${title}, ${time}`,
 };
 
 export const OUTAGE_LABELS: Readonly<Record<IncidentView['state'], StatusLabel>> = {

@@ -15,7 +15,7 @@ export function waitingLabel(
     case null:
       return null;
     case 'start':
-      return step.simulated ? 'simulated: read it, but do not do it' : 'ready for you to run';
+      return step.simulated ? 'simulated: review only, do not perform' : 'ready to run';
     case 'approval': {
       const quorum = step.approvals_needed?.quorum ?? 1;
       const missing = missingApprovals(step);
@@ -25,23 +25,23 @@ export function waitingLabel(
         : `needs ${pluralize(missing, 'more approval', 'more approvals')}`;
     }
     case 'decision':
-      return 'needs your decision';
+      return 'needs a decision';
     case 'confirmation':
-      return 'do it, then confirm';
+      return 'perform manually, then confirm';
     case 'secret':
       return 'needs a secret';
     case 'answer':
-      return isDeferredStepDue(step) ? 'left for later, due now' : 'failed: choose what to do next';
+      return isDeferredStepDue(step) ? 'deferred, now due' : 'failed: select an action';
     case 'outcome':
       return 'outcome unknown';
     case 'point-of-no-return':
-      return 'review it first: it cannot be undone';
+      return 'irreversible: review before running';
     case 'attestation':
-      return 'needs your sign-off';
+      return 'needs sign-off';
     case 'host-key':
-      return 'check the host key';
+      return 'verify the host key';
     case 'message':
-      return 'send it, then confirm';
+      return 'send the notification, then confirm';
     case 'third-party':
       return 'waiting for a third party';
   }

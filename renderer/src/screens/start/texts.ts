@@ -25,25 +25,25 @@ export const MODES = {
   live: {
     title: 'Start a recovery',
     verb: 'Recover',
-    what: 'What is down?',
-    detail: 'A live recovery changes your real systems. Nothing runs until you start it.',
+    what: 'Affected system',
+    detail: 'A live recovery modifies your production systems. Nothing runs until you start it.',
     start: 'Start live recovery',
-    instead: 'Recover for real instead',
+    instead: 'Switch to live recovery',
   },
   rehearsal: {
     title: 'Start a rehearsal',
     verb: 'Rehearse',
-    what: 'Which recovery?',
-    detail: 'A rehearsal runs real programs on temporary copies. Nothing runs until you start it.',
+    what: 'Runbook',
+    detail: 'A rehearsal runs real commands in a sandbox. Nothing runs until you start it.',
     start: 'Start rehearsal',
-    instead: 'Rehearse instead',
+    instead: 'Switch to rehearsal',
   },
   tabletop: {
-    title: 'Start a tabletop',
-    verb: 'Talk through',
-    what: 'Which recovery?',
-    detail: 'In a tabletop nothing runs. People say what they would do.',
-    start: 'Start tabletop',
+    title: 'Start a tabletop exercise',
+    verb: 'Tabletop exercise:',
+    what: 'Runbook',
+    detail: 'Nothing is executed in a tabletop exercise. Participants describe what they would do.',
+    start: 'Start exercise',
   },
 };
 
@@ -53,7 +53,7 @@ const atLeast = (copies: readonly (OfferedCopy | null)[]): string =>
 
 /** Headings and labels of the start form. */
 export const START = {
-  starting: 'Starting',
+  starting: 'Starting…',
   title: (mode: Mode, row: NamedRunbook) => `${MODES[mode].verb} ${systemName(row.system)}`,
   /** An estimate is shown only if the runbook is ready. */
   outlook: (
@@ -65,19 +65,19 @@ export const START = {
     if (mode !== 'live' || expected_s === null || !isReadyToRun(readiness)) return START.title(mode, row);
     const losses = copies.map(({ chosen }) => (chosen === null ? null : secondsLostWith(chosen, since)) ?? Number.NaN);
     const lost = Math.max(...losses);
-    const back = `${systemName(row.system)} can be back in about ${roundedDuration(Math.max(60, expected_s))}`;
+    const back = `${systemName(row.system)} can be recovered in about ${roundedDuration(Math.max(60, expected_s))}`;
     return Number.isFinite(lost)
-      ? `${back}, with ${atLeast(copies.map(({ chosen }) => chosen))}${roundedDuration(lost)} of data lost`
+      ? `${back}, with ${atLeast(copies.map(({ chosen }) => chosen))}${roundedDuration(lost)} of data loss`
       : back;
   },
   runbook: (row: NamedRunbook) => `${PICKER.system(row)}: ${row.title}`,
-  knownCause: (what: string) => `What happened: ${what}`,
-  happened: { label: 'What happened? (optional)', placeholder: 'For example: the disk of the server died' },
-  when: 'Since when?',
-  copy: 'From which copy?',
-  where: 'To where?',
-  values: 'With which values?',
-  who: 'Who is in charge?',
+  knownCause: (what: string) => `Summary: ${what}`,
+  happened: { label: 'Incident summary (optional)', placeholder: 'e.g. disk failure on the database server' },
+  when: 'Incident start',
+  copy: 'Restore point',
+  where: 'Target',
+  values: 'Parameters',
+  who: 'Authorisation',
   change: 'Change',
   changeAnswer: (question: string) => `Change: ${question}`,
   cancel: 'Cancel',
@@ -85,45 +85,45 @@ export const START = {
 
 export const COPIES = {
   legend: ({ title, before }: CopySlot, now: number) =>
-    `Copies of ${title}${before === undefined ? '' : ` from before ${formatDayTime(before, now)}`}, in UTC`,
+    `Restore points for ${title}${before === undefined ? '' : ` before ${formatDayTime(before, now)}`}, UTC`,
   made: ({ made_at }: OfferedCopy, now: number) => formatDayTime(made_at, now),
   lost: (copy: OfferedCopy, since: number) => {
     const lost = secondsLostWith(copy, since);
-    return lost === null ? whyLossUnknown(copy, since).short : `loses ${atLeast([copy])}${roundedDuration(lost)}`;
+    return lost === null ? whyLossUnknown(copy, since).short : `${atLeast([copy])}${roundedDuration(lost)} data loss`;
   },
   late: `${LATE_COPY.warning} ${LATE_COPY.advice}`,
   standing: ({ standing }: OfferedCopy) => STANDING_WORDS[standing],
-  older: (count: number) => `Show ${pluralize(count, 'more copy', 'more copies')}`,
-  prove: 'Prove it first',
-  proveNamed: (name: string) => `Prove it first: ${name}`,
-  proving: 'Proving…',
-  otherFile: 'Take a copy from somewhere else',
-  unlisted: (value: string) => (value === '' ? 'No copy is chosen.' : `The run takes ${value}.`),
+  older: (count: number) => `Show ${pluralize(count, 'more restore point', 'more restore points')}`,
+  prove: 'Test first',
+  proveNamed: (name: string) => `Test first: ${name}`,
+  proving: 'Testing…',
+  otherFile: 'Use a backup from another location',
+  unlisted: (value: string) => (value === '' ? 'No restore point selected.' : `The run will use ${value}.`),
 };
 
 export const PLACES = {
-  testing: 'Testing the places…',
-  again: 'Test again',
-  outcomes: { pass: 'Good:', warn: 'Note:', fail: 'Failed:', unknown: 'Unknown:' },
+  testing: 'Checking targets…',
+  again: 'Check again',
+  outcomes: { pass: 'OK:', warn: 'Warning:', fail: 'Failed:', unknown: 'Unknown:' },
 };
 
 /** The runbook picker. */
 export const PICKER = {
-  search: 'Search the runbooks',
-  placeholder: 'Type the name of the system, or what happened',
+  search: 'Search runbooks',
+  placeholder: 'Search by system or type of incident',
   list: 'Runbooks',
-  choose: 'Choose the marked runbook',
+  choose: 'Select highlighted runbook',
   system: ({ system, example }: NamedRunbook) => `${systemName(system)}${example === true ? ' (example)' : ''}`,
   lastRun: (run: RunSummary | undefined) =>
     run?.rto.achieved_s == null
       ? 'not rehearsed'
       : `${run.mode === 'live' ? 'recovered' : 'rehearsed'} in ${formatMinutes(run.rto.achieved_s)}`,
-  noMatch: 'No runbook has these words, so all of yours are listed.',
-  noOwn: 'None of your systems has a runbook here yet.',
-  add: 'Add a runbook…',
-  broken: (count: number) => `See ${pluralize(count, 'runbook', 'runbooks')} with errors…`,
+  noMatch: 'No matches. Showing all of your runbooks.',
+  noOwn: 'You have not added any runbooks yet.',
+  add: 'Add runbook…',
+  broken: (count: number) => `View ${pluralize(count, 'runbook', 'runbooks')} with errors…`,
   examples: (count: number) => `Examples (${pluralize(count, 'system', 'systems')})`,
-  several: 'More than one system is down…',
+  several: 'Recover multiple systems…',
 };
 
 function onBothClocks(at: number, now: number): string {
@@ -133,119 +133,119 @@ function onBothClocks(at: number, now: number): string {
 
 /** The incident start field. */
 export const OUTAGE = {
-  label: (zone: string | null) => `Outage began, ${zone?.split('/').at(-1)?.replaceAll('_', ' ') ?? 'UTC'}`,
+  label: (zone: string | null) => `Started at, ${zone?.split('/').at(-1)?.replaceAll('_', ' ') ?? 'UTC'}`,
   placeholder: 'hh:mm',
   ago: (seconds: number) => `${formatMinutes(seconds)} ago`,
   time: onBothClocks,
   kept: (at: number, now: number) =>
-    `${onBothClocks(at, now)}. This attempt is part of the open outage, so its time stays.`,
+    `${onBothClocks(at, now)}. This attempt uses the start time of the open incident.`,
   understood: (seconds: number) =>
-    `That is ${formatMinutes(seconds)} ago. A good guess is enough: you can correct it later.`,
-  format: 'Write 01:12, or 2026-09-15 01:12 for another day. A good guess is enough.',
-  future: 'This time is in the future. Enter an earlier one.',
-  optional: 'Leave it empty to count from the start of the run.',
+    `${formatMinutes(seconds)} ago. An estimate is fine; you can correct it later.`,
+  format: 'Enter a time such as 01:12, or 2026-09-15 01:12 for another day. An estimate is fine.',
+  future: 'This time is in the future. Enter an earlier time.',
+  optional: 'Leave empty to measure from the start of the run.',
 };
 
 export const CORRECT_OUTAGE = {
-  open: 'Correct outage time…',
-  dialog: { title: 'Correct the outage time', label: 'Save the new time' },
+  open: 'Correct incident start…',
+  dialog: { title: 'Correct incident start', label: 'Save start time' },
   introduction: (outage: string | null, isOfIncident: boolean) =>
-    `The run counts from ${outage === null ? 'its start' : formatUtcDateTime(outage)}. A new time changes the recovery time and the data loss${isOfIncident ? ' of every run in this incident' : ''}. The record and the report keep both times.`,
-  reason: { label: 'How do you know?', hint: 'For example: the first alert in the monitoring.' },
-  needReason: 'Enter how you know.',
+    `The run is measured from ${outage === null ? 'its start' : formatUtcDateTime(outage)}. Changing this affects the recovery time and data loss${isOfIncident ? ' of every run in this incident' : ''}. Both times are kept in the audit log and the report.`,
+  reason: { label: 'Source of the new time', hint: 'For example, the first monitoring alert.' },
+  needReason: 'Enter the source of the new time.',
 };
 
 export const OPERATOR = {
   label: 'Operator',
-  choose: 'Choose',
-  nobody: 'Nobody in particular',
+  choose: 'Select',
+  nobody: 'Not specified',
   someoneElse: 'Someone else…',
-  noneEnrolled: 'Nobody is enrolled as operator on this laptop.',
-  enrolPeople: 'Enrol people…',
-  enrolFirst: 'Nobody is enrolled yet. A live recovery needs your name and a passphrase.',
-  nameIsOptional: 'Nobody is enrolled yet. You can start without a name.',
-  enrolYourself: 'Enrol yourself…',
+  noneEnrolled: 'No operators are enrolled on this laptop.',
+  enrolPeople: 'Enroll people…',
+  enrolFirst: 'No one is enrolled yet. A live recovery requires your name and a passphrase.',
+  nameIsOptional: 'No one is enrolled yet. You can start without a name.',
+  enrolYourself: 'Enroll yourself…',
 };
 
 const VALUE_KINDS: Readonly<Record<string, string>> = {
-  datetime: 'a time, UTC',
-  duration: 'for example 1h30m',
-  int: 'a whole number',
-  host: 'a host name or address',
-  url: 'an address',
-  file: 'a file',
-  directory: 'a folder',
+  datetime: 'time in UTC',
+  duration: 'duration, such as 1h30m',
+  int: 'integer',
+  host: 'hostname or IP address',
+  url: 'URL',
+  file: 'file path',
+  directory: 'folder path',
 };
-const values = (count: number): string => pluralize(count, 'value', 'values');
+const values = (count: number): string => pluralize(count, 'parameter', 'parameters');
 
 /** The runbook's parameters. */
 export const VALUES = {
-  all: 'Values',
+  all: 'Parameters',
   open: (empty: number, filled: number) =>
     empty === 0
-      ? `${values(filled)} to check`
-      : `${values(empty)} to fill in${filled === 0 ? '' : `, ${filled} to check`}`,
+      ? `${values(filled)} to review`
+      : `${values(empty)} to fill in${filled === 0 ? '' : `, ${filled} to review`}`,
   folded: (kept: number, changed: number) =>
     `${values(kept)} already set${changed === 0 ? '' : `, ${changed} changed`}`,
-  changeable: 'Change only what is different today',
+  changeable: 'Override the defaults if needed',
   fixed: (question: ParamQuestion, mode: Mode) =>
-    `${question.prompt}: ${isFilledAtStart(question) ? 'made at the start' : (question.value ?? '')} (fixed in a ${mode})`,
+    `${question.prompt}: ${isFilledAtStart(question) ? 'generated at start' : (question.value ?? '')} (fixed in ${mode} mode)`,
   label: ({ prompt, required, value, problem }: ParamQuestion) =>
     `${prompt}${required || problem !== null || (value ?? '') !== '' ? '' : ' (optional)'}`,
   hint: ({ name, type }: ParamQuestion, isChanged: boolean) =>
-    [isChanged && 'changed by you', VALUE_KINDS[type], `called “${name}” in the runbook`].filter(Boolean).join('; '),
-  filledAtStart: 'Filled in when the run starts',
-  choose: 'Choose',
+    [isChanged && 'modified', VALUE_KINDS[type], `parameter “${name}”`].filter(Boolean).join('; '),
+  filledAtStart: 'Set when the run starts',
+  choose: 'Select',
   chooseFile: 'Choose…',
   chooseNamed: (prompt: string) => `Choose ${prompt}`,
-  confirm: 'I have checked these values.',
+  confirm: 'I have reviewed these parameters.',
 };
 
 export const FIRST_DRILL = {
-  title: 'Starting the First drill',
-  failed: 'The First drill did not start',
-  detail: 'A small invented service is gone, and you bring it back. Nothing real is touched.',
-  preparing: 'Creating the service, its backup and its keys. This takes a few seconds.',
-  again: 'Try again',
+  title: 'Starting the demo',
+  failed: 'The demo failed to start',
+  detail: 'Recover a sample service after the loss of its server. The demo does not touch your systems.',
+  preparing: 'Creating the sample service, its backup and its keys. This takes a few seconds.',
+  again: 'Retry',
 };
 
 /** Adding a run to an open incident. */
 export const JOIN = {
   label: (incident: ReactNode, outage: string) =>
-    rich`Add this run to the incident ${incident}. Recovery time counts from the outage at ${outage} UTC.`,
+    rich`Add this run to incident ${incident}. Recovery time is measured from the incident start at ${outage} UTC.`,
   notBack: (system: string, others: string, count: number) =>
-    `${system} depends on ${others}, which ${count === 1 ? 'is' : 'are'} not back.`,
-  reason: 'Why start now, and not wait?',
-  by: 'Who decided this?',
-  needReason: (systems: string) => `Enter why you do not wait for ${systems}.`,
-  needName: 'Enter who decided this.',
+    `${system} depends on ${others}, which ${count === 1 ? 'has' : 'have'} not recovered yet.`,
+  reason: 'Reason for starting early',
+  by: 'Decided by',
+  needReason: (systems: string) => `Enter a reason for not waiting for ${systems}.`,
+  needName: 'Enter who made this decision.',
 };
 
 /** Pre-start warnings. */
 export const WARNINGS = {
   withoutIsolation: 'Rehearse without isolation',
-  runbook: 'This recovery:',
-  noAnswer: 'A place does not answer',
-  notEmpty: 'A place is not empty',
+  runbook: 'Readiness:',
+  noAnswer: 'Target not accessible',
+  notEmpty: 'Target not empty',
   signedBy: (signers: readonly string[]) => `Signed by ${signers.join(', ')}`,
-  whyUnsigned: 'No trusted person has signed this runbook. Why start anyway?',
-  whyNotReady: 'This recovery is not proven to work. Why start anyway?',
-  whyTooFew: 'Too few people are enrolled. Why start anyway?',
+  whyUnsigned: 'Reason for starting without a trusted signature',
+  whyNotReady: 'Reason for starting a runbook that is not ready',
+  whyTooFew: 'Reason for starting with too few people enrolled',
   recorded: 'Recorded with your name',
   tooFewPeople: (role: string, wanted: number, enrolled: number) =>
-    `The runbook needs ${pluralize(wanted, 'person', 'people')} with the role ${role}. Enrolled on this laptop: ${enrolled}.`,
+    `The runbook requires ${pluralize(wanted, 'person', 'people')} with the role ${role}. Enrolled on this laptop: ${enrolled}.`,
 };
 
 /** Validation messages of the start form. */
 export const MISSING = {
-  outage: 'Enter when the outage began.',
-  value: (prompt: string) => `Fill in: ${prompt}`,
+  outage: 'Enter the incident start time.',
+  value: (prompt: string) => `Required: ${prompt}`,
   validValue: (prompt: string, problem: string) => `${prompt}: ${problem}`,
-  values: 'Confirm the values.',
+  values: 'Confirm the parameters.',
   isolation: 'Confirm the rehearsal without isolation.',
-  unsigned: 'Enter why you start without a trusted signature.',
-  notReady: 'Enter why you start although the runbook is not ready.',
-  enrolment: 'Enrol yourself first.',
-  operator: 'Choose your name.',
+  unsigned: 'Enter a reason for starting without a trusted signature.',
+  notReady: 'Enter a reason for starting a runbook that is not ready.',
+  enrolment: 'Enroll yourself first.',
+  operator: 'Select your name.',
   passphrase: 'Enter your passphrase.',
 };

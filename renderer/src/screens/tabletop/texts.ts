@@ -10,42 +10,42 @@ import type { Stage } from './stages.ts';
 import type { TabletopSession } from './use-exercise.ts';
 
 export const EXERCISE_BAR = {
-  theEnd: 'that it is over',
+  theEnd: 'the closing screen',
   shown: (isDebrief: boolean, inject: number | undefined) =>
     isDebrief ? 'the debrief' : inject === undefined ? 'the story' : `inject ${inject}`,
   mode: (ended: ExerciseView['ended']) =>
-    ended === null ? 'Exercise, nothing runs' : ended.why === 'over' ? 'Exercise ended' : 'Exercise stopped',
+    ended === null ? 'Exercise (simulated)' : ended.why === 'over' ? 'Exercise ended' : 'Exercise stopped',
   participantsSee: (isOpen: boolean, shown: string) =>
-    isOpen ? `Participants see ${shown}` : 'The projector is closed',
+    isOpen ? `Participants see ${shown}` : 'Projector view closed',
   home: 'Systems',
 };
 
 export const CLOCKS = {
-  over: { label: 'Status', value: 'The exercise is over' },
+  over: { label: 'Status', value: 'Exercise ended' },
   nextInject: 'Next inject',
   next: 'Next',
   noInject: (isDebrief: boolean, hasSteps: boolean) =>
     isDebrief
-      ? { value: 'The end', note: 'then the report' }
-      : { value: hasSteps ? 'The other steps' : 'Debrief', note: 'no inject is left' },
-  untimed: (isAfterStep: boolean) => (isAfterStep ? 'after a step' : 'when you choose'),
+      ? { value: 'End', note: 'then the report' }
+      : { value: hasSteps ? 'Remaining steps' : 'Debrief', note: 'no injects left' },
+  untimed: (isAfterStep: boolean) => (isAfterStep ? 'after a step' : 'manual'),
   timeLeft: (isOver: boolean, isShort: boolean, planned: number) => {
-    if (isOver) return { label: 'Time is up, over by', note: `${formatDuration(planned)} were planned` };
-    return { label: 'Time left', note: isShort ? 'begin the debrief soon' : `of ${formatDuration(planned)}` };
+    if (isOver) return { label: 'Over time by', note: `${formatDuration(planned)} planned` };
+    return { label: 'Time left', note: isShort ? 'start the debrief soon' : `of ${formatDuration(planned)}` };
   },
   dueIn: (seconds: number) => `in ${formatDuration(Math.max(0, seconds))}`,
-  answerTime: 'Time used to answer',
-  limit: (seconds: number) => `the limit is ${formatDuration(seconds)}`,
+  answerTime: 'Response time',
+  limit: (seconds: number) => `limit ${formatDuration(seconds)}`,
   clocks: 'Clocks',
   exerciseTime: 'Exercise time',
   score: 'Score',
   ofPoints: (points: number) => `of ${points} points`,
-  unscored: (open: number) => (open > 0 ? `${pluralize(open, 'action', 'actions')} not scored` : 'all is scored'),
-  forecastSimulated: 'A real recovery would end at',
+  unscored: (open: number) => (open > 0 ? `${pluralize(open, 'action', 'actions')} not scored` : 'all actions scored'),
+  forecastSimulated: 'Simulated finish',
   target: (target: number | null, slack: number | null) =>
     target === null
-      ? 'no target'
-      : `target ${formatExerciseTime(target, 'never')}${slack === null ? '' : slack < 0 ? `, ${formatDuration(-slack)} past it` : `, ${formatDuration(slack)} to spare`}`,
+      ? 'no RTO set'
+      : `RTO ${formatExerciseTime(target, 'never')}${slack === null ? '' : slack < 0 ? `, exceeded by ${formatDuration(-slack)}` : `, ${formatDuration(slack)} to spare`}`,
 };
 
 export function speedWords({ exercise: { clock, ended } }: TabletopSession): string {
@@ -58,7 +58,7 @@ export function speedWords({ exercise: { clock, ended } }: TabletopSession): str
     case 'held':
       return `paused${since}`;
     case 'running':
-      return clock.speed === 1000 ? `at real speed${since}` : `${clock.speed / 1000} times real speed${since}`;
+      return clock.speed === 1000 ? `real time${since}` : `${clock.speed / 1000}× speed${since}`;
   }
 }
 
@@ -69,7 +69,7 @@ export const INJECT_LIST = {
   planned: { word: 'Planned', shape: 'pending', tone: 'grey' },
   currentStep: 'now',
   injectsAndSteps: 'Injects and steps',
-  explanation: 'An inject is a surprise for the participants.',
+  explanation: 'An inject is an unexpected event that participants must respond to.',
   injects: 'Injects',
   firedCount: (fired: number, count: number) => `${fired} of ${count} announced`,
   none: 'None',
@@ -79,7 +79,7 @@ export const INJECT_LIST = {
     if (taken.length === 0) return 'not needed';
     return done === 0 && target_s !== null ? formatDuration(target_s) : `${done} of ${taken.length}`;
   },
-  notTaken: (count: number) => `${pluralize(count, 'step', 'steps')} of ways not taken`,
+  notTaken: (count: number) => `${pluralize(count, 'step', 'steps')} in branches not taken`,
 } as const;
 
 /** Returns a one-line summary of an inject's audience and effects, or an empty string if it has neither. */
@@ -112,7 +112,7 @@ export function describeInjectEffect({
       after !== null && state === 'to-come' ? `after “${after.title}”` : '',
       forces,
       dead.length > 0 ? `${dead.join(', ')} down` : '',
-      absent.length > 0 ? `${absent[0] ?? ''} not available` : '',
+      absent.length > 0 ? `${absent[0] ?? ''} unavailable` : '',
     ]
       .filter((part) => part !== '')
       .join('; ') || (possible > 0 ? `${possible} points` : '')
@@ -122,43 +122,43 @@ export function describeInjectEffect({
 /** The main panel. */
 export const PANEL = {
   region: (kind: string) => (kind === 'inject' ? 'Inject' : kind === 'debrief' ? 'Debrief' : 'Story'),
-  story: 'The story',
+  story: 'Story',
   objectives: 'Objectives',
   rules: 'Rules',
-  endsWhen: (when: string) => `When it ends: ${when}`,
+  endsWhen: (when: string) => `End condition: ${when}`,
   answersAndNotes: 'Answers and notes',
   noNotesYet: 'None yet.',
   readAloud: 'Read aloud',
   questions: (asked: readonly string[]) => (asked.length === 0 ? 'Questions' : `Questions for ${asked.join(', ')}`),
   expected: 'Expected actions',
   points: (possible: number) => `${possible > 0 ? `${possible} points, ` : ''}hidden from participants`,
-  hints: 'Hints, if the participants need help',
-  note: 'Note for you',
+  hints: 'Hints for participants',
+  note: 'Facilitator notes',
   currentStep: 'Current step',
-  atOtherStep: 'The participants are at another step.',
+  atOtherStep: 'The participants are on a different step.',
 };
 
 export const DEBRIEF = {
   title: 'Debrief',
   state: (isOver: boolean, hasBegun: boolean) => {
-    if (isOver) return 'The exercise is over. Its report has all of this.';
+    if (isOver) return 'The exercise has ended. These results are in the report.';
     return hasBegun
       ? 'The projector shows the ratings, decisions, strengths and lessons.'
-      : 'Once you begin it, no more injects come, and the participants see what you write here.';
+      : 'Starting the debrief stops further injects and shows your entries to the participants.';
   },
-  rate: 'Was each objective met?',
+  rate: 'Objective ratings',
   noObjectives: 'The plan has no objectives.',
-  reason: 'Why? (optional)',
+  reason: 'Reason (optional)',
   reasonFor: (objective: string) => `Reason for the rating of “${objective}”`,
-  strength: { title: 'What went well?', add: 'Add a strength…', letter: 'S', none: 'Nothing is written down.' },
+  strength: { title: 'What went well', add: 'Add strength…', letter: 'S', none: 'None recorded.' },
   lesson: {
-    title: 'What must change?',
-    add: 'Add a lesson…',
+    title: 'What to improve',
+    add: 'Add lesson…',
     letter: 'L',
-    none: 'Nothing is written down. A lesson with an owner becomes an action item.',
+    none: 'None recorded. A lesson with an owner becomes an action item.',
   },
   owner: (owner: string | null, due: string | null) =>
-    `${owner === null ? 'no owner' : owner}${due === null ? '' : `, by ${due}`}`,
+    `${owner === null ? 'unassigned' : owner}${due === null ? '' : `, due ${due}`}`,
 };
 
 export const VERDICTS = [
@@ -172,9 +172,9 @@ function firedWords({ fired, due_ms, after, state }: InjectView): string {
   if (fired === null) {
     const moments = [
       ...(due_ms === null ? [] : [`at ${formatExerciseTime(due_ms)}`]),
-      ...(after === null ? [] : [`after the step “${after.title}”`]),
+      ...(after === null ? [] : [`after step “${after.title}”`]),
     ];
-    return moments.length === 0 ? 'You announce it by hand' : `Comes by itself ${moments.join(', or earlier ')}`;
+    return moments.length === 0 ? 'Triggered manually' : `Scheduled ${moments.join(', or earlier ')}`;
   }
   const early = fired.early_ms ?? 0;
   const off =
@@ -218,20 +218,20 @@ export function describeSimulatedStep({
   approvals_needed: approvals,
 }: Pick<StepView, 'kind' | 'asks' | 'commands' | 'approvals_needed'>): string | null {
   if (asks?.kind === 'manual')
-    return `In a recovery, a person does this and confirms: “${asks.confirm}”${asks.checklist.length === 0 ? '' : ` The checklist: ${asks.checklist.join('; ')}.`}`;
-  if (asks?.kind === 'attest') return `In a recovery, a person signs off: “${asks.statement}”`;
+    return `In a real recovery, an operator does this manually and confirms: “${asks.confirm}”${asks.checklist.length === 0 ? '' : ` Checklist: ${asks.checklist.join('; ')}.`}`;
+  if (asks?.kind === 'attest') return `In a real recovery, this step requires a sign-off: “${asks.statement}”`;
   if (asks?.kind === 'secret')
-    return `In a recovery, Blackstart obtains the secret “${asks.prompt}” here. Ask the participants where it is kept, and who can get it.`;
+    return `In a real recovery, Blackstart retrieves the secret “${asks.prompt}” here. Ask the participants where it is stored and who has access.`;
   if (commands.length > 0)
-    return 'In a recovery, Blackstart runs the command below. Ask the participants what it needs, and what they do if it fails.';
+    return 'In a real recovery, Blackstart runs the command below. Ask the participants what it requires and what they would do if it failed.';
   const sentences: Partial<Record<StepView['kind'], string | null>> = {
-    check: 'In a recovery, Blackstart runs this check. Ask the participants what they do if it fails.',
-    wait: 'In a recovery, the run waits here. Ask the participants how long they would wait.',
-    call: 'In a recovery, another runbook runs here. Its steps follow.',
-    approve: `In a recovery, the run waits here for an approval by ${approvals?.by.join(' or ') ?? 'somebody'}.`,
-    notify: 'In a recovery, a person sends a notification here.',
-    run: 'In a recovery, Blackstart does this step itself. Ask the participants what they do if it fails.',
-    decide: asks?.kind === 'decide' ? `The question: ${asks.question}` : null,
+    check: 'In a real recovery, Blackstart runs this check. Ask the participants what they would do if it failed.',
+    wait: 'In a real recovery, the run waits here. Ask the participants how long they would wait.',
+    call: 'In a real recovery, this step calls another runbook. Its steps are listed next.',
+    approve: `In a real recovery, the run waits here for approval by ${approvals?.by.join(' or ') ?? 'an approver'}.`,
+    notify: 'In a real recovery, an operator sends a notification here.',
+    run: 'In a real recovery, this step is automated. Ask the participants what they would do if it failed.',
+    decide: asks?.kind === 'decide' ? `Decision: ${asks.question}` : null,
   };
   return sentences[kind] ?? null;
 }
@@ -240,8 +240,8 @@ export function stateLine(step: StepView): string {
   const waits = waitingLabel(step);
   return [
     step.state === 'waiting' && waits !== null ? waits : stepStatusLabel(step).word,
-    step.role === null ? '' : `for the ${step.role}`,
-    'nothing runs',
+    step.role === null ? '' : `role: ${step.role}`,
+    'nothing is executed',
   ]
     .filter((part) => part !== '')
     .join(' · ');
@@ -251,44 +251,44 @@ export const ACTIONS = {
   plan: 'Plan…',
   people: 'Attendance…',
   participantsWindow: 'Projector',
-  addInject: 'Add an inject…',
-  changeTime: 'Change the time…',
-  withdrawInject: 'Withdraw the inject…',
-  editInject: 'Edit the inject…',
-  announce: 'Announce it now',
+  addInject: 'Add inject…',
+  changeTime: 'Reschedule…',
+  withdrawInject: 'Withdraw inject…',
+  editInject: 'Edit inject…',
+  announce: 'Announce now',
   notes: {
-    answer: 'Write down the answer',
+    answer: 'Record answer',
     decision: 'Decision…',
     observation: 'Observation…',
     strength: 'Strength…',
     lesson: 'Lesson…',
   },
   clock: 'Clock…',
-  printSheet: 'Print your sheet…',
-  printHandout: 'Print the handout…',
+  printSheet: 'Print facilitator guide…',
+  printHandout: 'Print handout…',
   stopRealEmergency: 'Stop: real emergency',
-  openReport: 'Open the report',
-  startExercise: 'Start the exercise',
+  openReport: 'Open report',
+  startExercise: 'Start exercise',
   nextInject: 'Next inject',
-  goToStep: 'Go to the step',
-  debrief: (hasBegun: boolean) => (hasBegun ? 'Back to the debrief' : 'Begin the debrief'),
+  goToStep: 'Go to step',
+  debrief: (hasBegun: boolean) => (hasBegun ? 'Back to debrief' : 'Start debrief'),
   shortAnswer: 'Answer…',
-  leaveDebrief: 'Back to the injects',
-  toggleClock: (isPaused: boolean) => (isPaused ? 'Continue the clock' : 'Pause the clock'),
+  leaveDebrief: 'Back to injects',
+  toggleClock: (isPaused: boolean) => (isPaused ? 'Resume clock' : 'Pause clock'),
   endExercise: 'End exercise…',
 };
 
 export const SIDE_PANEL = {
-  atTable: 'At the table',
-  nobody: (isOver: boolean) => (isOver ? 'Nobody was added.' : 'Nobody yet. Press R to add people.'),
+  atTable: 'Participants',
+  nobody: (isOver: boolean) => (isOver ? 'No participants were added.' : 'No participants yet. Press R to add them.'),
   absence: (presence: Exclude<Presence, 'here'>, reason: string | null) =>
-    `${{ absent: 'not available', gone: 'has left', missing: 'did not come' }[presence]}${reason === null ? '' : `: ${reason}`}`,
+    `${{ absent: 'unavailable', gone: 'left early', missing: 'absent' }[presence]}${reason === null ? '' : `: ${reason}`}`,
   decision: 'Decisions',
   lesson: 'Lessons',
   noneYet: 'None.',
-  observed: 'Observed',
-  peopleAndPlan: 'People and plan',
-  downInExercise: 'Down in the exercise',
+  observed: 'Observations',
+  peopleAndPlan: 'Participants and plan',
+  downInExercise: 'Down (simulated)',
   objectives: 'Objectives',
   rated: (count: number, total: number) => `${count} of ${total} rated`,
   notRated: 'Not rated',
@@ -306,42 +306,42 @@ export const TIMELINE = {
   stepLane: 'Steps',
   now: (time: string) => `Now ${time}`,
   next: (time: string) => `Next ${time}`,
-  target: (time: string) => `Target ${time}`,
+  target: (time: string) => `RTO ${time}`,
 };
 
 export const SHORTCUTS = {
   fire: (title: string) => `Announce “${title}”`,
-  markMet: 'Mark the next expected action as met',
-  markPartly: 'Mark it as partly met',
-  markMissed: 'Mark it as missed',
+  markMet: 'Mark next expected action as met',
+  markPartly: 'Mark next expected action as partly met',
+  markMissed: 'Mark next expected action as missed',
 };
 
 /** Shown when a real emergency stops the exercise. */
 export const EMERGENCY = {
   title: 'Real emergency. This is not an exercise.',
   stopped: ({ h_ms, at, by, reason }: NonNullable<ExerciseView['ended']>) =>
-    `Stopped at ${formatExerciseTime(h_ms, 'always')}, real time ${formatUtcTime(at)} UTC, by ${by}: ${reason}. The record shows it as stopped, not as finished.`,
+    `Stopped at ${formatExerciseTime(h_ms, 'always')} (${formatUtcTime(at)} UTC) by ${by}: ${reason}. The audit log records the exercise as stopped, not completed.`,
   startRecovery: 'Start recovery…',
-  openReport: 'Open the report',
+  openReport: 'Open report',
 };
 
 export const INJECT_FORM = {
   title: 'Title',
-  time: { label: 'Time', hint: 'Since the start, such as 20 min. Leave it empty to announce the inject by hand.' },
-  for: { label: 'Who is asked (optional)', placeholder: 'e.g. legal, finance' },
-  text: 'What happens (the participants read this)',
-  questions: 'Questions for the participants, one per line',
+  time: { label: 'Time', hint: 'Time from the start, such as 20 min. Leave empty to announce the inject manually.' },
+  for: { label: 'Addressed to (optional)', placeholder: 'e.g. legal, finance' },
+  text: 'Description (shown to participants)',
+  questions: 'Questions for participants, one per line',
   action: (number: number) => `Expected action ${number}`,
   within: (number: number) => `Time limit ${number}`,
   noLimit: 'none',
   points: (number: number) => `Points ${number}`,
-  note: 'Note for the facilitator (optional)',
-  more: 'Hints, another heading, effects',
-  hints: 'Hints for participants who need help, one per line',
-  see: 'Heading for the participants, if the title says too much',
-  after: 'Comes at the latest after the step',
-  affects: 'Changes the outcome of',
-  noStep: { value: '', label: 'No step' },
+  note: 'Facilitator notes (optional)',
+  more: 'Hints, public heading and effects',
+  hints: 'Hints for participants, one per line',
+  see: 'Public heading (if the title reveals too much)',
+  after: 'Announce no later than after step',
+  affects: 'Affected step',
+  noStep: { value: '', label: 'None' },
   outcome: {
     label: 'Outcome',
     options: [
@@ -352,6 +352,6 @@ export const INJECT_FORM = {
   needTitle: 'Enter a title.',
   timeFormat: 'Enter a time such as 20 min, or leave it empty.',
   limitFormat: 'Enter a time limit such as 10 min, or leave it empty.',
-  pointsFormat: 'Enter the points as a whole number up to 1000.',
-  tooMany: 'An inject can have at most 10 questions, 10 hints and 10 groups that are asked.',
+  pointsFormat: 'Enter the points as an integer up to 1000.',
+  tooMany: 'An inject can have at most 10 questions, 10 hints and 10 addressees.',
 } as const;

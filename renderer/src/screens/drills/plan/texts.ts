@@ -8,21 +8,21 @@ import { formatShortDay } from '../../../wording.ts';
 
 export const PLANNER = {
   title: (last: string | null, now: number): string => {
-    if (last === null) return 'Hold a tabletop with your team';
+    if (last === null) return 'Run a tabletop exercise with your team';
     const due = addPeriod(new Date(last), '1y');
-    return `Your yearly tabletop ${due.getTime() < now ? 'was' : 'is'} due by ${formatShortDay(due.toISOString(), now)}`;
+    return `Your annual tabletop exercise ${due.getTime() < now ? 'was' : 'is'} due by ${formatShortDay(due.toISOString(), now)}`;
   },
-  detail: 'A tabletop is an hour of talking through a bad day. It needs no runbook and changes nothing real.',
+  detail: 'A tabletop exercise is a one-hour discussion of a disaster scenario. It needs no runbook and does not touch your systems.',
   rehearse: 'Rehearse a recovery…',
-  plan: 'Plan a tabletop',
+  plan: 'Plan exercise',
 };
 
 export const CHOICE = {
   legend: 'Scenario',
-  invalid: 'Its file is invalid.',
-  write: 'Write your own…',
-  open: 'Open a file…',
-  openDialog: 'Open a scenario',
+  invalid: 'The scenario file is invalid.',
+  write: 'New scenario…',
+  open: 'Open file…',
+  openDialog: 'Open scenario',
   fileKinds: [{ name: 'Scenarios', extensions: ['md', 'txt'] }],
 };
 
@@ -30,97 +30,97 @@ const listWithOr = (names: readonly FactName[]): string =>
   new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(names.map((name) => FACT_LABELS[name]));
 
 export const PREVIEW = {
-  region: 'The chosen scenario',
+  region: 'Selected scenario',
   length: (minutes: number) => `, ${minutes} min`,
-  marked: 'Marked words',
-  areFacts: 'are your own facts',
-  edit: 'Edit the story',
-  saveAs: 'Save as a file…',
-  saveDialog: 'Save the scenario',
-  restore: 'Go back to the ready text…',
+  marked: 'Highlighted text',
+  areFacts: 'is specific to your organisation',
+  edit: 'Edit scenario',
+  saveAs: 'Save as file…',
+  saveDialog: 'Save scenario',
+  restore: 'Reset to template…',
   remove: 'Delete…',
-  next: 'What happens next',
+  next: 'Injects',
   time: (at: string): string => {
     const ms = parseExerciseTime(at);
-    return ms === null ? 'by hand' : `${ms / 60_000} min`;
+    return ms === null ? 'manual' : `${ms / 60_000} min`;
   },
   askedOf: (who: readonly string[]) => (who.length === 0 ? '' : `for ${who.join(', ')}`),
   objectives: 'Objectives',
-  unknown: (names: readonly FactName[]) => `This laptop does not know ${listWithOr(names)}.`,
-  add: 'Add facts…',
-  facts: 'Your facts…',
+  unknown: (names: readonly FactName[]) => `No value is set for ${listWithOr(names)}.`,
+  add: 'Add details…',
+  facts: 'Edit details…',
 };
 
 export const REMOVE = {
-  title: (isEdited: boolean) => (isEdited ? 'Go back to the ready text?' : 'Delete this scenario?'),
-  detail: (path: string) => `This deletes ${path}. Tabletops that were held stay in the record.`,
-  submit: (isEdited: boolean) => (isEdited ? 'Delete my changes' : 'Delete the scenario'),
+  title: (isEdited: boolean) => (isEdited ? 'Reset this scenario to the template?' : 'Delete this scenario?'),
+  detail: (path: string) => `This deletes ${path}. Past tabletop exercises remain in the audit log.`,
+  submit: (isEdited: boolean) => (isEdited ? 'Discard changes' : 'Delete scenario'),
 };
 
 export const FACTS = {
-  title: 'Your facts in this scenario',
-  submit: 'Save the facts',
-  detail: 'Leave empty what you do not know. The story then uses general words, or leaves the sentence out.',
+  title: 'Scenario details',
+  submit: 'Save details',
+  detail: 'All fields are optional. For an empty field, the scenario uses generic wording or omits the sentence.',
   fields: {
-    organisation: 'Your organisation',
-    system: 'The system that is hit',
-    administrator: 'The administrator who is gone',
+    organisation: 'Organisation',
+    system: 'Affected system',
+    administrator: 'Unavailable administrator',
     region: 'Region or data centre',
     supplier: 'Supplier',
     insurer: 'Insurer',
   } satisfies Record<AskedFact, string>,
-  recorded: 'From the record of this laptop',
+  recorded: 'From the audit log',
   label: (name: FactName) => capitalize(FACT_LABELS[name]),
-  unknown: 'not known, so left out',
+  unknown: 'unknown, omitted',
 };
 
 export const INVITE = {
-  title: 'Plan a tabletop',
+  title: 'Plan a tabletop exercise',
   exerciseTitle: 'Title',
   facilitator: 'Facilitator (your name)',
-  people: 'Who takes part?',
-  peopleHint: 'One person on each line, with the role behind a comma, such as “Kim Lee, legal”.',
-  known: 'Known on this laptop',
+  people: 'Participants',
+  peopleHint: 'One per line, as name and role, such as “Kim Lee, legal”.',
+  known: 'Known contacts',
   invite: (name: string) => `Invite ${name}`,
   roles: (who: readonly string[]) => `The scenario has questions for ${who.join(', ')}.`,
-  nothingYet: 'Nothing is recorded until you start the clock.',
-  escape: 'keep for later',
-  start: 'Start the clock',
-  handout: 'Print the handout…',
-  sheet: 'Print the facilitator’s sheet…',
+  nothingYet: 'Nothing is recorded until you start the exercise.',
+  escape: 'keep draft',
+  start: 'Start exercise',
+  handout: 'Print handout…',
+  sheet: 'Print facilitator guide…',
   needTitle: 'Enter a title.',
   needFacilitator: 'Enter your name.',
-  needPeople: 'Enter who takes part.',
-  tooLong: 'Shorten the title, a name or a role, or invite at most 100 people.',
+  needPeople: 'Enter at least one participant.',
+  tooLong: 'The title, a name or a role is too long, or there are more than 100 participants.',
   noRole: 'participant',
 };
 
 export const EDITOR = {
-  title: (isNew: boolean) => (isNew ? 'Write your own scenario' : 'Edit the scenario'),
-  submit: 'Save the scenario',
+  title: (isNew: boolean) => (isNew ? 'New scenario' : 'Edit scenario'),
+  submit: 'Save scenario',
   escape: 'close without saving',
   discard: 'Discard changes',
-  parts: 'Parts of the scenario',
+  parts: 'Scenario sections',
   story: 'Story and objectives',
   inject: (at: string, title: string) => `${PREVIEW.time(at)}: ${title || 'New inject'}`,
-  add: 'Add an inject',
-  remove: 'Remove this inject',
+  add: 'Add inject',
+  remove: 'Remove inject',
   fields: {
     title: 'Title',
-    minutes: 'Length in minutes',
-    summary: 'In one sentence',
-    story: 'Story, to read aloud',
-    objectives: 'Objectives, one on each line',
-    note: 'Note for the facilitator',
+    minutes: 'Duration in minutes',
+    summary: 'One-sentence summary',
+    story: 'Story (read aloud)',
+    objectives: 'Objectives, one per line',
+    note: 'Facilitator notes',
   },
-  facts: 'Facts that you can use',
+  facts: 'Available variables',
   aboutFacts:
-    'Write {{system}} to put a fact in. If it is not known, its sentence is left out. With {{system|your main system}}, those words stand in its place.',
+    'Use {{system}} to insert a variable. If it has no value, the sentence is omitted. Use {{system|your main system}} to set a default.',
   placeholder: (name: FactName) => `{{${name}}}`,
   needTitle: 'Enter a title.',
-  needStory: 'Write the story.',
-  needObjective: 'Write an objective.',
-  needMinutes: 'Enter the length as a number of minutes.',
+  needStory: 'Enter the story.',
+  needObjective: 'Enter at least one objective.',
+  needMinutes: 'Enter the duration in minutes.',
   ofInject: (index: number, missing: string) => `Inject ${index + 1}: ${missing}`,
 };
 

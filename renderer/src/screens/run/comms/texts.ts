@@ -10,9 +10,9 @@ import { waitingLabel } from '../waiting-label.ts';
 export const AUDIENCES = {
   notRequired: { shape: 'skipped', tone: 'grey', word: 'not required' },
   nothingDue: 'nothing due',
-  notifyThem: ': notify them',
-  onlyIf: (condition: string) => `Only if ${condition}; a later step decides that`,
-  channelsDown: (down: string, count: number) => `${down} ${count === 1 ? 'is' : 'are'} down; use another way`,
+  notifyThem: ': send notification',
+  onlyIf: (condition: string) => `Only if ${condition} (decided in a later step)`,
+  channelsDown: (down: string, count: number) => `${down} ${count === 1 ? 'is' : 'are'} down; use another channel`,
   noAnswer: (channels: string) => `No answer by ${channels}`,
   notifications: 'Notifications',
   sent: (count: number) => `${count} sent`,
@@ -26,26 +26,26 @@ export function describeCondition(condition: string): string {
 
 export const NOTIFY = {
   title: (title: string) => `Notify: ${title}`,
-  noFixedTime: 'no fixed time',
+  noFixedTime: 'not scheduled',
   due: (dueIn: string, seconds: number, time: string) =>
     `next message ${dueIn} (${seconds < 0 ? 'was due' : 'due'} ${time})`,
-  noAnswer: (channel: string) => `Record: no answer by ${channel}`,
-  inTabletop: 'This is an exercise. Do not notify anybody outside the room. Phone numbers are hidden.',
-  inRehearsal: 'This is a rehearsal. Say so to everybody whom you notify. Saved messages are marked EXERCISE.',
-  unknownValues: (names: string) => `No value for ${names}. Replace or delete each “not known” in the message.`,
+  noAnswer: (channel: string) => `Record no answer by ${channel}`,
+  inTabletop: 'This is an exercise. Do not notify anyone outside the room. Phone numbers are hidden.',
+  inRehearsal: 'This is a rehearsal. Make that clear to everyone you notify. Saved messages are marked EXERCISE.',
+  unknownValues: (names: string) => `No value for ${names}. Replace or delete each ‹…› placeholder in the message.`,
   subject: 'Subject',
-  message: 'Message (you can edit it; Blackstart sends nothing)',
-  outdated: 'The run has changed since this message was written.',
-  fillInAgain: 'Rewrite the message',
-  saveMessage: 'Save the message',
-  fileKind: (isEml: boolean) => (isEml ? 'Email, not sent' : 'Text'),
+  message: 'Message (editable; Blackstart does not send it)',
+  outdated: 'The run has changed since this message was generated.',
+  fillInAgain: 'Regenerate message',
+  saveMessage: 'Save message',
+  fileKind: (isEml: boolean) => (isEml ? 'Email draft' : 'Text'),
   saved: (path: string, count: number, names: string) =>
-    `Saved: ${path}${count === 0 ? '' : `. Without an address: ${names}`}`,
+    `Saved: ${path}${count === 0 ? '' : `. No address for: ${names}`}`,
   copied: 'Copied.',
   saveAsEmail: 'Save as email (.eml)…',
   saveAsText: 'Save as text…',
   copy: 'Copy',
-  allDown: 'Every channel is marked as down.',
+  allDown: 'All channels are marked as down.',
   messageIsEmpty: 'The message is empty.',
   needContact: 'Enter who was contacted.',
   submit: 'Mark as notified',
@@ -54,24 +54,24 @@ export const NOTIFY = {
 /** Channels and contact details. */
 export const CONTACT = {
   channelDown: (name: string, isItself: boolean, service: string) =>
-    `${name} is marked as down${isItself ? '' : ` (${service})`} and skipped`,
-  channels: 'Contact them by (in this order)',
-  allDown: 'Every way to contact them is down. Send a person. When a channel works again, mark it as up.',
-  noAnswer: (time: string, count: number) => `no answer ${time}${count > 1 ? `, ${count} times` : ''}`,
+    `${name} skipped: marked as down${isItself ? '' : ` (${service})`}`,
+  channels: 'Channels (in priority order)',
+  allDown: 'All channels are down. Deliver the message in person. Mark a channel as up when it works again.',
+  noAnswer: (time: string, count: number) => `no answer at ${time}${count > 1 ? `, ${count} attempts` : ''}`,
   notInExercise: '‹contact hidden›',
   noEntry: (channel: string) => `The contacts file has no ${channel} entry for this audience.`,
-  whom: (isPhone: boolean) => (isPhone ? 'Person to call' : 'Person to write to'),
-  scanToCall: 'Scan the code with a phone to call. Then read the message aloud.',
+  whom: (isPhone: boolean) => (isPhone ? 'Person to call' : 'Recipient'),
+  scanToCall: 'Scan the code with a phone to call, then read the message aloud.',
   scanToWrite: 'Scan the code with a phone. It contains the number and the message.',
-  scanForNumber: 'Scan the code for the number. The message is too long for a QR code.',
-  qrCode: (isPhone: boolean, name: string) => `${isPhone ? 'Call' : 'Message to'} ${name}`,
+  scanForNumber: 'Scan the code to get the number. The message is too long for a QR code.',
+  qrCode: (isPhone: boolean, name: string) => `${isPhone ? 'Call' : 'Message'} ${name}`,
   neverVerified: 'never verified',
-  verifiedInFuture: (day: string) => `verified on ${day}, a date in the future`,
+  verifiedInFuture: (day: string) => `verified on ${day} (date is in the future)`,
   verifiedLongAgo: (day: string, ageDays: number | null) =>
-    `verified on ${day}, ${ageDays} days ago: it may be out of date`,
+    `verified on ${day}, ${ageDays} days ago; may be out of date`,
   verified: (day: string) => `verified on ${day}`,
-  whoWasContacted: 'Who was contacted',
-  others: (count: number) => (count === 0 ? 'Names' : 'Somebody else (optional)'),
+  whoWasContacted: 'People contacted',
+  others: (count: number) => (count === 0 ? 'Names' : 'Others (optional)'),
 };
 
 export interface DueNotification {
@@ -130,8 +130,8 @@ export function describeDoneSteps({ steps }: Pick<RunView, 'steps'>): string {
   );
   const first =
     done.length === 0
-      ? 'No step is done yet.'
-      : `${done.length} of ${steps.length} steps are done. Last: ${named(done.reduce((last, step) => ((step.finished_at ?? '') >= (last.finished_at ?? '') ? step : last)))}`;
+      ? 'No steps completed yet.'
+      : `${done.length} of ${steps.length} steps completed. Last: ${named(done.reduce((last, step) => ((step.finished_at ?? '') >= (last.finished_at ?? '') ? step : last)))}`;
   return [first, ...other].join('\n');
 }
 
@@ -157,9 +157,9 @@ export function describeRunningSteps({
     .map((step) => `${named(step)}: ${waitingLabel(step) ?? 'waiting'}.`);
   const late = audiences
     .filter(({ due_in_s }) => due_in_s !== null && due_in_s < 0)
-    .map(({ title }) => `The notification to “${title}” is late.`);
+    .map(({ title }) => `The notification to “${title}” is overdue.`);
   const next = steps.find(({ id }) => id === current);
   const lines = [...running, ...undecided, ...waiting, ...late];
   if (lines.length > 0) return lines.join('\n');
-  return next === undefined ? 'Nothing is running.' : `Nothing is running. Next: ${named(next)}`;
+  return next === undefined ? 'No steps are running.' : `No steps are running. Next: ${named(next)}`;
 }

@@ -8,27 +8,27 @@ import { firstOutageTime } from '../../../../../electron/contract/outage-correct
 
 export const APPROVAL = {
   title: (number: number, title: string) => `Approve step ${number}: ${title}`,
-  refuse: (name: string) => (name === '' ? 'Refuse' : `Refuse as ${name}`),
+  refuse: (name: string) => (name === '' ? 'Reject' : `Reject as ${name}`),
   approve: (name: string) => (name === '' ? 'Approve' : `Approve as ${name}`),
-  switchVerdict: (refusing: boolean) => (refusing ? 'Approve instead' : 'Refuse…'),
-  whoApproves: 'Who approves',
+  switchVerdict: (refusing: boolean) => (refusing ? 'Approve instead' : 'Reject…'),
+  whoApproves: 'Approver',
   person: 'Person',
   noApprover: (notSelf: boolean) =>
-    `Nobody enrolled here may approve this step${notSelf ? ', except its operator' : ''}. Enrol somebody under This laptop, People.`,
-  reason: 'Why is it refused?',
+    `No enrolled person${notSelf ? ' other than the operator' : ''} can approve this step. Enroll an approver under Settings > People.`,
+  reason: 'Reason for rejection',
   passphrase: 'Your Blackstart passphrase',
-  cannotBeUndone: 'Cannot be undone',
-  command: (number: number) => `Command of step ${number}`,
+  cannotBeUndone: 'Irreversible',
+  command: (number: number) => `Command for step ${number}`,
   leadsTo: (steps: readonly string[]) =>
-    `This approval allows ${steps.length === 1 ? 'a step' : `${steps.length} steps`} that cannot be undone: ${steps.join('; ')}.`,
+    `This approval covers ${steps.length === 1 ? 'an irreversible step' : `${steps.length} irreversible steps`}: ${steps.join('; ')}.`,
   step: (number: number, title: string) => `step ${number} “${title}”`,
-  decidedBefore: 'Decided before',
-  willRun: 'This command will run',
-  runsNext: (count: number) => `The next ${count === 1 ? 'step' : `${count} steps`} after the approval`,
+  decidedBefore: 'Earlier decisions',
+  willRun: 'Command to run',
+  runsNext: (count: number) => `Next ${count === 1 ? 'step' : `${count} steps`} after approval`,
   moreSteps: (count: number) =>
-    `This approval also covers the ${count === 1 ? 'step' : `${count} steps`} after that. The runbook does not mark ${count === 1 ? 'it' : 'any of them'} as “cannot be undone”.`,
-  chooseWhoApproves: 'Choose who approves.',
-  needReason: 'Enter a reason for the refusal.',
+    `This approval also covers the following ${count === 1 ? 'step' : `${count} steps`}. The runbook does not mark ${count === 1 ? 'it' : 'any of them'} as irreversible.`,
+  chooseWhoApproves: 'Select an approver.',
+  needReason: 'Enter a reason for the rejection.',
   enterYourPassphrase: 'Enter your passphrase.',
   escape: 'decide later',
 };
@@ -43,207 +43,207 @@ export function enrolledTooLate(
   const isLate = ({ enrolled_at }: Person): boolean => outage !== null && Date.parse(enrolled_at) > Date.parse(outage);
   if (mode !== 'live' || !isLate(person)) return null;
   if (people.every(isLate))
-    return 'Everybody on this laptop was enrolled after the outage began. The approval counts, and the report mentions it.';
-  return `${person.name} was enrolled after the outage began. Somebody who was enrolled earlier must confirm this person’s identity first, under This laptop, People.`;
+    return 'Everyone on this laptop was enrolled after the incident started. The approval is valid, and the report notes this.';
+  return `${person.name} was enrolled after the incident started. Someone who was enrolled earlier must first confirm their identity under Settings > People.`;
 }
 
 /** Confirmation of an irreversible step. */
 export const NO_RETURN = {
-  whatRuns: (commands: number) => (commands === 0 ? 'No program runs. A person does it.' : 'This command will run'),
+  whatRuns: (commands: number) => (commands === 0 ? 'Manual step (no command)' : 'Command to run'),
   confirm: (id: string) => `Type “${id}” to confirm`,
   warning: 'This cannot be undone.',
-  destructive: (why: string) => `Read the command before you run it: ${why}.`,
-  simulated: 'Simulated: nothing runs.',
+  destructive: (why: string) => `Review the command before running it: ${why}.`,
+  simulated: 'Simulated: nothing is executed.',
   needId: (id: string) => `Type “${id}”.`,
 };
 
 /** The dialog for completing a step manually. */
 export const BY_HAND = {
-  title: (number: number) => `Done by hand: step ${number}`,
+  title: (number: number) => `Complete step ${number} manually`,
   consequence: (count: number, missing: string) =>
-    `${count > 0 ? `${missing}. ` : ''}The warnings and the report will show that it was done by hand, with your name.`,
+    `${count > 0 ? `${missing}. ` : ''}The step is listed as done manually, with your name, in the warnings and the report.`,
   command: {
-    label: 'Run this command on a machine that has the program',
-    hint: 'Copy it with Ctrl A, Ctrl C. If it names a secret, put the secret’s value there.',
+    label: 'Command to run on a host that has the program',
+    hint: 'Press Ctrl A, Ctrl C to copy. Replace any secret placeholders with their values.',
   },
-  outputOfCommand: 'Output of the command',
+  outputOfCommand: 'Command output',
   outputHint: (count: number) =>
-    `Paste the whole output. ${count === 0 ? 'It is kept in the record' : 'Blackstart compares it with the result that the runbook expects'}.`,
+    `Paste the full output. ${count === 0 ? 'It is stored in the audit log' : 'It is checked against the expected result'}.`,
   exitStatus: {
-    label: 'Exit status of the command',
-    hint: 'Run echo $? after the command to see it. 0 means success.',
+    label: 'Exit code',
+    hint: 'Run echo $? after the command to get it. 0 means success.',
   },
-  reason: { label: 'Who did it, and where?', hint: FORM.reasonHint },
-  tooLarge: 'The pasted text is larger than 1 MiB. Attach it as a file.',
-  needStatus: 'Enter an exit status from 0 to 255.',
-  needReason: 'Enter who did it, and where.',
-  submit: (hasNoOutput: boolean) => (hasNoOutput ? 'Mark as done' : 'Check output and mark as done'),
+  reason: { label: 'Operator and host', hint: FORM.reasonHint },
+  tooLarge: 'The pasted output exceeds 1 MiB. Attach it as a file instead.',
+  needStatus: 'Enter an exit code from 0 to 255.',
+  needReason: 'Enter who ran the command and on which host.',
+  submit: (hasNoOutput: boolean) => (hasNoOutput ? 'Mark as done' : 'Verify output and mark as done'),
 };
 
 /** The dialog for a step with an unknown outcome. */
 export const OUTCOME = {
-  dialog: { escape: 'decide later', label: 'Save the outcome' },
-  title: (number: number) => `What happened in step ${number}?`,
+  dialog: { escape: 'decide later', label: 'Save outcome' },
+  title: (number: number) => `Confirm the outcome of step ${number}`,
   introduction: (reason: string | undefined) =>
-    `${reason === undefined ? 'Blackstart stopped during this step' : reason}. Before you answer, look at the system to see what the step has changed.`,
-  interruptedCommand: 'The command that was interrupted',
+    `${reason === undefined ? 'Blackstart stopped during this step' : reason}. Check what the step changed on the system before you continue.`,
+  interruptedCommand: 'Interrupted command',
   stillRunning: 'Still running:',
   processes: (names: string) =>
-    `${names}. The step cannot run again until all its processes have ended. Blackstart notices when they end.`,
-  endProcess: 'Kill these processes',
-  checksPass: 'Its checks pass',
-  tryAgain: 'Try the step again',
-  question: 'What did you find?',
-  reason: { label: 'What did you check?', hint: FORM.reasonHint },
-  needEnded: 'Wait until the processes end, or kill them.',
-  chooseAnswer: 'Choose an answer.',
-  needReason: 'Enter what you checked.',
+    `${names}. The step cannot be retried until all of its processes have exited. Blackstart detects this automatically.`,
+  endProcess: 'Kill processes',
+  checksPass: 'Step checks passed',
+  tryAgain: 'Retry step',
+  question: 'Outcome',
+  reason: { label: 'Checks performed', hint: FORM.reasonHint },
+  needEnded: 'Wait for the processes to exit, or kill them.',
+  chooseAnswer: 'Select an outcome.',
+  needReason: 'Describe what you checked.',
 };
 
 export const OUTCOMES = [
   {
     value: 'done',
-    label: 'The step worked',
-    detail: 'The run goes on. Its output is gone, so Blackstart checks only what it can still see.',
+    label: 'The step succeeded',
+    detail: 'The run continues. The output was lost, so only checks that do not need it are evaluated.',
   },
   {
     value: 'retry',
-    label: 'It did nothing, or can safely run again',
-    detail: 'The step runs again. If it stopped halfway, clean up first.',
+    label: 'The step had no effect or is safe to retry',
+    detail: 'The step runs again. If it partly completed, clean up first.',
   },
   { value: 'skip', label: 'The step is no longer needed', detail: 'The run continues without it.' },
   {
     value: 'override',
-    label: 'I do not know, but continue the run',
-    detail: 'The warnings and the report will show it.',
+    label: 'Outcome unknown, continue anyway',
+    detail: 'This is listed in the warnings and the report.',
   },
 ] as const;
 
 /** Step actions that require a reason. */
 export const REASONS = {
   done: {
-    title: (step: number) => `Done by hand: step ${step}`,
+    title: (step: number) => `Complete step ${step} manually`,
     consequence:
-      'Without the step’s output, Blackstart cannot check every expected result. The warnings and the report will show that it was done by hand, with your name.',
-    question: 'What was done, and who did it?',
+      'Without the step’s output, some expected results cannot be verified. The step is listed as done manually, with your name, in the warnings and the report.',
+    question: 'Action taken, and by whom',
     press: 'Mark as done',
   },
   skip: {
     title: (step: number) => `Skip step ${step}`,
-    consequence: 'Steps that need it continue without it. The report shows it as skipped.',
-    question: 'Why is it not needed?',
-    press: 'Skip the step',
+    consequence: 'Dependent steps continue without it. The report lists it as skipped.',
+    question: 'Reason for skipping',
+    press: 'Skip step',
   },
   defer: {
-    title: (step: number) => `Do step ${step} later`,
+    title: (step: number) => `Defer step ${step}`,
     consequence:
-      'Steps that need it wait. Blackstart asks you again at the end of the run. The report calls this “deferred”.',
-    question: 'Why not now?',
-    press: 'Do the step later',
+      'Dependent steps wait. You will be prompted again at the end of the run. The report lists the step as deferred.',
+    question: 'Reason for deferring',
+    press: 'Defer step',
   },
   override: {
     title: (step: number) => `Override step ${step}`,
     consequence:
-      'The run continues although the step did not succeed. The warnings and the report will show this, with your name.',
-    question: 'Why can the run continue?',
-    press: 'Override the step',
+      'The run continues even though the step did not succeed. The override is listed, with your name, in the warnings and the report.',
+    question: 'Reason for override',
+    press: 'Override step',
   },
   undo: {
     title: (step: number) => `Undo step ${step}`,
-    consequence: 'The undo command of the runbook runs now.',
-    question: 'Why?',
-    press: 'Undo the step',
+    consequence: 'The runbook’s undo command runs immediately.',
+    question: 'Reason',
+    press: 'Undo step',
   },
   'stop-step': {
     title: (step: number) => `Stop step ${step}`,
     consequence:
-      'The program and everything it started are stopped. What it has already done is not undone. The run then waits for your decision.',
-    question: 'Why?',
-    press: 'Stop the step',
+      'The command and all of its child processes are stopped. Changes already made are not rolled back. The run then waits for your decision.',
+    question: 'Reason',
+    press: 'Stop step',
   },
   block: {
-    title: (step: number) => `Step ${step} waits for a third party`,
-    consequence: 'From now on, the time counts as waiting for others, until you say that they are done.',
-    question: 'Who are you waiting for, and for what?',
+    title: (step: number) => `Mark step ${step} as waiting for a third party`,
+    consequence: 'Time is counted as third-party time until you confirm that the third party is done.',
+    question: 'Third party and pending action',
     press: 'Start waiting',
   },
 };
 export type ReasonedCommand = keyof typeof REASONS;
 
 export const GO_TO = {
-  title: (number: number) => `Go from step ${number} to a later step`,
+  title: (number: number) => `Jump from step ${number} to a later step`,
   step: 'Step',
   skipped: (count: number) => (count === 1 ? 'This skips one step:' : `This skips ${count} steps:`),
-  why: { label: 'Why?', hint: FORM.reasonHint },
-  chooseStep: 'Choose a step.',
+  why: { label: 'Reason', hint: FORM.reasonHint },
+  chooseStep: 'Select a step.',
   submit: 'Go to step',
   submitStep: (number: number) => `Go to step ${number}`,
 };
 
 export const FULL_OUTPUT = {
   title: (number: number, title: string) => `Output of step ${number}: ${title}`,
-  search: 'Search the whole output',
-  searching: 'Searching.',
+  search: 'Search output',
+  searching: 'Searching…',
   matches: (count: number, isCut: boolean) =>
-    isCut ? `The first ${count} lines that match.` : `${pluralize(count, 'line matches', 'lines match')}.`,
+    isCut ? `Showing the first ${count} matching lines.` : `${pluralize(count, 'matching line', 'matching lines')}.`,
   earlier: 'Earlier',
   later: 'Later',
-  newest: 'Newest',
+  newest: 'Latest',
   range: (total: number, from: string, to: string, output: { sha256: string } | null) =>
-    `${total === 0 ? 'Nothing was printed.' : `Bytes ${from} to ${to} of ${total.toLocaleString('en')} (${formatBytes(total)}). Secrets are masked.`}${output === null ? '' : ` SHA-256 ${output.sha256}`}`,
+    `${total === 0 ? 'No output.' : `Bytes ${from} to ${to} of ${total.toLocaleString('en')} (${formatBytes(total)}). Secrets are masked.`}${output === null ? '' : ` SHA-256 ${output.sha256}`}`,
   output: 'Output',
 };
 
 export const NOTE = {
-  dialog: { escape: 'keep the draft', label: 'Save note' },
+  dialog: { escape: 'keep draft', label: 'Save note' },
   title: 'Note',
-  titleAtStep: (number: number) => `Note at step ${number}`,
-  text: { label: 'What happened, what was said', hint: 'The time and your name are added. Save with Ctrl Enter.' },
+  titleAtStep: (number: number) => `Note on step ${number}`,
+  text: { label: 'Observation or decision', hint: 'Saved with your name and the time. Press Ctrl Enter to save.' },
   enterNote: 'Enter a note.',
 };
 
 export const SERVICES_DOWN = {
-  dialog: { title: 'Which services are down?', label: 'Save status' },
+  dialog: { title: 'Service status', label: 'Save status' },
   introduction:
-    'Tick the services that are down. This counts for this run only. Steps that need them use their alternative, or show that they have none.',
-  empty: 'This runbook does not name the services that its steps need.',
+    'Select the services that are down. This applies to this run only. Dependent steps use their fallback, or show that they have none.',
+  empty: 'This runbook does not declare any service dependencies.',
   status: (isDown: boolean) => (isDown ? 'down' : 'up'),
-  nothingHasChanged: 'Nothing has changed.',
+  nothingHasChanged: 'No changes to save.',
 };
 
 export function describeService({ needed, otherwise, tells }: RunbookService): string {
   const steps = (numbers: readonly number[]): string =>
     `${numbers.length === 1 ? 'step' : 'steps'} ${numbers.join(', ')}`;
   const parts = [
-    needed.length === 0 ? null : `needed by ${steps(needed)}`,
-    otherwise.length === 0 ? null : `alternative in ${steps(otherwise)}`,
+    needed.length === 0 ? null : `required by ${steps(needed)}`,
+    otherwise.length === 0 ? null : `fallback in ${steps(otherwise)}`,
     tells.length === 0 ? null : `used to notify ${tells.join(', ')}`,
   ].filter((part) => part !== null);
-  return parts.length === 0 ? 'no step needs it' : parts.join('; ');
+  return parts.length === 0 ? 'not required by any step' : parts.join('; ');
 }
 
 export const HANDOVER = {
-  title: 'Hand over the run',
+  title: 'Hand over run',
   introduction:
-    'Running steps continue. After both signatures, the new operator leads the run. Your notes are kept in the record and the report.',
-  whatIsDone: 'What is done',
-  whatIsRunning: 'What is running, and what comes next',
+    'Running steps continue. The new operator takes over once both of you have signed. Your notes are saved in the audit log and the report.',
+  whatIsDone: 'Completed',
+  whatIsRunning: 'In progress and next steps',
   concerns: {
     label: 'Concerns',
-    hint: 'What looked strange? What did you promise, and to whom? What must the next operator watch?',
+    hint: 'List anything unusual, any commitments you made and to whom, and what the next operator should watch.',
   },
-  nobody: 'Nobody',
-  handsOver: 'hands over',
-  oldPassphrase: 'Passphrase of the current operator',
-  whoTakesOver: 'Who takes over',
-  takesOver: 'takes over',
+  nobody: 'None',
+  handsOver: 'outgoing',
+  oldPassphrase: 'Current operator’s passphrase',
+  whoTakesOver: 'New operator',
+  takesOver: 'incoming',
   person: 'Person',
   someoneElse: 'Someone else…',
-  newPassphrase: 'Passphrase of the new operator',
-  needStatus: 'Enter what is done and what is running.',
-  needConcerns: 'Enter your concerns. If you have none, write "nothing".',
-  needPerson: 'Choose who takes over.',
-  needBoth: 'Both of you: enter your passphrases.',
+  newPassphrase: 'New operator’s passphrase',
+  needStatus: 'Describe what is completed and what is in progress.',
+  needConcerns: 'Enter your concerns, or “none”.',
+  needPerson: 'Select the new operator.',
+  needBoth: 'Both operators must enter their passphrases.',
   needSignature: (name: string) => `${name}: enter your passphrase.`,
   submit: 'Hand over',
   submitTo: (name: string) => `Hand over to ${name}`,
@@ -251,45 +251,45 @@ export const HANDOVER = {
 
 /** The dialog that resumes a run or selects the version of an edited runbook. */
 export const RESUME = {
-  title: (isResumed: boolean) => (isResumed ? 'Resume the run' : 'The runbook was edited'),
-  unusable: 'The runbook was edited, but the new text cannot be used.',
-  keepsOldText: (problem: string) => `${problem} The run continues with the old text.`,
-  edited: 'The runbook was edited after this run began.',
-  noStepChanged: 'No step has changed.',
+  title: (isResumed: boolean) => (isResumed ? 'Resume run' : 'Runbook changed'),
+  unusable: 'The runbook was edited, but the new version is invalid.',
+  keepsOldText: (problem: string) => `${problem} The run continues with the previous version.`,
+  edited: 'The runbook was edited after this run started.',
+  noStepChanged: 'No steps changed.',
   changed: 'Changed',
-  added: 'New',
+  added: 'Added',
   removed: 'Removed',
   done: 'Changed, but already run',
-  question: 'Which text do you want to use now?',
-  chooseText: 'Choose a text.',
-  enterOperator: 'Enter the operator.',
+  question: 'Runbook version',
+  chooseText: 'Select a version.',
+  enterOperator: 'Select the operator.',
   escape: 'decide later',
-  submit: (isResumed: boolean) => (isResumed ? 'Resume the run' : 'Continue the run'),
+  submit: (isResumed: boolean) => (isResumed ? 'Resume run' : 'Continue run'),
 };
 
 export const RUNBOOK_VERSIONS = [
-  { value: 'old', label: 'Keep the old text', detail: 'The run uses the runbook as it was at the start.' },
+  { value: 'old', label: 'Keep the previous version', detail: 'The run uses the runbook as it was when the run started.' },
   {
     value: 'new',
-    label: 'Use the new text',
-    detail: 'It applies to failed steps and to steps that have not run. Finished and running steps do not change.',
+    label: 'Use the new version',
+    detail: 'Applies to failed steps and steps that have not run. Completed and running steps are not affected.',
   },
 ] as const;
 
 export function whatHappened({ state }: RunView): string {
   return state === 'interrupted'
-    ? 'Blackstart stopped during this run. Nothing that was recorded is lost. A step that was running does not start again by itself: Blackstart asks you first what it did.'
-    : 'This run was closed before its end, in another window or in a terminal. Nothing that was recorded is lost. The run continues where it stopped.';
+    ? 'Blackstart stopped during this run. No recorded data was lost. Interrupted steps are not retried automatically; you will be asked for their outcome first.'
+    : 'This run was closed in another window or a terminal before it finished. No recorded data was lost. The run resumes where it stopped.';
 }
 
 export const ABORT = {
-  dialog: { title: 'Abort the run', escape: 'continue the run', label: 'Abort the run' },
+  dialog: { title: 'Abort run', escape: 'continue run', label: 'Abort run' },
   stops: (steps: readonly StepView[]) =>
-    steps.map(({ number, title }) => `Step ${number} ${title} stops, with everything it started.`).join(' '),
+    steps.map(({ number, title }) => `Step ${number} “${title}” and its child processes will be stopped.`).join(' '),
   consequence: (isRehearsal: boolean) =>
-    `What was done stays done${isRehearsal ? '; its temporary servers and folders are removed' : ''}. You cannot resume an aborted run. Its record is kept.`,
+    `Completed steps are not rolled back${isRehearsal ? '. Temporary servers and folders are deleted' : ''}. An aborted run cannot be resumed, but it remains in the audit log.`,
   confirm: 'Type “abort” to confirm',
-  why: 'Why?',
+  why: 'Reason',
   needWord: 'Type “abort”.',
 };
 

@@ -34,14 +34,14 @@ export const LINES = {
   earlier: (count: number) => pluralize(count, 'earlier step', 'earlier steps'),
   later: (count: number) => pluralize(count, 'more step', 'more steps'),
   stepsLeftOut: (count: number) => `${count} skipped`,
-  target: (time: string) => `target ${time}`,
+  target: (time: string) => `planned ${time}`,
   confirmed: 'Signed off',
-  noUndo: 'cannot be undone',
-  stops: 'stops for you',
+  noUndo: 'irreversible',
+  stops: 'needs input',
   simulated: 'simulated',
   leftOut: 'skipped in this run',
   notify: (count: number) => `${pluralize(count, 'notification', 'notifications')} to send:`,
-  openNotification: 'Open the notification that waits',
+  openNotification: 'Open pending notification',
   cleanup: 'Cleanup:',
   warnings: (count: number) => `${pluralize(count, 'warning', 'warnings')}:`,
   lineKeys: 'stage',
@@ -50,9 +50,9 @@ export const LINES = {
   previousLine: 'Previous stage',
   nextStep: 'Next step',
   previousStep: 'Previous step',
-  switchPace: (isByLines: boolean) => (isByLines ? 'Go step by step' : 'Go stage by stage'),
+  switchPace: (isByLines: boolean) => (isByLines ? 'Switch to step mode' : 'Switch to stage mode'),
   details: 'Details',
-  detailsTitle: 'Warnings, people, notes and values',
+  detailsTitle: 'Warnings, people, notes and parameters',
 };
 
 export const PROGRESS = {
@@ -66,24 +66,24 @@ export const PROGRESS = {
 export const LINE_PANEL = {
   title: (number: number, title: string) => `Stage ${number}: ${title}`,
   introduction: (stops: number) =>
-    `When you start this stage, its steps run by themselves. Blackstart stops ${stops === 0 ? '' : 'before a step that needs you or cannot be undone, and '}if a step fails.`,
+    `The steps in this stage run automatically once you start it. The run pauses ${stops === 0 ? '' : 'before manual or irreversible steps, and '}if a step fails.`,
   needsYou: (seconds: number, title: string) =>
-    `The stages stop for you ${seconds < 60 ? 'next' : `in about ${formatRoughDuration(seconds)}`}: ${title}`,
-  onlyRead: 'simulated: do not do it',
+    `Input needed ${seconds < 60 ? 'next' : `in about ${formatRoughDuration(seconds)}`}: ${title}`,
+  onlyRead: 'simulated: do not perform',
   startLine: (number: number) => `Start stage ${number}`,
-  nothingAhead: 'No later step needs you. Keep watching: a step can fail.',
-  afterThat: 'After that, times in UTC',
-  found: 'Latest results that passed',
+  nothingAhead: 'No remaining steps need input. Keep monitoring for failures.',
+  afterThat: 'Upcoming, UTC',
+  found: 'Passed checks',
   inLine: (number: number) => `in stage ${number}`,
-  thenRuns: (number: number) => `After this, stage ${number} continues by itself`,
+  thenRuns: (number: number) => `Stage ${number} then continues automatically`,
   watched: (isRunning: boolean, number: number, title: string) =>
-    `${isRunning ? 'Running now' : 'Ran last'}: step ${number}, ${title}`,
+    `${isRunning ? 'Running' : 'Last run'}: step ${number}, ${title}`,
   elsewhere: (hasFailed: boolean, number: number, title: string) =>
-    `Step ${number} ${hasFailed ? 'has failed' : 'also needs you'}: ${title}`,
-  goThere: 'Go to that step',
-  ended: (isAborted: boolean) => (isAborted ? 'The run was aborted' : 'The run has ended'),
+    `Step ${number} ${hasFailed ? 'failed' : 'also needs input'}: ${title}`,
+  goThere: 'Go to step',
+  ended: (isAborted: boolean) => (isAborted ? 'Run aborted' : 'Run complete'),
   linesDone: (done: number, total: number) =>
     done === total
-      ? 'Every stage that was needed is done.'
-      : `${done} of ${total} stages ${done === 1 ? 'is' : 'are'} fully done. The report names each step that was skipped, simulated, overridden or not finished.`,
+      ? 'All required stages are complete.'
+      : `${done} of ${total} stages ${done === 1 ? 'is' : 'are'} fully complete. The report lists all skipped, simulated, overridden and unfinished steps.`,
 };

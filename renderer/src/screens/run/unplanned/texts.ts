@@ -11,85 +11,85 @@ import { formatHourMinute } from '../../../wording.ts';
 
 export const TOOLS = {
   label: 'Tools',
-  change: 'Change a value…',
-  command: 'Run a command…',
-  openTerminal: 'Back to the open terminal…',
+  change: 'Change parameter…',
+  command: 'Run command…',
+  openTerminal: 'Return to terminal…',
   status: 'Status update…',
   runbook: 'Runbook',
   handOver: 'Hand over…',
 };
 
 export const WAYS = {
-  title: 'Is one of the values of this step wrong?',
+  title: 'Parameters used by this step',
   change: 'Change…',
   changeNamed: ({ label }: ValueView) => `Change: ${label}`,
-  otherCopy: 'Take another copy…',
+  otherCopy: 'Change restore point…',
   notSet: 'not set',
 };
 
 export const CHANGE = {
-  title: 'Change a value',
-  which: 'Value',
+  title: 'Change parameter',
+  which: 'Parameter',
   option: ({ label, value }: ValueView) => `${label}: ${value === '' ? 'not set' : value}`,
   now: 'New value',
-  reason: { label: 'Why?', hint: 'The record keeps both values, with your name.' },
-  repeat: ({ number, title }: StepView) => `Step ${number}, ${title}, has used the old value. Do it again.`,
-  submit: (step: StepView | null) => (step === null ? 'Change the value' : `Change it and repeat step ${step.number}`),
-  staysOnServer: 'Unless the restore is repeated, the server keeps the backup that was restored first.',
-  needValue: 'Enter another value.',
-  needCopy: 'Choose another copy.',
+  reason: { label: 'Reason', hint: 'The old and new values are recorded in the audit log with your name.' },
+  repeat: ({ number, title }: StepView) => `Repeat step ${number}, ${title}, which used the old value`,
+  submit: (step: StepView | null) => (step === null ? 'Change parameter' : `Change and retry step ${step.number}`),
+  staysOnServer: 'The server keeps the previously restored data unless you repeat the restore.',
+  needValue: 'Enter a different value.',
+  needCopy: 'Select a different restore point.',
 };
 
 export const COMMAND = {
-  title: 'Run a command',
-  escape: 'back to the run',
-  where: 'Where',
+  title: 'Run ad-hoc command',
+  escape: 'back to run',
+  where: 'Target',
   target: ({ title, language }: CommandTarget) => `${title} (${language === 'sql' ? 'SQL' : 'shell'})`,
   text: (target: CommandTarget | undefined) => ({
     label: `${target?.language === 'sql' ? 'SQL' : 'Command'} on ${target?.title ?? ''}`,
-    hint: 'This acts for real, and its text stays in the record. For a password, write $PASSWORD: you then type it hidden.',
+    hint: 'The command is executed, not simulated, and is recorded in the audit log. Use $PASSWORD to enter a password in a masked field.',
   }),
   password: 'Password',
-  submit: 'Run it',
-  stop: 'Stop it',
-  earlier: 'Commands of this run',
+  submit: 'Run',
+  stop: 'Stop',
+  earlier: 'Command history',
   head: ({ at, by, target }: CommandView) => `${formatHourMinute(at)} ${by}, on ${target.title}`,
   state: ({ state, end, terminal }: CommandView) =>
     ({
       running: 'Running',
-      succeeded: terminal === true ? 'Closed' : 'Ended without error',
+      succeeded: terminal === true ? 'Closed' : 'Succeeded',
       failed: toSentence(end?.problem ?? 'Failed'),
-      unknown: 'Blackstart stopped while it ran',
+      unknown: 'Interrupted: Blackstart stopped',
     })[state],
-  keep: 'Keep this output in the record',
-  kept: 'The record keeps this output.',
+  keep: 'Save output to audit log',
+  kept: 'Output saved to the audit log.',
   needText: 'Enter a command.',
   needPassword: 'Enter the password.',
-  needEnd: 'Wait until the command ends, or stop it.',
+  needEnd: 'Wait for the command to finish, or stop it.',
 };
 
 export const TERMINAL = {
-  open: 'Open a terminal there',
+  open: 'Open terminal',
   title: (command: CommandView) => describeCommand(command),
   label: 'Terminal',
-  hint: 'This acts for real. The record says that you opened it, and not what you type.',
-  typing: 'It takes all keys. F6 leaves it.',
-  escape: 'back to the run; the terminal stays open',
-  close: 'Close the terminal',
-  keep: 'Keep this output in the record, with all that it showed of your typing',
+  hint: 'Commands are executed, not simulated. The audit log records the session, but not your input.',
+  typing: 'All keys go to the terminal. Press F6 to leave.',
+  escape: 'back to run; the terminal stays open',
+  close: 'Close terminal',
+  keep: 'Save output to audit log, including any echoed input',
 };
 
 export const STATUS = {
   title: 'Status update',
-  back: { label: 'Back in how many minutes? (your own estimate)', placeholder: 'Empty: not known yet' },
-  next: { label: 'Next update in how many minutes?' },
-  text: { label: 'What to say', hint: 'Copy it or read it out. Blackstart sends nothing.' },
-  whom: { label: 'Whom have you told, and how?' },
-  submit: 'Record the update',
-  needMinutes: 'Enter the minutes as a whole number.',
-  needWhom: 'Enter whom you have told.',
+  back: { label: 'Estimated minutes to recovery', placeholder: 'Leave empty if unknown' },
+  next: { label: 'Minutes until next update' },
+  text: { label: 'Message', hint: 'Copy it or read it aloud. Blackstart does not send it.' },
+  whom: { label: 'Recipients and channel' },
+  submit: 'Record update',
+  needMinutes: 'Enter a whole number of minutes.',
+  needWhom: 'Enter the recipients.',
 };
 
 export const READING = {
-  region: 'All steps, with the values of this run',
+  region: 'All steps, with this run’s parameters',
 };

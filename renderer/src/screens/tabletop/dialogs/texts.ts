@@ -8,134 +8,134 @@ const quoteAll = (texts: readonly string[]): string => texts.map((text) => `“$
 
 export const PLAN = {
   title: 'Exercise plan',
-  copyPlan: 'Copy the plan of an earlier exercise',
-  noCopy: { value: '', label: 'No, use the plan below' },
+  copyPlan: 'Copy plan from a past exercise',
+  noCopy: { value: '', label: 'None (use the plan below)' },
   planTitle: 'Title',
   facilitator: 'Facilitator',
   objectives: 'Objectives, one per line',
-  story: 'Story, read aloud at the start',
-  note: 'Note for the facilitator (optional)',
+  story: 'Story (read aloud at the start)',
+  note: 'Facilitator notes (optional)',
   scope: 'Scope',
   rules: 'Rules, one per line',
-  lengthOptional: 'Length (optional)',
-  endsWhen: 'Ends when',
+  lengthOptional: 'Duration (optional)',
+  endsWhen: 'End condition',
   enterTitle: 'Enter a title.',
-  endFormat: 'Enter the length like this: 60 min.',
-  submit: (isOwn: boolean) => (isOwn ? 'Save the plan' : 'Use that plan'),
+  endFormat: 'Enter a duration such as 60 min.',
+  submit: (isOwn: boolean) => (isOwn ? 'Save plan' : 'Copy plan'),
 };
 
 export const PEOPLE = {
-  dialog: { title: 'Attendance', label: 'Save person' },
+  dialog: { title: 'Attendance', label: 'Save participant' },
   name: 'Name',
   role: 'Role',
   rolesHint: (roles: string) => `Roles in the runbook: ${roles}`,
-  presence: 'Presence',
+  presence: 'Status',
   reasonOptional: { label: 'Reason (optional)', placeholder: 'e.g. on a plane' },
-  changeNamed: (name: string) => `Change ${name}`,
-  change: 'Change',
-  didNotCome: (hasCome: boolean) => (hasCome ? 'Mark as missing' : 'Mark as present'),
+  changeNamed: (name: string) => `Edit ${name}`,
+  change: 'Edit',
+  didNotCome: (hasCome: boolean) => (hasCome ? 'Mark as absent' : 'Mark as present'),
   named: (action: string, name: string) => `${action}: ${name}`,
   enterName: 'Enter a name.',
   enterRole: 'Enter a role.',
 };
 
 export const PRESENCE = [
-  { value: 'here', label: 'at the table' },
-  { value: 'missing', label: 'did not come' },
-  { value: 'absent', label: 'not available (simulated)' },
-  { value: 'gone', label: 'has left' },
+  { value: 'here', label: 'present' },
+  { value: 'missing', label: 'absent' },
+  { value: 'absent', label: 'unavailable (simulated)' },
+  { value: 'gone', label: 'left early' },
 ];
 
 export const ADD_INJECT = {
-  dialog: { title: 'Add an inject', label: 'Add inject' },
-  startFrom: 'Start from',
-  own: { value: '', label: 'Write your own' },
+  dialog: { title: 'Add inject', label: 'Add inject' },
+  startFrom: 'Template',
+  own: { value: '', label: 'Blank' },
 };
 
-export const EDIT_INJECT = { title: 'Edit the inject', label: 'Save inject' };
+export const EDIT_INJECT = { title: 'Edit inject', label: 'Save inject' };
 
-export const PAPER_TITLES = { sheet: 'Facilitator’s sheet', handout: 'Handout' };
+export const PAPER_TITLES = { sheet: 'Facilitator guide', handout: 'Handout' };
 
 export const MOVE_INJECT = {
-  title: (title: string) => `Change the time of “${title}”`,
+  title: (title: string) => `Reschedule “${title}”`,
   fireIt: {
-    legend: 'Announce the inject',
+    legend: 'Announce inject',
     options: [
       { value: 'at', label: 'At a set time' },
-      { value: 'hand', label: 'By hand' },
+      { value: 'hand', label: 'Manually' },
     ],
   },
   exerciseTime: 'Exercise time',
   reasonOptional: 'Reason (optional)',
   timeFormat: 'Enter a time such as 40 min or H+1:10.',
-  submit: 'Save the time',
+  submit: 'Reschedule',
 };
 
 export const WITHDRAW = {
   title: (title: string) => `Withdraw “${title}”`,
-  afterFiring: 'From now on it has no effect and gives no points. What it has already changed stays.',
-  beforeFiring: 'It will not be announced and gives no points.',
+  afterFiring: 'The inject will have no further effect and will not be scored. Its earlier effects are not reverted.',
+  beforeFiring: 'The inject will not be announced or scored.',
   reason: 'Reason',
   submit: 'Withdraw inject',
 };
 
 export const CLOCK = {
-  title: 'The exercise clock',
+  title: 'Exercise clock',
   timeFormat: 'Enter a time such as 40 min or H+1:10.',
-  inPast: (now: string) => `Enter a time after ${now}. The clock cannot go back.`,
+  inPast: (now: string) => `Enter a time after ${now}. The clock cannot be set back.`,
   jumpTo: 'Jump to',
   hint: (now: string, due: number | null) =>
-    `Now ${now}.${due === null ? '' : ` The next inject comes at ${formatExerciseTime(due)}.`} The real time does not change.`,
+    `The exercise time is ${now}.${due === null ? '' : ` The next inject is at ${formatExerciseTime(due)}.`} Real time is not affected.`,
   speed: 'Speed',
-  keepSpeed: (speed: number) => (speed === 0 ? 'Keep it paused' : `Keep ${speed / 1000} times real speed`),
-  speedOption: (speed: number) => (speed === 1000 ? 'Real speed' : `${speed / 1000} times real speed`),
-  needChange: 'Choose a time or a speed.',
-  submit: (isSpeedOnly: boolean, time: string) => (isSpeedOnly ? 'Set the speed' : `Jump to ${time}`),
+  keepSpeed: (speed: number) => (speed === 0 ? 'Stay paused' : `Keep ${speed / 1000}× speed`),
+  speedOption: (speed: number) => (speed === 1000 ? 'Real time' : `${speed / 1000}× speed`),
+  needChange: 'Enter a time or select a speed.',
+  submit: (isSpeedOnly: boolean, time: string) => (isSpeedOnly ? 'Set speed' : `Jump to ${time}`),
 };
 
 export const NOTE = {
-  dialog: { escape: 'keep the draft', label: 'Save note' },
-  text: { label: 'Text', hint: 'The exercise time and the real time are added.' },
-  who: 'Who',
-  everybody: 'Everybody',
+  dialog: { escape: 'keep draft', label: 'Save note' },
+  text: { label: 'Text', hint: 'Saved with the exercise time and the real time.' },
+  who: 'Speaker',
+  everybody: 'Everyone',
   me: 'Me',
   about: (title: string) => `About “${title}”`,
-  ownerOptional: { label: 'Owner (optional)', hint: 'With an owner, the lesson becomes an action item.' },
-  dueOptional: 'Due (optional)',
+  ownerOptional: { label: 'Owner (optional)', hint: 'A lesson with an owner becomes an action item.' },
+  dueOptional: 'Due date (optional)',
   enterNote: 'Enter a note.',
-  dateFormat: 'Write the date like this: 2026-12-17.',
+  dateFormat: 'Enter a date such as 2026-12-17.',
 };
 
 export const NOTE_TITLES: Readonly<Record<NoteKind, string>> = {
-  answer: 'Answer of the participants',
-  observation: 'Your observation',
+  answer: 'Participants’ answer',
+  observation: 'Observation',
   lesson: 'Lesson',
   decision: 'Decision',
   strength: 'What went well',
 };
 
 export const APPROVE = {
-  dialog: { escape: 'decide later', label: 'Record the approval' },
-  title: (number: number | string) => `Who approves step ${number}`,
-  needed: (roles: string) => `Role needed: ${roles}. Nothing runs, so no passphrase is needed.`,
-  noApprover: 'Nobody at the table can approve. Press Esc, then add a person with this role, or do the step later.',
-  whoApproves: 'Who approves',
+  dialog: { escape: 'decide later', label: 'Record approval' },
+  title: (number: number | string) => `Approve step ${number}`,
+  needed: (roles: string) => `Required role: ${roles}. Nothing is executed, so no passphrase is needed.`,
+  noApprover: 'No participant can approve this step. Press Esc, then add a participant with this role or defer the step.',
+  whoApproves: 'Approver',
   absentPerson: ({ name, reason }: { name: string; reason: string | null }) =>
     reason === null ? name : `${name} (${reason})`,
-  absent: (names: string) => `Not available: ${names}`,
-  needApprover: (canChoose: boolean) => (canChoose ? 'Choose who approves.' : 'Add a person with this role first.'),
+  absent: (names: string) => `Unavailable: ${names}`,
+  needApprover: (canChoose: boolean) => (canChoose ? 'Select an approver.' : 'Add a participant with this role first.'),
 };
 
 export const END = {
-  dialog: { title: 'End the exercise', escape: 'continue the exercise', label: 'End the exercise' },
+  dialog: { title: 'End exercise', escape: 'continue exercise', label: 'End exercise' },
   unscored: (count: number, injects: readonly string[]) =>
     `${pluralize(count, 'expected action is', 'expected actions are')} not scored: see ${quoteAll(injects)}.`,
   unrated: (objectives: readonly string[]) =>
     `${pluralize(objectives.length, 'objective is', 'objectives are')} not rated: ${quoteAll(objectives)}.`,
   stepsLeft: (count: number) => pluralize(count, 'step was not reached.', 'steps were not reached.'),
   unowned: (count: number) =>
-    `${pluralize(count, 'lesson has no owner and becomes', 'lessons have no owner and become')} no action item.`,
-  consequence: 'After you end the exercise, you cannot change it. You can then open its report.',
+    `${pluralize(count, 'lesson has no owner and will not become an action item', 'lessons have no owner and will not become action items')}.`,
+  consequence: 'The exercise cannot be changed after it ends. Its report will then be available.',
   confirm: 'Type “end” to confirm',
   reasonOptional: 'Reason (optional)',
   needWord: 'Type “end” to confirm.',
