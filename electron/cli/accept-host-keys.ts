@@ -18,12 +18,12 @@ interface NamedKey {
 export function readNamedKeys(fingerprints: readonly string[], by: string | undefined, answers: Answers): NamedKey[] {
   const wrong = fingerprints.find((one) => !Fingerprint.safeParse(one).success);
   if (wrong !== undefined)
-    throw new EngineError('usage', `--accept-host-key ${wrong}: that is not a fingerprint.`, {
-      hint: 'Give all of it: SHA256: and 43 characters.',
+    throw new EngineError('usage', `--accept-host-key ${wrong}: invalid fingerprint.`, {
+      hint: 'Specify the full fingerprint: SHA256: followed by 43 characters.',
     });
   if (fingerprints.length > 0 && (by ?? '').trim() === '')
-    throw new EngineError('usage', '--accept-host-key needs your name.', {
-      hint: 'Add --by NAME. The record keeps it.',
+    throw new EngineError('usage', '--accept-host-key requires --by.', {
+      hint: 'Add --by NAME. The name is recorded in the audit log.',
     });
   return [
     ...fingerprints.map((fingerprint) => ({ host: null, fingerprint, by: by ?? '', unattended: false })),

@@ -12,8 +12,8 @@ export async function askLine({ io }: Pick<Session, 'io'>, question: string): Pr
     return (await new Questions(io).line(question)).trim();
   } catch (thrown) {
     if (!(thrown instanceof QuestionCancelled)) throw thrown;
-    throw new EngineError('waiting', 'You left the question without an answer.', {
-      hint: 'To see where things stand, run: blackstart escrow status',
+    throw new EngineError('waiting', 'The prompt was cancelled.', {
+      hint: 'To see the current state, run: blackstart escrow status',
     });
   }
 }

@@ -22,8 +22,8 @@ export async function askMissingSecrets(
       source !== 'prompt' && 'keychain' in source ? source.keychain : [],
     );
     if (place !== undefined)
-      terminal.progress(`To keep the secret ${name} on this laptop, run: ${command(['vault', 'set', place])}`);
-    const typed = await askSecret(io, `The secret ${name}, for this check only (Enter to skip): `);
+      terminal.progress(`To store the secret ${name} on this laptop, run: ${command(['vault', 'set', place])}`);
+    const typed = await askSecret(io, `Secret ${name} (used for this check only; Enter to skip): `);
     if (typed === null) continue;
     storeSecret(name, spec, typed, 'prompt', secrets);
     for (const { id } of waiting) again.add(id);

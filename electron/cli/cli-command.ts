@@ -14,7 +14,7 @@ export type CommandRunner = (
 
 export class CliCommand extends Command {
   /** Set by `buildProgram`. */
-  runner: CommandRunner = () => Promise.reject(new Error(`the command ${this.name()} is in no program`));
+  runner: CommandRunner = () => Promise.reject(new Error(`command ${this.name()} is not registered with a program`));
 
   readonly notes: string[] = [];
 
@@ -43,7 +43,7 @@ export class CliCommand extends Command {
   }
 
   runArgument(): this {
-    return this.argument('<run>', 'id of the run, the first characters of it, or "last"');
+    return this.argument('<run>', 'run ID, ID prefix, or "last"');
   }
 }
 

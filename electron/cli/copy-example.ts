@@ -29,8 +29,8 @@ export async function copyExampleSystem(session: Session, example: string, optio
   const { terminal } = session;
   const { as: system, param: given = {} } = options;
   if (system === undefined)
-    throw new EngineError('usage', `${example} is a whole system, and its copy needs a name.`, {
-      hint: 'Add --as NAME, such as --as shop.',
+    throw new EngineError('usage', `${example} is an example system, so a name for the copy is required.`, {
+      hint: 'Add --as NAME, for example --as shop.',
     });
   const copy = copyExample(example, system, currentAuthor());
   const folder = session.path(options.out ?? system);
@@ -39,31 +39,31 @@ export async function copyExampleSystem(session: Session, example: string, optio
   if (terminal.interactive) await askValues(session, copy);
   const runbooks = saveCopy(copy, folder);
   terminal.document({ system, path: folder, runbooks });
-  terminal.line(`Wrote the system ${system} into ${folder}, with these drafts: ${runbooks.join(', ')}.`);
+  terminal.line(`Created system ${system} in ${folder} with these draft runbooks: ${runbooks.join(', ')}.`);
   terminal.line(
-    `Its values, places and backups stand in ${join(folder, SYSTEM_FILE)}. Read them, and name a sandbox under "rehearsal".`,
+    `Its parameters, targets and backups are defined in ${join(folder, SYSTEM_FILE)}. Review them, and define a sandbox under "rehearsal".`,
   );
   terminal.line(
-    'The people in contacts.yaml are invented, and the targets and known gaps are those of the example. Put in your own.',
+    'The people in contacts.yaml are fictional, and the RTO, RPO and known gaps come from the example. Replace them with your own.',
   );
   const kept = listKeptNames(copy, example);
   if (kept.length > 0)
     terminal.line(
-      `These names belong to the application, and were kept: ${kept.join(', ')}. Change them if you run another.`,
+      `These application-specific names were kept: ${kept.join(', ')}. Change them if you use a different application.`,
     );
-  terminal.line(`Check it: ${session.command(['runbook', 'lint', folder])}`);
+  terminal.line(`To lint the runbooks, run: ${session.command(['runbook', 'lint', folder])}`);
   terminal.line(
-    `Read its commands: ${session.command(['runbook', 'show', join(folder, `${runbooks[0] ?? ''}${RUNBOOK_SUFFIX}`), '--commands'])}`,
+    `To review the commands, run: ${session.command(['runbook', 'show', join(folder, `${runbooks[0] ?? ''}${RUNBOOK_SUFFIX}`), '--commands'])}`,
   );
-  terminal.line('When a runbook is right, remove its line "draft: true".');
-  terminal.line(`Add it to this laptop: ${session.command(['runbook', 'add', folder, '--link'])}`);
+  terminal.line('When a runbook is ready, remove its "draft: true" line.');
+  terminal.line(`To add the system to this laptop, run: ${session.command(['runbook', 'add', folder, '--link'])}`);
 }
 
 async function askValues({ io }: Session, copy: ExampleCopy): Promise<void> {
   const questions = new Questions(io);
   const open = listOpenValues(copy);
   questions.say(
-    `The system has ${open.length} values. Enter keeps the one in brackets; "${KEEP_THE_REST}" keeps all that are left.`,
+    `The system has ${open.length} parameters. Press Enter to accept the default in brackets, or type "${KEEP_THE_REST}" to accept all remaining defaults.`,
   );
   try {
     for (const { name } of open) {
@@ -73,7 +73,7 @@ async function askValues({ io }: Session, copy: ExampleCopy): Promise<void> {
     }
   } catch (thrown) {
     if (!(thrown instanceof QuestionCancelled)) throw thrown;
-    throw new EngineError('usage', 'Nothing was written, because the questions were left.', {
+    throw new EngineError('usage', 'The prompt was cancelled. Nothing was written.', {
       hint: 'Run the command again.',
     });
   }

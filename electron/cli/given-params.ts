@@ -30,7 +30,7 @@ export function readGivenParams(
 export function requireValidParams(questions: readonly ParamQuestion[]): void {
   const wrong = questions.find(({ problem }) => problem !== null);
   if (wrong !== undefined)
-    throw new EngineError('usage', `The value of the parameter ${wrong.name} is invalid: ${wrong.problem ?? ''}.`, {
+    throw new EngineError('usage', `Invalid value for parameter ${wrong.name}: ${wrong.problem ?? ''}.`, {
       hint: `Add --param ${wrong.name}=VALUE (${wrong.prompt}).`,
     });
 }

@@ -39,25 +39,25 @@ export function printHowToResume(session: Session, folder: DataFolder, { view, g
     if (failed?.said !== undefined) session.terminal.progress(...indent(failed.said).split('\n'));
   }
   if (!needs.some(({ answers }) => answers !== null && Object.keys(answers).length > 0))
-    return printCommand(session, 'To continue:', ['resume', view.id]);
+    return printCommand(session, 'To resume, run:', ['resume', view.id]);
   const needsDecision = needs.every(({ step }) =>
     view.steps.some(({ id, state }) => id === step && (state === 'failed' || state === 'unknown')),
   );
   if (needsDecision) {
-    printCommand(session, 'When you have fixed the cause, try again:', ['resume', view.id, '--retry']);
-    say('To do something else, write it into an answers file (do: skip, defer, done, override, goto or abort):');
-  } else say('Write your answers into a file:');
+    printCommand(session, 'To retry after fixing the cause, run:', ['resume', view.id, '--retry']);
+    say('To take a different action, specify it in an answers file (do: skip, defer, done, override, goto or abort):');
+  } else say('Provide your answers in a file:');
   const file = writeAnswers(session, view, needs, given);
   session.terminal.progress('', ...file.text.trimEnd().split('\n'), '');
   session.terminal.progress(
-    file.isWritten ? 'This file was written for you:' : 'Put these lines into this file:',
+    file.isWritten ? 'This template was saved to:' : 'Add these lines to:',
     `  ${file.path}`,
   );
   for (const { words, command } of needs.flatMap(({ before = [] }) => before)) {
     say(words);
     if (command !== undefined) session.terminal.progress(`  ${command}`);
   }
-  printCommand(session, needsDecision ? 'Then:' : 'To continue:', ['resume', view.id, '--answers', file.path]);
+  printCommand(session, needsDecision ? 'Then run:' : 'To resume, run:', ['resume', view.id, '--answers', file.path]);
 }
 
 /** A step that failed during this command has already been reported. */

@@ -14,7 +14,7 @@ import { restoreProcessName, stopWithLauncher } from './watch-launcher.ts';
  */
 function onBrokenOutput(error: NodeJS.ErrnoException): void {
   if (error.code === 'EPIPE') return;
-  process.stderr.write(`blackstart: the output could not be written: ${error.message}\n`);
+  process.stderr.write(`blackstart: failed to write output: ${error.message}\n`);
   process.exitCode = EXIT.fault;
 }
 

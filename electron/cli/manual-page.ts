@@ -41,11 +41,11 @@ export function formatManualPage(program: Command): string {
   return `${[
     `.TH BLACKSTART 1 "" "Blackstart ${VERSION}"`,
     '.SH NAME',
-    'blackstart \\- the offline recovery console',
+    'blackstart \\- offline disaster recovery console',
     '.SH SYNOPSIS',
     '\\fBblackstart\\fR [options] [command]',
     '.SH DESCRIPTION',
-    plain(`${program.description()} Without a command it opens its window. To learn it, run: blackstart drill first`),
+    plain(`${program.description()} Without a command, it opens the application window. To try the demo, run: blackstart drill first`),
     '.SH OPTIONS',
     ...all.slice(0, 1).flatMap(describeOptions),
     '.SH COMMANDS',

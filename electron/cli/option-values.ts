@@ -7,10 +7,10 @@ import { capitalize, toSentence } from '../contract/wording.ts';
 import { isFolder } from '../engine/base/files/file-access.ts';
 import { hintForMissing } from '../engine/base/files/path-hint.ts';
 
-export const BY_OPTION = ['--by <name>', 'your name, for the record; default: the name of your account'] as const;
+export const BY_OPTION = ['--by <name>', 'your name, recorded in the audit log (default: your username)'] as const;
 export const TRUST_OPTION = [
   '--trust <vkey>',
-  'public key of the signer, or its file, such as keys/device.vkey in their data folder',
+  'signer’s public key or key file, such as keys/device.vkey in their data folder',
 ] as const;
 
 /**
@@ -34,13 +34,13 @@ export function parseTimeOption(option: string, text: string): number {
 export function wholeNumber(least = 0, most = 999_999): (text: string) => number {
   return (text) => {
     if (/^\d+$/u.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
-    throw new InvalidArgumentError(`Give a whole number from ${least} to ${most}.`);
+    throw new InvalidArgumentError(`Expected an integer from ${least} to ${most}.`);
   };
 }
 
 export function appendParam(text: string, all: Record<string, string> = {}): Record<string, string> {
   const at = text.indexOf('=');
-  if (at < 1) throw new InvalidArgumentError('Write a parameter as NAME=VALUE.');
+  if (at < 1) throw new InvalidArgumentError('Expected NAME=VALUE.');
   return { ...all, [text.slice(0, at)]: text.slice(at + 1) };
 }
 
@@ -55,13 +55,13 @@ export function parseChoice<T extends string>({ options }: { options: T[] }, tex
 export function parseValue<T>(schema: z.ZodType<T>, option: string, text: string): T {
   const { data, error } = schema.safeParse(text);
   if (error === undefined) return data;
-  throw new EngineError('usage', `${option}: "${text}" is invalid.`, {
-    hint: toSentence(capitalize(error.issues[0]?.message ?? 'correct it')),
+  throw new EngineError('usage', `Invalid value "${text}" for ${option}.`, {
+    hint: toSentence(capitalize(error.issues[0]?.message ?? 'correct the value')),
   });
 }
 
 /** @throws EngineError `not-found` if the path does not exist, or `usage` if it is a file */
-export function requireFolder(path: string, hintForFile = 'Name the folder that it is in.'): string {
+export function requireFolder(path: string, hintForFile = 'Specify its parent folder.'): string {
   if (isFolder(path)) return path;
   throw existsSync(path)
     ? new EngineError('usage', `${path} is a file, not a folder.`, { hint: hintForFile })

@@ -8,7 +8,7 @@ export function parseSource(session: Session, from: string, variable: string): U
   const address = /^https?:\/\//iu.test(from) ? URL.parse(from) : null;
   if (address !== null) return address;
   if (isFolder(session.path(from))) return session.path(from);
-  throw new EngineError('not-found', 'The source of the packages is neither a folder nor an http(s) address.', {
-    hint: `Check --from, or the variable ${variable}.`,
+  throw new EngineError('not-found', 'The package source must be an existing folder or an HTTP(S) URL.', {
+    hint: `Check --from or the environment variable ${variable}.`,
   });
 }

@@ -18,17 +18,17 @@ export async function readNewPassphrase(session: Session, variable: string | und
   const known = given(session, variable);
   if (known !== null) return known;
   const first = await askHidden(session.io, 'New passphrase: ');
-  if ((await askHidden(session.io, 'Repeat the new passphrase: ')) === first) return first;
-  throw new EngineError('usage', 'The two passphrases are not the same.', {
-    hint: 'Run the command again and type the same passphrase twice.',
+  if ((await askHidden(session.io, 'Confirm new passphrase: ')) === first) return first;
+  throw new EngineError('usage', 'The passphrases do not match.', {
+    hint: 'Run the command again and enter the same passphrase twice.',
   });
 }
 
 function given({ io, terminal }: Session, variable: string | undefined): string | null {
   if (variable !== undefined) return readVariable(io, variable);
   if (!terminal.interactive)
-    throw new EngineError('waiting', 'A passphrase is needed, but there is no terminal to ask in.', {
-      hint: 'Put it into an environment variable and name that with --passphrase-env.',
+    throw new EngineError('waiting', 'A passphrase is required, but no terminal is available to prompt for it.', {
+      hint: 'Set it in an environment variable and pass the variable name to --passphrase-env.',
     });
   return null;
 }
@@ -47,7 +47,7 @@ export function readNamedNewPassphrase(session: Session, options: NewPassphraseO
 export async function requireNewSecret(io: ProcessContext, whose: string): Promise<Uint8Array> {
   const typed = await askNewSecret(io, whose);
   if (typed !== null) return typed;
-  throw new EngineError('waiting', 'A new passphrase is needed, but there is no terminal to ask in.', {
-    hint: 'Give it with --new-passphrase-env or --new-passphrase-file.',
+  throw new EngineError('waiting', 'A new passphrase is required, but no terminal is available to prompt for it.', {
+    hint: 'Provide it with --new-passphrase-env or --new-passphrase-file.',
   });
 }

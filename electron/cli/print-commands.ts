@@ -23,7 +23,7 @@ export function printCommands(terminal: Terminal, runbook: Runbook, dataDir: str
     terminal.line(terminal.paint('bold', `${index + 1}. ${shown(title)}`));
     if (block.when !== undefined) terminal.line(`   only if ${block.when}`);
     if (block.at !== undefined) terminal.line(`   on ${shown(block.at.title)}`);
-    if (block.kind === 'call') terminal.line(`   the steps of ${block.runbook}`);
+    if (block.kind === 'call') terminal.line(`   calls ${block.runbook}`);
     const rows = rowsOf(block);
     for (const row of rows.length === 0 ? [{ block, action: undefined }] : rows) {
       const stages = ownPrograms(row.block).map(command);
@@ -31,8 +31,8 @@ export function printCommands(terminal: Terminal, runbook: Runbook, dataDir: str
       else if (row.action?.by_hand !== undefined) printScript(`   ${shown(row.action.by_hand)}`);
     }
     if ('wait_until' in block && block.wait_until !== undefined)
-      printScript(`   waits for: $ ${command(block.wait_until.run)}`);
+      printScript(`   wait until: $ ${command(block.wait_until.run)}`);
     for (const assertion of assertionsIn(block))
-      if ('run' in assertion && assertion.run !== undefined) printScript(`   checks with: $ ${command(assertion.run)}`);
+      if ('run' in assertion && assertion.run !== undefined) printScript(`   verify: $ ${command(assertion.run)}`);
   }
 }

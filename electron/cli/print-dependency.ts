@@ -13,7 +13,7 @@ export function printDependent(terminal: Terminal, { kind, title, otherwise, vit
     otherwise === null
       ? vital
         ? terminal.paint('red', 'no alternative')
-        : 'no alternative, but this is only a warning'
+        : 'no alternative (warning only)'
       : `alternative: ${otherwise}`;
   terminal.line(`      ${kind} “${title}”: ${way}`);
 }

@@ -28,7 +28,7 @@ export function printScenario({ terminal, io }: Session, { plan, injects, unknow
     'Objectives',
     plan.objectives.map(({ id, text }) => `${id}  ${text}`),
   );
-  printPart('Note for the facilitator', toLines(plan.note));
+  printPart('Facilitator note', toLines(plan.note));
   for (const inject of injects) {
     const who = inject.for === undefined ? '' : `, for ${inject.for.join(', ')}`;
     print(`\n${inject.at}  ${terminal.paint('bold', inject.title)} (${inject.id})${who}`);
@@ -36,11 +36,11 @@ export function printScenario({ terminal, io }: Session, { plan, injects, unknow
     printPart('Questions', toItems(inject.questions), '  ');
     printPart('Expected actions', toItems(expectationsOf(inject).map(({ action }) => action)), '  ');
     printPart('Hints', toItems(inject.hints), '  ');
-    printPart('Note for the facilitator', toLines(inject.note), '  ');
+    printPart('Facilitator note', toLines(inject.note), '  ');
   }
   if (unknown.length > 0) terminal.line();
   printPart(
-    'Not known on this laptop, so left out or said in general words',
+    'Facts not available on this laptop (omitted or replaced with generic text)',
     unknown.map((name) => `- ${FACT_LABELS[name]}${AskedFact.safeParse(name).success ? `: add --fact ${name}=…` : ''}`),
   );
 }

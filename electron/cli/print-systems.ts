@@ -16,7 +16,7 @@ const COLOURS: Readonly<Record<Recoverable, Colour>> = {
 };
 
 const figure = (seconds: number | null, limit: number | null, word: string): string =>
-  `${seconds === null ? 'not known' : roundedDuration(seconds)}${limit === null ? '' : ` (${word} ${formatDuration(limit)})`}`;
+  `${seconds === null ? 'unknown' : roundedDuration(seconds)}${limit === null ? '' : ` (${word} ${formatDuration(limit)})`}`;
 
 export function printSystems({ terminal, command }: Pick<Session, 'terminal' | 'command'>, home: HomeView): ExitStatus {
   const { headline, detail, systems, incidents = [], open_runs: open } = home;
@@ -27,7 +27,7 @@ export function printSystems({ terminal, command }: Pick<Session, 'terminal' | '
     terminal.line(
       terminal.paint('amber', pause.headline),
       pause.detail,
-      'To test them now:',
+      'To test them now, run:',
       `  ${command(['prove', '--all'])}`,
       '',
     );
@@ -35,20 +35,20 @@ export function printSystems({ terminal, command }: Pick<Session, 'terminal' | '
   if (systems.length === 0 || incidents.length > 0 || alarms.length > 0) terminal.line(detail);
   for (const { system, recoverable, answer, because, takes_s, rto_s, lost_s, rpo_s } of systems) {
     terminal.line(`\n${systemName(system)}: ${terminal.paint(COLOURS[recoverable], answer)}. ${because}`);
-    terminal.line(`  It would take:  ${figure(takes_s, rto_s, 'target')}`);
-    terminal.line(`  You would lose: ${figure(lost_s, rpo_s, 'allowed')}`);
+    terminal.line(`  Estimated recovery time: ${figure(takes_s, rto_s, 'RTO')}`);
+    terminal.line(`  Estimated data loss:     ${figure(lost_s, rpo_s, 'RPO')}`);
   }
   for (const id of alarms.flatMap(({ accept_id }) => accept_id ?? []))
-    terminal.line('\nIf the change to the files is intended:', `  ${command(['prove', '--accept', id])}`);
+    terminal.line('\nIf the file changes are expected, run:', `  ${command(['prove', '--accept', id])}`);
   for (const { system } of systems.filter(({ is_left_down }) => is_left_down))
     terminal.line(
-      `\nIf ${systemName(system)} works again:`,
+      `\nIf ${systemName(system)} is working again, run:`,
       `  ${command(['incident', 'mark-up', system, '--by', 'NAME'])}`,
     );
   for (const { id, title } of open)
-    terminal.line(`\n“${title}” is not finished. To continue:`, `  ${command(['resume', id])}`);
+    terminal.line(`\n“${title}” is not finished. To resume, run:`, `  ${command(['resume', id])}`);
   if (open.length === 0 && incidents.length > 0)
-    terminal.line('\nTo close the outage:', `  ${command(['incident', 'close', '--by', 'NAME'])}`);
-  if (systems.length === 0) terminal.line('\nTo begin:', `  ${command(['prove', 'PATH'])}`);
+    terminal.line('\nTo close the incident, run:', `  ${command(['incident', 'close', '--by', 'NAME'])}`);
+  if (systems.length === 0) terminal.line('\nTo get started, run:', `  ${command(['prove', 'PATH'])}`);
   return alarms.length === 0 ? EXIT.good : EXIT.bad;
 }

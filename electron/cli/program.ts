@@ -39,34 +39,34 @@ import { usageError } from './usage-error.ts';
 
 /** Command groups, in the order shown in the help. */
 const GROUPS = {
-  'The first day:': [proveCommand, statusCommand, runCommand, drillCommand, windowCommand],
+  'Getting started:': [proveCommand, statusCommand, runCommand, drillCommand, windowCommand],
   'Systems:': [runbookCommand, readyCommand, coverCommand, timerCommand, examplesCommand],
   'Recover:': [resumeCommand, abortCommand, takeoverCommand, restoreCommand, incidentCommand, outageCommand],
-  'Tabletops:': [scenarioCommand],
+  'Exercises:': [scenarioCommand],
   'Keys:': [escrowCommand, vaultCommand],
   'Reports:': [reportCommand, runsCommand, findingCommand, recordCommand, replicateCommand],
-  'This laptop:': [peopleCommand, kitCommand, setupCommand, completionCommand, manualCommand],
+  'Settings:': [peopleCommand, kitCommand, setupCommand, completionCommand, manualCommand],
 };
 
 export function buildProgram(runAction: CommandRunner): Command {
   const program = new CliCommand('blackstart')
-    .description('The offline recovery console: prove readiness, recover against the clock, keep the record.')
+    .description('Offline disaster recovery console: test backups, run timed recoveries and keep a signed audit log.')
     .version(VERSION, '-V, --version', 'print the version')
-    .option('--json', 'print the result as one JSON document on stdout; an error goes to stderr as JSON')
-    .option('--data-dir <dir>', 'data folder of Blackstart (or set BLACKSTART_DATA)')
-    .option('--device-passphrase-env <variable>', 'environment variable with the passphrase of this laptop’s key')
-    .option('--device-passphrase-file <file>', 'file with the passphrase of this laptop’s key')
-    .option('--vault-passphrase-env <variable>', 'environment variable with the passphrase of the credential file')
-    .option('--vault-passphrase-file <file>', 'file with the passphrase of the credential file')
+    .option('--json', 'print the result as JSON on stdout, and errors as JSON on stderr')
+    .option('--data-dir <dir>', 'data folder (or set BLACKSTART_DATA)')
+    .option('--device-passphrase-env <variable>', 'read the device key passphrase from an environment variable')
+    .option('--device-passphrase-file <file>', 'read the device key passphrase from a file')
+    .option('--vault-passphrase-env <variable>', 'read the credential file passphrase from an environment variable')
+    .option('--vault-passphrase-file <file>', 'read the credential file passphrase from a file')
     .option(
       '--runbooks <dir>',
-      'use only the runbooks in this folder (repeatable)',
+      'load runbooks only from this folder (repeatable)',
       (dir: string, all: string[]) => [...all, dir],
       [],
     );
   for (const [heading, makers] of Object.entries(GROUPS))
     for (const make of makers) program.addCommand(make().helpGroup(heading));
-  program.commandsGroup('This laptop:').helpCommand(true);
+  program.commandsGroup('Settings:').helpCommand(true);
   for (const command of descendants(program)) finish(command, runAction);
   return program;
 }
@@ -107,7 +107,7 @@ export async function runCommandLine(io: ProcessContext): Promise<ExitStatus> {
     return status;
   } catch (thrown) {
     if (thrown instanceof CommanderError && thrown.code === 'commander.help' && !json) {
-      io.stderr.write(`${withOwnCommands(help, io)}\nName one of the commands above.\n`);
+      io.stderr.write(`${withOwnCommands(help, io)}\nSpecify one of the commands above.\n`);
       return EXIT.usage;
     }
     if (thrown instanceof CommanderError && thrown.exitCode === 0) return EXIT.good;

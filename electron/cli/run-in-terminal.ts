@@ -68,7 +68,7 @@ export async function runInTerminal(
   const stop = new AbortController();
   const interrupt = (signal: NodeJS.Signals): void => {
     // Only Ctrl-C means that a user is waiting for feedback.
-    if (signal === 'SIGINT') terminal.progress('\nStopping the running programs. You can resume this run later.');
+    if (signal === 'SIGINT') terminal.progress('\nStopping running programs. You can resume this run later.');
     stop.abort();
   };
   const questions = new Questions(io);
@@ -89,7 +89,7 @@ export async function runInTerminal(
     });
     printOutcome(session, folder, live.id, options);
     if (outcome.exit !== EXIT.good && options.startAgain !== undefined)
-      printCommand(session, `\n${outcome.why.replace(/\.$/u, '')}. To start again:`, options.startAgain);
+      printCommand(session, `\n${outcome.why.replace(/\.$/u, '')}. To start over, run:`, options.startAgain);
     else if (outcome.exit !== EXIT.good)
       printWhyStopped(session, folder, outcome, {
         view: folder.runs.view(live.id),
@@ -117,7 +117,7 @@ async function endOutage(
   const { total, closed } = folder.incidents.show(incident.id);
   if (closed !== null) return;
   if (state === 'aborted')
-    printCommand(session, 'The outage stays open. To start another attempt in it:', [
+    printCommand(session, 'The incident remains open. To start another attempt, run:', [
       'run',
       runbook.id,
       '--mode',
@@ -141,8 +141,8 @@ function printWhyStopped(
   const isOver = isFinalRunStatus(view.state);
   if (isOver) return terminal.progress(`${why.replace(/\.$/u, '')}.`);
   if (!isAsked) return printHowToResume(session, folder, { view, given, why });
-  terminal.progress('\nYou left the run. Everything done so far is kept.');
-  printCommand(session, 'To continue:', ['resume', view.id]);
+  terminal.progress('\nRun paused. Progress has been saved.');
+  printCommand(session, 'To resume, run:', ['resume', view.id]);
 }
 
 function printOutcome(

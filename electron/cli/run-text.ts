@@ -40,9 +40,9 @@ export function formatStepLines(terminal: Terminal, step: RunStepDocument, elaps
     .filter(({ ok, actual }) => !ok && step.reason?.includes(actual) !== true)
     .map(
       ({ title, expected, actual }) =>
-        `      ${title === undefined ? '' : `${title}: `}expected ${expected}, measured ${actual}`,
+        `      ${title === undefined ? '' : `${title}: `}expected ${expected}, got ${actual}`,
     );
-  const open = (step.unjudged ?? []).map((words) => `      not checked, because its program did not run: ${words}`);
+  const open = (step.unjudged ?? []).map((words) => `      not checked because the program did not run: ${words}`);
   return [head.trimEnd(), ...why, ...said, ...broken, ...open];
 }
 
@@ -50,7 +50,7 @@ export function formatStepLines(terminal: Terminal, step: RunStepDocument, elaps
 function dueWords({ due, state }: RunStepDocument): string {
   if (due === undefined || due.by === null || due.met === true) return '';
   const by = `${formatUtcTime(due.by)} UTC`;
-  if (due.met === false) return `late: due by ${by}`;
+  if (due.met === false) return `late (was due by ${by})`;
   return state === 'running' || state === 'waiting' ? `due by ${by}` : '';
 }
 
@@ -82,7 +82,7 @@ export function formatLine(terminal: Terminal, line: RunLine, all: readonly RunL
   const times = [line.elapsed_s, line.target_s].flatMap((seconds) =>
     seconds === null ? [] : [formatDuration(seconds)],
   );
-  const time = `${line.elapsed_s === null && line.target_s !== null ? 'target ' : ''}${times.join(' of ')}`;
+  const time = `${line.elapsed_s === null && line.target_s !== null ? 'budget ' : ''}${times.join(' of ')}`;
   const status = terminal.paint(colour, LINE_STATUS_LABELS[line.status].padEnd(11));
   return `${terminal.paint(colour, mark)} ${line.number}  ${title}  ${status}  ${time}`.trimEnd();
 }
@@ -122,24 +122,24 @@ export function printResult(terminal: Terminal, run: RunDocument): void {
   if (run.tabletop !== undefined) return terminal.line(formatExerciseResult(terminal, run.tabletop));
   const { rto, rpo, clocks } = run;
   const judged = (met: boolean | null): string =>
-    met === null ? 'not measured' : met ? terminal.paint('green', 'met') : terminal.paint('red', 'not met');
+    met === null ? 'not measured' : met ? terminal.paint('green', 'met') : terminal.paint('red', 'missed');
   const span = (seconds: number | null): string => (seconds === null ? '–' : formatDuration(seconds));
   const measured = ({ achieved_s, target_s, met }: typeof rto | typeof rpo): string =>
     target_s === null
-      ? `${achieved_s === null ? 'not measured' : span(achieved_s)}; the runbook sets no target`
-      : `${span(achieved_s)}, target ${span(target_s)}: ${judged(met)}`;
+      ? `${achieved_s === null ? 'not measured' : span(achieved_s)} (no objective set in the runbook)`
+      : `${span(achieved_s)}, objective ${span(target_s)}: ${judged(met)}`;
   for (const correction of run.outage_corrections ?? [])
-    terminal.line(`Outage time corrected ${describeOutageCorrection(correction)}`);
-  terminal.line(`Recovery time ${measured(rto)}`);
-  terminal.line(`Data lost     ${measured(rpo)}`);
+    terminal.line(`Incident start corrected ${describeOutageCorrection(correction)}`);
+  terminal.line(`Recovery time (RTO): ${measured(rto)}`);
+  terminal.line(`Data loss (RPO):     ${measured(rpo)}`);
   if (rpo.has_late_copy) terminal.line(terminal.paint('amber', LATE_COPY.warning));
   terminal.line(
-    `Time spent: programs ${span(clocks.tool_s)}, waiting for people ${span(clocks.human_s)}, for third parties ${span(clocks.blocked_s)}`,
+    `Time spent: automated ${span(clocks.tool_s)}, manual ${span(clocks.human_s)}, waiting for third parties ${span(clocks.blocked_s)}`,
   );
   printIsolation(terminal, run);
   for (const { step, pids, command, stop } of run.left_running ?? []) {
-    terminal.line(`Left running by step ${step}: ${command} (process ${pids.join(', ')})`);
-    terminal.line('  To stop it:', ...`  ${stop.map(quoteForShell).join(' ')}`.split('\n'));
+    terminal.line(`Left running by step ${step}: ${command} (PID ${pids.join(', ')})`);
+    terminal.line('  To stop it, run:', ...`  ${stop.map(quoteForShell).join(' ')}`.split('\n'));
   }
-  if (run.forecast_finish !== null) terminal.line(`Expected finish: ${formatUtcDateTime(run.forecast_finish)}`);
+  if (run.forecast_finish !== null) terminal.line(`Estimated completion: ${formatUtcDateTime(run.forecast_finish)}`);
 }

@@ -28,7 +28,7 @@ export async function readNamedSecret(
   { io, path }: { io: ProcessContext; path(named: string): string },
 ): Promise<Uint8Array | null> {
   if ([env, file, stdin === true ? 'stdin' : undefined].filter((one) => one !== undefined).length > 1)
-    throw new EngineError('usage', `${what} was given in two ways.`, { hint: 'Give only one of them.' });
+    throw new EngineError('usage', `${what} was provided by more than one option.`, { hint: 'Specify only one of them.' });
   if (env !== undefined) return Buffer.from(readVariable(io, env), 'utf8');
   if (file !== undefined) return fromFile(path(file), file, what);
   if (stdin === true) return readStdinSecret(io, what, SIZE_LIMITS.short);
@@ -44,15 +44,15 @@ export async function askSecret(io: ProcessContext, question: string): Promise<U
 
 /** Prompts for a new passphrase twice. Throws EngineError `usage` if the entries do not match. */
 export async function askNewSecret(io: ProcessContext, whose: string): Promise<Uint8Array | null> {
-  const first = await askSecret(io, `New passphrase of ${whose}: `);
+  const first = await askSecret(io, `New passphrase for ${whose}: `);
   if (first === null) return null;
-  const second = await askSecret(io, 'Repeat the new passphrase: ');
+  const second = await askSecret(io, 'Confirm new passphrase: ');
   const same = second !== null && Buffer.from(first).equals(second);
   second?.fill(0);
   if (same) return first;
   first.fill(0);
-  throw new EngineError('usage', 'The two passphrases are not the same.', {
-    hint: 'Run the command again and type the same passphrase twice.',
+  throw new EngineError('usage', 'The passphrases do not match.', {
+    hint: 'Run the command again and enter the same passphrase twice.',
   });
 }
 
@@ -61,7 +61,7 @@ export function readVariable({ env }: ProcessContext, name: string, { mayBeEmpty
   const value = env[name];
   if (value !== undefined && (value !== '' || mayBeEmpty)) return value;
   throw new EngineError('usage', `The environment variable ${name} is ${value === undefined ? 'not set' : 'empty'}.`, {
-    hint: `Set ${name} for this one command. The option takes the name of a variable, not its value.`,
+    hint: `Set ${name} for this command only. The option expects the name of a variable, not its value.`,
   });
 }
 
@@ -70,14 +70,14 @@ function fromFile(path: string, named: string, what: string): Uint8Array {
   try {
     file = openSync(path, 'r');
   } catch (cause) {
-    throw new EngineError('not-found', `${what}: the file ${named} cannot be read.`, {
+    throw new EngineError('not-found', `${what} could not be read from ${named}.`, {
       hint: hintForReading(path, cause),
       cause,
     });
   }
   try {
     const state = fstatSync(file);
-    if (!state.isFile()) throw new EngineError('refused', `${what}: ${named} is not a file.`, { hint: 'Name a file.' });
+    if (!state.isFile()) throw new EngineError('refused', `${what} could not be read: ${named} is not a regular file.`, { hint: 'Specify a regular file.' });
     return readWhole(file, what);
   } finally {
     closeSync(file);
@@ -108,12 +108,12 @@ function taken(held: Buffer, size: number, what: string): Uint8Array {
   const value = Uint8Array.from(held.subarray(0, size));
   held.fill(0);
   if (size === held.length)
-    throw new EngineError('refused', `${what} has more than ${held.length - 1} bytes.`, {
-      hint: 'Keys and passphrases are small. Check that you named the right file.',
+    throw new EngineError('refused', `${what} is larger than ${held.length - 1} bytes.`, {
+      hint: 'This is too large for a key or passphrase. Check that you specified the correct file.',
     });
   if (size === 0)
     throw new EngineError('refused', `${what} is empty.`, {
-      hint: 'Check the file, variable or input that it comes from.',
+      hint: 'Check the file, variable or input that provides it.',
     });
   return value;
 }

@@ -90,8 +90,8 @@ export function openSession(io: ProcessContext, given: unknown): Session {
   });
   const file = fileInTheWay(dataDir);
   if (file !== null)
-    throw new EngineError('usage', `The data folder cannot be ${dataDir}: ${file} is a file.`, {
-      hint: 'Name a folder with --data-dir or BLACKSTART_DATA.',
+    throw new EngineError('usage', `Cannot use ${dataDir} as the data folder because ${file} is a file.`, {
+      hint: 'Specify a folder with --data-dir or BLACKSTART_DATA.',
     });
   const { devicePassphraseEnv, devicePassphraseFile, vaultPassphraseEnv, vaultPassphraseFile } = options;
   const device: SecretInputOptions = { env: devicePassphraseEnv, file: devicePassphraseFile };
@@ -118,9 +118,9 @@ export function openSession(io: ProcessContext, given: unknown): Session {
     env: io.env,
     base: io.cwd,
     askVaultPassphrase: async () =>
-      (await readNamedSecret(vault, 'The passphrase of the credential file', caller)) ??
+      (await readNamedSecret(vault, 'The credential file passphrase', caller)) ??
       (existsSync(credentialFilePath(dataDir))
-        ? askSecret(io, 'Passphrase of the credential file (Enter to skip): ')
+        ? askSecret(io, 'Credential file passphrase (Enter to skip): ')
         : askNewSecret(io, 'the new credential file')),
   };
   const keep = <T extends { close(): Promise<void> | void }>(opened: T): T => {
@@ -135,8 +135,8 @@ export function openSession(io: ProcessContext, given: unknown): Session {
   };
   const writer = (): DataFolder => (writing ??= openWriter());
   const devicePassphrase = async (): Promise<Uint8Array | null> =>
-    (await readNamedSecret(device, 'The passphrase of this laptop’s key', caller)) ??
-    askSecret(io, 'Passphrase of this laptop’s key (Enter to skip): ');
+    (await readNamedSecret(device, 'The device key passphrase', caller)) ??
+    askSecret(io, 'Device key passphrase (Enter to skip): ');
   return {
     io,
     terminal,
@@ -167,7 +167,7 @@ function openForWriting(options: Parameters<typeof openDataFolder>[0]): DataFold
     return openDataFolder(options);
   } catch (cause) {
     if (!(cause instanceof EngineError) || cause.code !== 'disk') throw cause;
-    const hint = [cause.hint ?? [], 'To use another data folder, add --data-dir FOLDER.'].flat().join(' ');
+    const hint = [cause.hint ?? [], 'To use a different data folder, add --data-dir FOLDER.'].flat().join(' ');
     throw new EngineError('disk', cause.message, { hint, cause });
   }
 }
@@ -191,7 +191,7 @@ async function unlocked(
   }
   if (key.locked !== null)
     terminal.progress(
-      `The key of this laptop is locked: ${key.locked}. New entries are recorded now and signed when the key is unlocked.`,
+      `The device key is locked: ${key.locked}. New entries are still recorded, and will be signed once the key is unlocked.`,
     );
   return folder;
 }

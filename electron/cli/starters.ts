@@ -16,16 +16,16 @@ export function printStarters(session: Session): void {
   const examples = listExamples();
   session.terminal.document({ starters, examples });
   for (const { name, title } of starters) session.terminal.line(`${name.padEnd(15)}${title}`);
-  session.terminal.line(`Copy one: ${session.command(['runbook', 'new', '--from', 'NAME'])}`);
-  session.terminal.line(`Whole systems: ${examples.map(({ name }) => name).join(', ')}`);
-  session.terminal.line(`Copy one: ${session.command(['runbook', 'new', '--from', 'SYSTEM', '--as', 'NAME'])}`);
+  session.terminal.line(`To copy a template, run: ${session.command(['runbook', 'new', '--from', 'NAME'])}`);
+  session.terminal.line(`Example systems: ${examples.map(({ name }) => name).join(', ')}`);
+  session.terminal.line(`To copy an example system, run: ${session.command(['runbook', 'new', '--from', 'SYSTEM', '--as', 'NAME'])}`);
 }
 
 function backupPattern(session: Session, typed: string): string {
   const path = session.path(typed);
   if (typed.includes('://') || (existsSync(path) && statSync(path).isDirectory()))
-    throw new EngineError('usage', 'With --from, --backup takes a file or a pattern on this machine.', {
-      hint: "Write a pattern in quotes, such as '/mnt/nas/shop-*.sql.gz'.",
+    throw new EngineError('usage', 'With --from, --backup must be a local file or pattern.', {
+      hint: "Put patterns in quotes, for example '/mnt/nas/shop-*.sql.gz'.",
     });
   return path;
 }
@@ -37,8 +37,8 @@ export function copyStarter(
 ): void {
   const unused = NEW_RUNBOOK_QUESTIONS.find(({ name }) => name !== 'backup' && options[name] !== undefined);
   if (unused !== undefined)
-    throw new EngineError('usage', `--${unused.name} cannot be combined with --from.`, {
-      hint: 'Leave it out, and edit the copy afterwards.',
+    throw new EngineError('usage', `--${unused.name} cannot be used with --from.`, {
+      hint: 'Omit it, and edit the runbook afterwards.',
     });
   const starter = readStarter(from);
   const { id, tried, untried } = starter;
@@ -47,12 +47,12 @@ export function copyStarter(
   const system = saveStarter(starter, { path, id, author: currentAuthor(), backups });
   const { terminal } = session;
   terminal.document({ id, path, system_file: system, tried, untried });
-  terminal.line(`Wrote ${path}, a draft.`);
-  terminal.line(`Tried: ${tried}`);
-  terminal.line(`Untried: ${untried}`);
-  terminal.line(`Put your own paths and names under "values" in ${system}.`);
-  terminal.line(`Rehearse it: ${session.command(['run', path, '--mode', 'rehearsal'])}`);
-  terminal.line(`Add it to this laptop: ${session.command(['runbook', 'add', path, '--link'])}`);
+  terminal.line(`Created draft runbook ${path}.`);
+  terminal.line(`Tested: ${tried}`);
+  terminal.line(`Not tested: ${untried}`);
+  terminal.line(`Set your own paths and names under "values" in ${system}.`);
+  terminal.line(`To rehearse the runbook, run: ${session.command(['run', path, '--mode', 'rehearsal'])}`);
+  terminal.line(`To add it to this laptop, run: ${session.command(['runbook', 'add', path, '--link'])}`);
 }
 
 /** Suggests each template at most once, for the backup with the most rows. */
@@ -65,7 +65,7 @@ export function offerStarters(session: Session, proofs: readonly BackupProof[]):
     offered.add(starter.name);
     const place = takesBackup(starter, backup) ? ['--backup', backup.pattern] : [];
     session.terminal.line(
-      `Optional: the ready-made runbook "${starter.title}" also replaces the data of a damaged server. Copy it:`,
+      `Optional: the template "${starter.title}" can also replace the data on a broken server. To copy it, run:`,
     );
     session.terminal.line(`  ${session.command(['runbook', 'new', '--from', starter.name, ...place])}`);
   }

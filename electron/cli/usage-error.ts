@@ -16,13 +16,13 @@ export function usageError({ message }: CommanderError, program: Command, argv: 
   const said = message
     .replace(/^error: /u, '')
     .replace(/\s+/gu, ' ')
-    .replace('(outputHelp)', 'A command is missing.')
+    .replace('(outputHelp)', 'A command is required.')
     .replace(/^required option .*/u, (all) => missingOptions(meant) || all)
     .replace(/^missing required argument '(\S+)'$/u, (_, name: string) => missingArgument(meant, name))
     .replace(/^too many arguments.*? got \d+: (.*)\.$/u, (_, given: string) => tooManyArguments(meant, given))
-    .replace(/^option '(?:-\S, )?(\S+)[^']*' argument missing$/u, 'The option $1 needs a value.')
-    .replace(/^option '(?:-\S, )?(\S+)[^']*' argument '(.*)' is invalid\./u, '$1 cannot be "$2".')
-    .replace(/^command-argument value '(.*)' is invalid for argument '(\S+)'\./u, '<$2> cannot be "$1".')
+    .replace(/^option '(?:-\S, )?(\S+)[^']*' argument missing$/u, 'Option $1 requires a value.')
+    .replace(/^option '(?:-\S, )?(\S+)[^']*' argument '(.*)' is invalid\./u, 'Invalid value "$2" for $1.')
+    .replace(/^command-argument value '(.*)' is invalid for argument '(\S+)'\./u, 'Invalid value "$1" for <$2>.')
     .replace('Allowed choices are', 'Use one of:')
     .replace(/ \((Did you mean .*\?)\)$/u, '. $1');
   return new EngineError('usage', toSentence(capitalize(said)), { hint: `For help, run: ${words.join(' ')} --help` });
@@ -32,16 +32,16 @@ export function usageError({ message }: CommanderError, program: Command, argv: 
 function missingOptions(command: Command): string {
   return command.options
     .filter((option) => option.mandatory && command.getOptionValue(option.attributeName()) === undefined)
-    .map(({ long, flags, description }) => `The option ${long ?? flags} is missing (${description}).`)
+    .map(({ long, flags, description }) => `Option ${long ?? flags} is required (${description}).`)
     .join(' ');
 }
 
 function missingArgument(command: Command, name: string): string {
   const argument = command.registeredArguments.find((one) => one.name() === name);
-  return `The argument <${name}> is missing${argument === undefined ? '' : ` (${argument.description})`}.`;
+  return `Argument <${name}> is required${argument === undefined ? '' : ` (${argument.description})`}.`;
 }
 
 function tooManyArguments({ registeredArguments: { length } }: Command, given: string): string {
   const takes = length === 0 ? 'options' : pluralize(length, 'argument', 'arguments');
-  return `This command takes only ${takes}, but you gave: ${given}. If a value has spaces, put it in quotes.`;
+  return `Too many arguments: ${given}. This command accepts only ${takes}. Put values that contain spaces in quotes.`;
 }

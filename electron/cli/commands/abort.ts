@@ -4,11 +4,11 @@ import { CliCommand } from '../cli-command.ts';
 
 export function abortCommand(): CliCommand {
   return new CliCommand('abort')
-    .description('end an open run for good; it cannot be resumed')
+    .description('abort an open run; it cannot be resumed')
     .runArgument()
-    .requiredOption('--reason <text>', 'the reason, for the record')
-    .requiredOption('--by <name>', 'your name, for the record')
-    .example('blackstart abort last --reason "The server came back by itself" --by "Priya Raman"')
+    .requiredOption('--reason <text>', 'reason, recorded in the audit log')
+    .requiredOption('--by <name>', 'your name, recorded in the audit log')
+    .example('blackstart abort last --reason "Server recovered on its own" --by "Priya Raman"')
     .handle(async (session, run: string, { reason, by }: { reason: string; by: string }) => {
       const folder = await session.signing();
       const id = folder.runs.resolveId(run);

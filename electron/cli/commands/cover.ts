@@ -16,16 +16,16 @@ import type { Colour, Terminal } from '../terminal.ts';
 const COVER_FILE = 'blackstart-cover.yaml';
 const GROUPS: readonly { state: CoverItem['state']; title: string; sign: string; colour: Colour }[] = [
   { state: 'covered', title: 'Covered', sign: '✓', colour: 'green' },
-  { state: 'declared', title: 'Declared by you', sign: '○', colour: 'blue' },
+  { state: 'declared', title: 'Declared manually', sign: '○', colour: 'blue' },
   { state: 'ignored', title: 'Ignored', sign: '–', colour: 'dim' },
-  { state: 'unproven', title: 'Not proven', sign: '?', colour: 'amber' },
+  { state: 'unproven', title: 'Not verified', sign: '?', colour: 'amber' },
   { state: 'missing', title: 'No known backup', sign: '×', colour: 'red' },
 ];
 const LOSSES: Readonly<Record<Loss, string>> = {
-  data: 'Not covered: data would be gone for good',
-  key: 'Not covered: without these keys, data may not open',
-  setting: 'Not covered: somebody would have to make these again',
-  time: 'Not covered: these are fetched or built again, which takes time',
+  data: 'Not covered: data would be lost permanently',
+  key: 'Not covered: data may be unreadable without these keys',
+  setting: 'Not covered: must be recreated manually',
+  time: 'Not covered: can be downloaded or rebuilt, but delays recovery',
 };
 
 interface Options extends DeploymentOptions {
@@ -35,15 +35,15 @@ interface Options extends DeploymentOptions {
 
 export function coverCommand(): CliCommand {
   return new CliCommand('cover')
-    .description('list what a deployment needs, and which backup or kit item covers it')
-    .argument('<path...>', 'Compose files, Kubernetes manifests, crontabs, system files, or folders of them')
+    .description('check which parts of a deployment are covered by a backup or the kit')
+    .argument('<path...>', 'Compose files, Kubernetes manifests, crontabs, system files, or folders containing them')
     .option(
       '--cover-file <file>',
-      `YAML file that names the backup of each item (default: ${COVER_FILE} beside the first file that you name)`,
+      `YAML file that maps items to backups (default: ${COVER_FILE} next to the first input file)`,
     )
-    .option('--deployed-at <dir>', 'folder of the deployment on the server; relative paths in its files start there')
-    .option('--namespace <name>', 'namespace of the Kubernetes objects that name none')
-    .option('--restore', 'restore restic, encrypted and remote file backups again, to look inside')
+    .option('--deployed-at <dir>', 'deployment folder on the server, used to resolve relative paths')
+    .option('--namespace <name>', 'default namespace for Kubernetes objects')
+    .option('--restore', 'restore restic, encrypted and remote file backups again to inspect their contents')
     .example('blackstart cover docker-compose.yml /etc/crontab')
     .handle(async (session, paths: string[], options: Options) => {
       const { terminal, path, readText } = session;
@@ -59,7 +59,7 @@ export function coverCommand(): CliCommand {
           progress: (text) => terminal.progress(text),
           restore: options.restore === true ? restorer(session, signal) : undefined,
         });
-        if (signal.aborted) inventory.unread.add('The command was cancelled before every backup was read.');
+        if (signal.aborted) inventory.unread.add('The command was cancelled before all backups were read.');
         return found;
       });
       const coverage = judgeCover(inventory, evidence, said);
@@ -112,9 +112,9 @@ function printCoverage(terminal: Terminal, { items, unread, notes }: Coverage, f
   terminal.line(`${pluralize(items.length, 'item', 'items')}. ${counts.join(' ')}`);
   const open = items.find(isOpen);
   if (open === undefined) return;
-  terminal.line('Only proven backups count. To prove one, run: blackstart prove PATH');
-  terminal.line(`To say what covers an item, add a line to ${file}:`);
+  terminal.line('Only verified backups count as coverage. To test a backup, run: blackstart prove PATH');
+  terminal.line(`To declare what covers an item, add a line to ${file}:`);
   terminal.line(
-    `  ${JSON.stringify(open.id)}: { backup: NAME }   # or kit: PATH, check: RUNBOOK/CHECK, elsewhere: PLACE, ignore: REASON`,
+    `  ${JSON.stringify(open.id)}: { backup: NAME }   # or kit: PATH, check: RUNBOOK/CHECK, elsewhere: LOCATION, ignore: REASON`,
   );
 }

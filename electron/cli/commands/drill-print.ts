@@ -4,7 +4,7 @@ import { HANDOUT_OPTION, type PaperFiles, SHEET_OPTION, writePapers } from '../w
 
 export function drillPrintCommand(): CliCommand {
   return new CliCommand('print')
-    .description('write the facilitator’s sheet and the handout of a tabletop, to print')
+    .description('export the facilitator guide and handout of a tabletop exercise for printing')
     .runArgument()
     .option(...SHEET_OPTION)
     .option(...HANDOUT_OPTION)

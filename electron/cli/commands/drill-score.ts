@@ -11,16 +11,16 @@ import { formatExerciseResult } from '../run-text.ts';
 
 export function drillScoreCommand(): CliCommand {
   return new CliCommand('score')
-    .description('show whether a tabletop exercise passed, with its ratings and points')
+    .description('show the result, ratings and score of a tabletop exercise')
     .runArgument()
     .example('blackstart drill score last --json')
-    .note('Status 0: it passed. Status 1: it did not, or was not judged. Status 5: it has not ended.')
+    .note('Exits with 0 if the exercise passed, 1 if it failed or was not evaluated, and 5 if it has not ended.')
     .handle(({ terminal, reader }, run: string) => {
       const view = reader().runs.view(run);
       const { exercise, tabletop } = view;
       if (exercise === undefined || tabletop === undefined)
-        throw new EngineError('refused', `Run ${view.id} is not a tabletop exercise, so it has no score.`, {
-          hint: 'To see which runs are tabletops, run: blackstart runs',
+        throw new EngineError('refused', `Run ${view.id} is not a tabletop exercise and has no score.`, {
+          hint: 'To list runs and their modes, run: blackstart runs',
         });
       if (terminal.json) terminal.document(scoreDocument(view, exercise, tabletop));
       else print(terminal, exercise, tabletop);
@@ -91,9 +91,9 @@ function print(terminal: Terminal, { injects, objectives, plan }: ExerciseView, 
 
 function printInject(terminal: Terminal, { title, state, due_ms, fired, withdrawn, expectations }: InjectView): void {
   const when =
-    fired === null ? (due_ms === null ? 'by hand' : formatExerciseTime(due_ms)) : formatExerciseTime(fired.h_ms);
+    fired === null ? (due_ms === null ? 'manual' : formatExerciseTime(due_ms)) : formatExerciseTime(fired.h_ms);
   terminal.line(
-    `${when.padEnd(10)} ${title}${state === 'fired' ? '' : state === 'withdrawn' ? `: withdrawn, ${withdrawn?.reason ?? ''}` : ': did not come'}`,
+    `${when.padEnd(10)} ${title}${state === 'fired' ? '' : state === 'withdrawn' ? `: withdrawn, ${withdrawn?.reason ?? ''}` : ': not delivered'}`,
   );
   if (state !== 'fired') return;
   for (const { action, verdict, late, points, score } of expectations)

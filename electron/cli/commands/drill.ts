@@ -20,7 +20,7 @@ import { wholeNumber } from '../option-values.ts';
 
 export function drillCommand(): CliCommand {
   return new CliCommand('drill')
-    .description('exercises: run the First drill, see which drills are due, and score a tabletop')
+    .description('run the demo, schedule exercises and score tabletop exercises')
     .addCommand(firstCommand())
     .addCommand(prepareCommand())
     .addCommand(dueCommand())
@@ -32,10 +32,10 @@ export function drillCommand(): CliCommand {
 
 function firstCommand(): CliCommand {
   return new CliCommand('first')
-    .description('run the First drill: recover a small sample service and get a report')
-    .option('--fresh', 'create the sample service again')
-    .option('--by-hand', 'do it yourself, in this terminal; one step goes wrong, and you mend it')
-    .option('--json-lines', 'print each event as one line of JSON, and the run at the end')
+    .description('run the demo: recover a sample service and generate a report')
+    .option('--fresh', 'recreate the sample service')
+    .option('--by-hand', 'run the demo interactively; one step fails and you fix it')
+    .option('--json-lines', 'stream events as JSON lines, followed by a run summary')
     .example('blackstart drill first')
     .handle(firstDrill);
 }
@@ -46,16 +46,16 @@ async function firstDrill(
 ): Promise<ExitStatus> {
   const isByHand = options.byHand === true;
   if (isByHand && !isInteractiveSession(session))
-    throw new EngineError('usage', 'The option --by-hand needs a terminal in which you can answer.', {
-      hint: 'Run it in a terminal without --json, or leave out --by-hand.',
+    throw new EngineError('usage', '--by-hand requires an interactive terminal.', {
+      hint: 'Run the command in a terminal without --json, or omit --by-hand.',
     });
   const io = { ...session.io, env: { ...session.io.env, ...drillEnvironment() } };
   const { folder, made } = await openFirstDrill(session.folderOptions, options.fresh);
   try {
     session.terminal.progress(
       made
-        ? 'Created a small sample service with a backup, keys, certificates and an image.'
-        : 'The sample service of the drill already exists.',
+        ? 'Created a sample service with a backup, keys, certificates and an image.'
+        : 'Using the existing sample service.',
     );
     const { checks, state } = await runReadinessChecks(folder, folder.library.find(FIRST_DRILL_ID).runbook);
     for (const { outcome, title, summary } of checks)
@@ -88,8 +88,8 @@ async function firstDrill(
 
 function prepareCommand(): CliCommand {
   return new CliCommand('prepare')
-    .description('create the sample service of the First drill without running the drill')
-    .option('--fresh', 'create it again')
+    .description('create the sample service without running the demo')
+    .option('--fresh', 'recreate the sample service')
     .example('blackstart drill prepare --fresh')
     .handle(async ({ terminal, folderOptions }, { fresh }: { fresh?: boolean }) => {
       const { folder, made } = await openFirstDrill(folderOptions, fresh);
@@ -101,7 +101,7 @@ function prepareCommand(): CliCommand {
 
 function dueCommand(): CliCommand {
   return new CliCommand('due')
-    .description('list the drills that are due, the most overdue first')
+    .description('list due exercises, most overdue first')
     .example('blackstart drill due --json')
     .handle(({ terminal, reader }) => {
       const { library, runs } = reader();
@@ -120,7 +120,7 @@ function dueCommand(): CliCommand {
       });
       for (const drill of due)
         terminal.line(
-          `${drill.at.slice(0, 10)}  ${drill.overdue_days > 0 ? terminal.paint('red', `${drill.overdue_days} days late`) : 'not due yet'}  ${drill.runbook}: ${drill.title}`,
+          `${drill.at.slice(0, 10)}  ${drill.overdue_days > 0 ? terminal.paint('red', `${drill.overdue_days} days overdue`) : 'not yet due'}  ${drill.runbook}: ${drill.title}`,
         );
       for (const note of emulationNotes(due)) terminal.line(note);
       return due.some(({ overdue_days }) => overdue_days > 0) ? EXIT.bad : EXIT.good;
@@ -138,10 +138,10 @@ function emulationNotes(drills: readonly { runbook: string; rehearsal_emulates?:
 
 function scheduleCommand(): CliCommand {
   return new CliCommand('schedule')
-    .description('list the planned drills by date, late ones first')
+    .description('show the exercise schedule, overdue exercises first')
     .option('--days <n>', 'number of days to look ahead', wholeNumber(1, 3650), 365)
-    .option('--ics <file>', 'also write a calendar file')
-    .example('blackstart drill schedule --days 90 --ics drills.ics')
+    .option('--ics <file>', 'also export the schedule as an iCalendar file')
+    .example('blackstart drill schedule --days 90 --ics exercises.ics')
     .handle(({ terminal, reader, path }, { days, ics }: { days: number; ics?: string }) => {
       const { library, runs } = reader();
       const now = Date.now();
@@ -156,20 +156,20 @@ function scheduleCommand(): CliCommand {
       });
       for (const { at, drill } of dates)
         terminal.line(
-          `${at.slice(0, 10)}  ${drill.kind.padEnd(12)}  ${drill.runbook}: ${drill.title}${Date.parse(at) < now ? terminal.paint('red', `  ${drill.overdue_days} days late`) : ''}`,
+          `${at.slice(0, 10)}  ${drill.kind.padEnd(12)}  ${drill.runbook}: ${drill.title}${Date.parse(at) < now ? terminal.paint('red', `  ${drill.overdue_days} days overdue`) : ''}`,
         );
       for (const drill of after_events)
         terminal.line(`after ${drill.after}  ${drill.kind}  ${drill.runbook}: ${drill.title}`);
       for (const note of emulationNotes([...dates.map(({ drill }) => drill), ...after_events])) terminal.line(note);
-      if (ics !== undefined) terminal.line(`Written: ${path(ics)}`);
+      if (ics !== undefined) terminal.line(`Wrote ${path(ics)}`);
     });
 }
 
 /** Helper tools called by the demo's steps. They do not open a data folder. */
 function toolCommand(): CliCommand {
   return new CliCommand('tool')
-    .description(`the tools of the First drill: ${Object.keys(DRILL_TOOLS).join(', ')}`)
-    .argument('<argv...>', 'tool and options')
+    .description(`run a helper tool of the demo: ${Object.keys(DRILL_TOOLS).join(', ')}`)
+    .argument('<argv...>', 'tool name and arguments')
     .allowUnknownOption()
     .example('blackstart drill tool query --database lanterns.sqlite --sql "SELECT count(*) FROM lanterns"')
     .action(async (argv: string[]) => {

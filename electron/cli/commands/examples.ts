@@ -2,18 +2,18 @@ import { areExamplesHidden, setExamplesHidden } from '../../engine/runbooks/form
 import { CliCommand } from '../cli-command.ts';
 import type { Session } from '../session.ts';
 
-const PLACES = 'the start page, readiness, outages, incidents, action items, drills, the call tree and the kit';
+const PLACES = 'systems, readiness, service status, incidents, action items, exercises, the call tree and the kit';
 
 export function examplesCommand(): CliCommand {
   return new CliCommand('examples')
-    .description('hide or show the example systems that come with Blackstart')
+    .description('show or hide the built-in example systems')
     .addCommand(
       new CliCommand('status')
-        .description('say whether the examples are hidden')
+        .description('show whether the examples are hidden')
         .example('blackstart examples status')
         .handle(printSwitch),
     )
-    .addCommand(switchCommand('hide', `keep the examples out of ${PLACES}`))
+    .addCommand(switchCommand('hide', `exclude the examples from ${PLACES}`))
     .addCommand(switchCommand('show', `include the examples in ${PLACES}`));
 }
 
@@ -32,7 +32,7 @@ function printSwitch({ terminal, dataDir }: Session): void {
   terminal.document({ hidden });
   terminal.line(
     hidden
-      ? `The examples are kept out of ${PLACES}. You can still run them.`
+      ? `The examples are excluded from ${PLACES}. You can still run them.`
       : `The examples are included in ${PLACES}.`,
   );
 }

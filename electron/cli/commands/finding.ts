@@ -13,7 +13,7 @@ import { findActionItem, readActionItems } from '../../engine/record/action-item
 
 export function findingCommand(): CliCommand {
   return new CliCommand('finding')
-    .description('action items from runs and drills: add them, assign them, retest and close them')
+    .description('manage action items from runs and exercises')
     .addCommand(listCommand())
     .addCommand(showCommand())
     .addCommand(addCommand())
@@ -22,9 +22,9 @@ export function findingCommand(): CliCommand {
 
 function listCommand(): CliCommand {
   return new CliCommand('list')
-    .description('list the open action items by date; status 1 if one is overdue')
-    .option('--runbook <id>', 'only action items of this runbook')
-    .option('--all', 'also the closed ones')
+    .description('list open action items by date; exits with 1 if any is overdue')
+    .option('--runbook <id>', 'only list action items for this runbook')
+    .option('--all', 'include closed action items')
     .example('blackstart finding list --json')
     .handle(({ terminal, reader }, { runbook, all = false }: { runbook?: string; all?: boolean }) => {
       const findings = reader()
@@ -35,8 +35,8 @@ function listCommand(): CliCommand {
       if (findings.length === 0)
         terminal.line(
           runbook === undefined
-            ? 'No action items are open.'
-            : `No open action item names the runbook "${runbook}". To see the ids of runbooks, run: blackstart runbook list`,
+            ? 'No open action items.'
+            : `No open action items for runbook "${runbook}". To list runbook IDs, run: blackstart runbook list`,
         );
       return findings.some(({ overdue_days }) => overdue_days > 0) ? EXIT.bad : EXIT.good;
     });
@@ -45,14 +45,14 @@ function listCommand(): CliCommand {
 function lineOf(terminal: Terminal, finding: ActionItem): string {
   const { runbook, id, title, severity, status, owner, overdue_days } = finding;
   const due = describeDueDate(finding);
-  return `${overdue_days > 0 ? terminal.paint('red', due.padEnd(18)) : due.padEnd(18)} ${(severity ?? '–').padEnd(8)} ${ACTION_ITEM_STATUS_LABELS[status].padEnd(8)} ${runbook}/${id}: ${title}${owner === null ? ', no owner' : `, ${owner}`}`;
+  return `${overdue_days > 0 ? terminal.paint('red', due.padEnd(18)) : due.padEnd(18)} ${(severity ?? '–').padEnd(8)} ${ACTION_ITEM_STATUS_LABELS[status].padEnd(8)} ${runbook}/${id}: ${title}${owner === null ? ', unassigned' : `, ${owner}`}`;
 }
 
 function showCommand(): CliCommand {
   return new CliCommand('show')
-    .description('show one action item with its history')
-    .argument('<id>', 'id from "finding list"; write RUNBOOK/ID if two runbooks have the same id')
-    .example('blackstart finding show the-key-came-late')
+    .description('show an action item and its history')
+    .argument('<id>', 'ID from "finding list", or RUNBOOK/ID if the ID is ambiguous')
+    .example('blackstart finding show slow-key-retrieval')
     .handle(({ terminal, reader }, id: string) => {
       const { journal, library } = reader();
       printActionItem(terminal, findActionItem(readActionItems(journal), library.runbooks(), id, Date.now()));
@@ -63,11 +63,11 @@ function printActionItem(terminal: Terminal, finding: ActionItem): void {
   terminal.document({ finding });
   terminal.line(lineOf(terminal, finding));
   for (const [name, text] of [
-    ['What', finding.description],
+    ['Description', finding.description],
     ['Root cause', finding.root_cause],
     ['Action', finding.action],
-    ['Retested by', finding.retest_run],
-    ['To be retested by', finding.retest_drill],
+    ['Retested in', finding.retest_run],
+    ['Retest planned in', finding.retest_drill],
   ] as const)
     if (text !== null) terminal.line(`  ${name}: ${text}`);
   for (const { at, by, reason, fields, without_retest } of finding.history) {
@@ -102,11 +102,11 @@ type Given = Partial<
 function withFields(command: CliCommand): CliCommand {
   return command
     .option('--description <text>', 'what you observed')
-    .option('--root-cause <text>', 'why it happened')
-    .option('--action <text>', 'what has to be done')
-    .option('--owner <name>', 'who has to do it; "-" for nobody')
-    .option('--due <date>', 'due date, such as 2026-12-01; "-" for none')
-    .option('--drill <title>', 'the drill of the runbook that will retest it');
+    .option('--root-cause <text>', 'root cause')
+    .option('--action <text>', 'corrective action')
+    .option('--owner <name>', 'owner; "-" to unassign')
+    .option('--due <date>', 'due date, such as 2026-12-01; "-" to clear')
+    .option('--drill <title>', 'runbook exercise that will retest the item');
 }
 
 /** A value of `-` clears the field. */
@@ -138,21 +138,21 @@ function parseOptions<T>(schema: z.ZodType<T>, given: unknown): T {
   throw new EngineError(
     'usage',
     `--${String(issue?.path[0] ?? '').replaceAll('_', '-')} is invalid: ${issue?.message ?? ''}.`,
-    { hint: 'Correct this value, then run the command again.' },
+    { hint: 'Correct the value and run the command again.' },
   );
 }
 
 function addCommand(): CliCommand {
   return withFields(new CliCommand('add'))
     .description('add an action item to a run or a runbook')
-    .option('--run <run>', 'the run that found it: its id, the first characters of it, or "last"')
-    .option('--runbook <id>', 'the runbook that it is about, if it was not found in a run')
-    .option('--id <id>', 'a short id; default: made from the title')
-    .requiredOption('--title <text>', 'title, in one line')
-    .addOption(new Option('--severity <severity>', 'how severe it is').choices(Severity.options).makeOptionMandatory())
-    .requiredOption('--by <name>', 'your name, for the record')
+    .option('--run <run>', 'run that raised the item: ID, ID prefix, or "last"')
+    .option('--runbook <id>', 'affected runbook, if the item did not come from a run')
+    .option('--id <id>', 'short ID (default: derived from the title)')
+    .requiredOption('--title <text>', 'one-line title')
+    .addOption(new Option('--severity <severity>', 'severity').choices(Severity.options).makeOptionMandatory())
+    .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .example(
-      'blackstart finding add --run last --title "The key came late" --severity high --owner "Priya Raman" --due 2026-12-01 --by "Ruth Adeyemi"',
+      'blackstart finding add --run last --title "Slow key retrieval" --severity high --owner "Priya Raman" --due 2026-12-01 --by "Ruth Adeyemi"',
     )
     .handle(({ terminal, writer }, given: Given) => {
       const { run, runbook, id, by } = given;
@@ -163,21 +163,21 @@ function addCommand(): CliCommand {
 
 function changeCommand(): CliCommand {
   return withFields(new CliCommand('change'))
-    .description('change an action item; the record keeps the earlier values')
-    .argument('<id>', 'id from "finding list"; write RUNBOOK/ID if two runbooks have the same id')
-    .option('--title <text>', 'title, in one line')
-    .choiceOption('--severity <severity>', 'how severe it is', Severity.options)
+    .description('update an action item; previous values remain in the audit log')
+    .argument('<id>', 'ID from "finding list", or RUNBOOK/ID if the ID is ambiguous')
+    .option('--title <text>', 'one-line title')
+    .choiceOption('--severity <severity>', 'severity', Severity.options)
     .choiceOption(
       '--status <status>',
-      'new status; "accepted" means that nothing will be done, on your responsibility',
+      'new status; "accepted" means that you accept the risk and no action is taken',
       ActionItemStatus.options,
     )
-    .option('--retest <run>', 'the run that retested it')
+    .option('--retest <run>', 'run in which the item was retested')
     .option('--without-retest <reason>', 'reason for closing a high or critical item without a retest')
-    .requiredOption('--by <name>', 'your name, for the record')
+    .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .requiredOption('--reason <text>', 'reason for the change')
     .example(
-      'blackstart finding change the-key-came-late --status done --retest last --by "Ruth Adeyemi" --reason "The register was used in the drill"',
+      'blackstart finding change slow-key-retrieval --status done --retest last --by "Ruth Adeyemi" --reason "Used the key register in the rehearsal"',
     )
     .handle(({ terminal, writer }, id: string, given: Given) => {
       const { by = '', reason = '', withoutRetest } = given;

@@ -11,11 +11,11 @@ import { closeOutage } from '../../engine/console/tasks/close-outage.ts';
 import { isInteractiveSession } from '../run-in-terminal.ts';
 import { askToClose } from '../run-in-terminal/closing.ts';
 
-const INCIDENT = 'id of the incident, the first characters of it, or "last" for the newest open one';
+const INCIDENT = 'incident ID, ID prefix, or "last" for the latest open incident';
 
 export function incidentCommand(): CliCommand {
   return new CliCommand('incident')
-    .description('the outage that live runs belong to: its systems, its end and its report')
+    .description('manage incidents: affected systems, runs and reports')
     .addCommand(openCommand())
     .addCommand(addCommand())
     .addCommand(removeCommand())
@@ -28,18 +28,18 @@ export function incidentCommand(): CliCommand {
 
 function openCommand(): CliCommand {
   return new CliCommand('open')
-    .description('open an incident; the recovery time of all its runs counts from its outage time')
-    .argument('<title>', 'what happened, in a few words')
+    .description('open an incident; recovery time for all its runs is measured from the incident start')
+    .argument('<title>', 'short description of the incident')
     .choiceOption(
       '--mode <mode>',
-      'live or rehearsal; applies to all runs of the incident',
+      'mode for all runs in the incident',
       ['live', 'rehearsal'],
       'live',
     )
-    .option('--outage-at <time>', 'when the outage began; optional for a rehearsal')
-    .option('--declared-at <time>', 'when the disaster was declared')
-    .option('--runbook <id...>', 'runbooks of the systems to recover, in this order')
-    .requiredOption('--by <name>', 'your name, for the record')
+    .option('--outage-at <time>', 'incident start time; optional for a rehearsal')
+    .option('--declared-at <time>', 'time the disaster was declared')
+    .option('--runbook <id...>', 'runbooks of the affected systems, in recovery order')
+    .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .example(
       'blackstart incident open "Data centre lost" --outage-at 2026-04-25T14:30:00Z --runbook ampora-total-loss akko-full-cluster --by "Priya Raman"',
     )
@@ -57,12 +57,12 @@ function openCommand(): CliCommand {
 
 function addCommand(): CliCommand {
   return new CliCommand('add')
-    .description('add runbooks, or change what a runbook waits for and its place in the order')
+    .description('add runbooks to an incident, or change their dependencies and order')
     .argument('<incident>', INCIDENT)
-    .argument('<runbook...>', 'ids of runbooks')
-    .option('--after <name...>', 'runbooks or systems of the incident that must be back first', [])
-    .option('--place <number>', 'place in the order, from 1; default: the end, or unchanged', wholeNumber(1, 999))
-    .requiredOption('--by <name>', 'your name, for the record')
+    .argument('<runbook...>', 'runbook IDs')
+    .option('--after <name...>', 'runbooks or systems in the incident that must be recovered first', [])
+    .option('--place <number>', 'position in the recovery order, starting at 1 (default: last, or unchanged)', wholeNumber(1, 999))
+    .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .example('blackstart incident add last akko-full-cluster --after ampora --by "Priya Raman"')
     .handle(
       (
@@ -78,12 +78,12 @@ function addCommand(): CliCommand {
 
 function removeCommand(): CliCommand {
   return new CliCommand('remove')
-    .description('remove a runbook that has no run yet')
+    .description('remove a runbook that has not been started from an incident')
     .argument('<incident>', INCIDENT)
-    .argument('<runbook>', 'id of the runbook')
-    .requiredOption('--by <name>', 'your name, for the record')
-    .requiredOption('--reason <text>', 'the reason, for the record')
-    .example('blackstart incident remove last veza-cluster-rebuild --by "Priya Raman" --reason "It runs elsewhere"')
+    .argument('<runbook>', 'runbook ID')
+    .requiredOption('--by <name>', 'your name, recorded in the audit log')
+    .requiredOption('--reason <text>', 'reason, recorded in the audit log')
+    .example('blackstart incident remove last veza-cluster-rebuild --by "Priya Raman" --reason "Running at another site"')
     .handle(({ terminal, writer }, incident: string, runbook: string, options: { by: string; reason: string }) => {
       printIncident(terminal, writer().incidents.remove(incident, { runbook, ...options }));
     });
@@ -91,7 +91,7 @@ function removeCommand(): CliCommand {
 
 function showCommand(): CliCommand {
   return new CliCommand('show')
-    .description('show every system of an incident and when the last one is expected back')
+    .description('show the systems in an incident and the estimated time to full recovery')
     .argument('[incident]', INCIDENT, 'last')
     .example('blackstart incident show')
     .handle(({ terminal, reader }, incident: string) => {
@@ -101,29 +101,29 @@ function showCommand(): CliCommand {
 
 function listCommand(): CliCommand {
   return new CliCommand('list')
-    .description('list all incidents, the open ones first')
+    .description('list incidents, open ones first')
     .example('blackstart incident list --json')
     .handle(({ terminal, reader }) => {
       const incidents = reader().incidents.list();
       terminal.document({ incidents });
       for (const { id, mode, state, title, total } of incidents)
-        terminal.line(`${id}  ${mode.padEnd(9)}  ${state.padEnd(6)}  ${total.recovered} of ${total.of} back  ${title}`);
-      if (incidents.length === 0) terminal.line('There are no incidents yet.');
+        terminal.line(`${id}  ${mode.padEnd(9)}  ${state.padEnd(6)}  ${total.recovered} of ${total.of} recovered  ${title}`);
+      if (incidents.length === 0) terminal.line('No incidents yet.');
     });
 }
 
 function closeCommand(): CliCommand {
   return new CliCommand('close')
-    .description('close an incident; needs a reason if runs are open or systems are not back')
+    .description('close an incident; requires a reason if runs are still open or systems are not recovered')
     .argument('[incident]', INCIDENT, 'last')
-    .requiredOption('--by <name>', 'your name, for the record')
-    .option('--reason <text>', 'reason for closing it early, for the record')
+    .requiredOption('--by <name>', 'your name, recorded in the audit log')
+    .option('--reason <text>', 'reason for closing early, recorded in the audit log')
     .choiceOption(
       '--works <answer>',
-      'whether its systems work again; at a terminal you are asked',
+      'whether the systems are working again; prompted for in a terminal',
       WorksAnswer.options,
     )
-    .repeatableOption('--open <text>', 'something that is still to do; it becomes an action item')
+    .repeatableOption('--open <text>', 'remaining work, saved as an action item')
     .example('blackstart incident close last --by "Priya Raman" --works yes')
     .handle(
       async (
@@ -153,22 +153,22 @@ function closeCommand(): CliCommand {
 
 function markUpCommand(): CliCommand {
   return new CliCommand('mark-up')
-    .description('mark a system as up that was still down when its incident was closed')
-    .argument('<system>', 'id of the system')
-    .requiredOption('--by <name>', 'your name, for the record')
+    .description('mark a system as up if it was still down when its incident was closed')
+    .argument('<system>', 'system ID')
+    .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .example('blackstart incident mark-up wiki --by "Priya Raman"')
     .handle(({ terminal, writer }, system: string, { by }: { by: string }) => {
       terminal.document({ incident: writer().incidents.markUp(system, by) });
-      terminal.line(`${systemName(system)} is marked as up.`);
+      terminal.line(`Marked ${systemName(system)} as up.`);
     });
 }
 
 function reportCommand(): CliCommand {
   return new CliCommand('report')
-    .description('write the report of an outage, with all its attempts')
+    .description('export an incident report covering all recovery attempts')
     .argument('[incident]', INCIDENT, 'last')
-    .choiceOption('--format <format>', 'format of the report', ['html', 'json'], 'html')
-    .option('-o, --output <file>', 'file to write')
+    .choiceOption('--format <format>', 'output format', ['html', 'json'], 'html')
+    .option('-o, --output <file>', 'output file')
     .example('blackstart incident report last -o incident.html')
     .handle(
       (
@@ -177,10 +177,10 @@ function reportCommand(): CliCommand {
         { format, output }: { format: 'html' | 'json'; output?: string },
       ) => {
         if (output === undefined)
-          throw new EngineError('usage', 'The report needs a file to be written to.', { hint: 'Add -o FILE.' });
+          throw new EngineError('usage', 'An output file is required.', { hint: 'Add -o FILE.' });
         writeIncidentReport(reader(), incident, format, path(output));
         terminal.document({ path: path(output) });
-        terminal.line(`Written: ${path(output)}`);
+        terminal.line(`Wrote ${path(output)}`);
       },
     );
 }
@@ -189,10 +189,10 @@ function printIncident(terminal: Terminal, incident: IncidentView): void {
   terminal.document({ incident });
   const { title, id, mode, state, outage_at, members, total, critical } = incident;
   terminal.line(terminal.paint('bold', `${title}${state === 'closed' ? ' (closed)' : ''}`));
-  terminal.line(`${id}, ${mode}, outage ${formatUtcDateTime(outage_at)}`);
+  terminal.line(`${id}, ${mode}, started ${formatUtcDateTime(outage_at)}`);
   for (const member of members) terminal.line(memberLine(terminal, member));
   if (members.length === 0)
-    terminal.line('There are no systems in this incident yet. To add one, run: blackstart incident add');
+    terminal.line('This incident has no systems yet. To add one, run: blackstart incident add');
   else terminal.line(totalLine(total));
   for (const { system, from, to, measured, why } of critical)
     terminal.line(
@@ -202,10 +202,10 @@ function printIncident(terminal: Terminal, incident: IncidentView): void {
 
 const LOOKS: Readonly<Record<IncidentMember['state'], { sign: string; colour: Colour; word: string }>> = {
   recovered: { sign: '●', colour: 'green', word: 'back' },
-  open: { sign: '▶', colour: 'blue', word: 'under way' },
-  ready: { sign: '○', colour: 'amber', word: 'can begin' },
+  open: { sign: '▶', colour: 'blue', word: 'in progress' },
+  ready: { sign: '○', colour: 'amber', word: 'ready' },
   blocked: { sign: '‖', colour: 'dim', word: 'waits' },
-  ended: { sign: '✕', colour: 'red', word: 'run ended, not back' },
+  ended: { sign: '✕', colour: 'red', word: 'ended, not recovered' },
 };
 
 function memberLine(
@@ -214,19 +214,19 @@ function memberLine(
 ): string {
   const { sign, colour, word } = LOOKS[state];
   const target =
-    target_s === null ? '' : `, target ${formatDuration(target_s)}${met === null ? '' : met ? ', met' : ', missed'}`;
+    target_s === null ? '' : `, RTO ${formatDuration(target_s)}${met === null ? '' : met ? ' met' : ' missed'}`;
   const when =
     achieved_s !== null
       ? ` after ${formatDuration(achieved_s)}`
       : forecast_at === null
         ? ''
-        : `, expected back ${formatUtcTime(forecast_at)}`;
+        : `, ETA ${formatUtcTime(forecast_at)}`;
   const step = run?.current == null ? '' : `, step ${run.current.number} ${run.current.title} (${run.current.state})`;
-  return `${terminal.paint(colour, `${sign} ${word}`)} ${system}: ${runbook}${when}${target}${lacking.length === 0 ? '' : `, after ${lacking.join(', ')}`}${run === null ? '' : `, run ${run.id}`}${step}`;
+  return `${terminal.paint(colour, `${sign} ${word}`)} ${system}: ${runbook}${when}${target}${lacking.length === 0 ? '' : `, waiting for ${lacking.join(', ')}`}${run === null ? '' : `, run ${run.id}`}${step}`;
 }
 
 function totalLine({ achieved_s, forecast_s, recovered, of, met }: IncidentView['total']): string {
   if (achieved_s !== null)
-    return `All ${pluralize(of, 'system', 'systems')} back after ${formatDuration(achieved_s)}${met === null ? '' : met ? '; every target was met' : '; not every target was met'}.`;
-  return `${recovered} of ${pluralize(of, 'system', 'systems')} back${forecast_s === null ? '' : `; the last is expected ${formatDuration(forecast_s)} after the outage`}.`;
+    return `${pluralize(of, 'system', 'systems')} recovered in ${formatDuration(achieved_s)}${met === null ? '' : met ? '; all RTOs were met' : '; not all RTOs were met'}.`;
+  return `${recovered} of ${pluralize(of, 'system', 'systems')} recovered${forecast_s === null ? '' : `; full recovery expected ${formatDuration(forecast_s)} after the incident start`}.`;
 }

@@ -17,18 +17,18 @@ interface AddOptions {
 
 export function kitAddCommand(): CliCommand {
   return new CliCommand('add')
-    .description('add a PostgreSQL or MySQL server with its client programs, for restores without a network')
+    .description('add a PostgreSQL or MySQL server and its client tools for offline restores')
     .argument(
       '<server>',
-      'such as postgres@16 or mysql@8.4; with --container, postgres@16, mariadb@11.8 or mongodb@8.0',
+      'server and version, such as postgres@16 or mysql@8.4; with --container: postgres@16, mariadb@11.8 or mongodb@8.0',
     )
     .option(
       '--from <address-or-folder>',
-      'the channel conda-forge, a mirror, or a folder with the packages; default: BLACKSTART_PACKAGES; if that is not set, download with micromamba, mamba or conda',
+      'conda-forge channel URL, mirror or package folder (default: BLACKSTART_PACKAGES if set, otherwise download with micromamba, mamba or conda)',
     )
-    .option('--save <folder>', 'also save the packages there, for --from on a laptop without a network')
-    .option('--container <engine>', 'docker or podman: restore dumps in an image of the server (Linux)')
-    .option('--image <name>', 'with --container: the image that your server runs; default: the official one')
+    .option('--save <folder>', 'also save the packages to this folder, for use with --from on an offline laptop')
+    .option('--container <engine>', 'restore dumps in a docker or podman container (Linux only)')
+    .option('--image <name>', 'with --container: the image your server uses (default: the official image)')
     .example('blackstart kit add postgres@16')
     .example('blackstart kit add postgres@16 --container podman --image postgis/postgis:16-3.5')
     .handle(async (session, server: string, options: AddOptions) => {
@@ -47,9 +47,9 @@ export function kitAddCommand(): CliCommand {
         addServer(build, { dataDir, from, save, env: io.env, signal, progress }),
       );
       terminal.document({ server: { ...build, folder } });
-      terminal.line(`${title} ${build.version} is added. Proofs, checks and runbooks find it, also without a network.`);
-      terminal.line(`Its programs are in ${folder}/bin.`);
-      if (save !== undefined) terminal.line(`The packages are saved in ${save}.`);
+      terminal.line(`Added ${title} ${build.version}. It is available offline to restore tests, checks and runbooks.`);
+      terminal.line(`Binaries are in ${folder}/bin.`);
+      if (save !== undefined) terminal.line(`Saved the packages to ${save}.`);
     });
 }
 
@@ -61,24 +61,24 @@ async function addAsImage(
   const name = imageServerOf(server);
   const advice = { postgres: postgresAdvice, mariadb: mariaDbAdvice, mongodb: mongoDbAdvice }[name];
   if (engine === undefined && image !== undefined)
-    throw new EngineError('usage', 'An image needs a container engine.', {
+    throw new EngineError('usage', '--image requires a container engine.', {
       hint: 'Add --container docker or --container podman.',
     });
   if (engine === undefined)
-    throw new EngineError('usage', 'Blackstart brings only PostgreSQL and MySQL by itself.', { hint: advice() });
+    throw new EngineError('usage', 'Only PostgreSQL and MySQL can be added without a container.', { hint: advice() });
   if (process.platform !== 'linux')
-    throw new EngineError('usage', 'Blackstart restores in containers only on Linux.', { hint: advice() });
+    throw new EngineError('usage', 'Restoring in containers is only supported on Linux.', { hint: advice() });
   const version = /^(?:postgres(?:ql)?|pg|mariadb|mongo(?:db)?)@(\d[\d.]*)$/iu.exec(server)?.[1];
   if (version === undefined)
     throw new EngineError('usage', `"${server}" cannot be added as a container.`, {
-      hint: 'Write postgres@16, mariadb@11.8 (also for dumps of MySQL) or mongodb@8.0, with your version. Name another image with --image.',
+      hint: 'Specify a server and version, such as postgres@16, mariadb@11.8 (also for MySQL dumps) or mongodb@8.0. To use another image, add --image.',
     });
-  terminal.progress(`Getting the image with ${engine}`);
+  terminal.progress(`Pulling the image with ${engine}`);
   const added = await interruptible(['SIGINT', 'SIGTERM'], (signal) =>
     addImage(name, { dataDir, version, engine, image, env: io.env, signal }),
   );
   terminal.document({ server: { name, version, ...added } });
-  terminal.line(`The image ${added.image} is added. Proofs and checks restore dumps in it from now on.`);
+  terminal.line(`Added the image ${added.image}. Restore tests and checks now use it to restore dumps.`);
   terminal.line(`To undo this, delete ${added.note}.`);
 }
 
@@ -92,7 +92,7 @@ function parseServer(server: string): [ServerName, string] {
   if (major !== undefined) return ['postgres', String(Number(major))];
   const series = /^mysql[@-]?(\d{1,2}(?:\.\d{1,2})?)$/iu.exec(server)?.[1];
   if (series !== undefined) return ['mysql', series];
-  throw new EngineError('usage', `"${server}" is not a server that can be added.`, {
-    hint: 'Write the server and its version, such as postgres@16 or mysql@8.4. `kit status` shows which one your backups need.',
+  throw new EngineError('usage', `"${server}" is not a supported server.`, {
+    hint: 'Specify a server and version, such as postgres@16 or mysql@8.4. `kit status` shows which one your backups need.',
   });
 }

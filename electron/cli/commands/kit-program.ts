@@ -41,8 +41,8 @@ export function changeProgram(
 ): Promise<Program> {
   const { io, terminal, installation, dataDir } = session;
   if (installation.kind === 'checkout')
-    throw new EngineError('refused', 'This Blackstart runs from a git checkout, so a kit cannot change its version.', {
-      hint: 'Use git here, or install Blackstart from a package.',
+    throw new EngineError('refused', 'A kit cannot change the version of Blackstart in a git checkout.', {
+      hint: 'Use git to change the version, or install Blackstart from a package.',
     });
   const { programsDir } = findWindowPlace(io.env);
   const change = {
@@ -59,10 +59,10 @@ export function changeProgram(
 
 export function kitPackCommand(): CliCommand {
   return new CliCommand('pack')
-    .description('put Blackstart, your signed runbooks and the enrolled people into the folder of a kit')
-    .argument('<folder>', 'folder of the kit; it is made if it is missing')
-    .option('--no-program', 'leave Blackstart itself out')
-    .example('blackstart kit pack /media/stick/kit')
+    .description('copy Blackstart, signed runbooks and enrolled people into a kit folder')
+    .argument('<folder>', 'kit folder; created if it does not exist')
+    .option('--no-program', 'do not include Blackstart itself')
+    .example('blackstart kit pack /media/usb/kit')
     .handle(async (session, named: string, options: { program: boolean }) => {
       const { terminal, io, dataDir } = session;
       const [folder, place] = [session.path(named), findWindowPlace(io.env)];
@@ -77,11 +77,11 @@ export function kitPackCommand(): CliCommand {
         const people = packPeople(folder, journal);
         terminal.document({ program, runbooks, people });
         if (program !== null)
-          terminal.line(`Blackstart: ${program.archive}. A fresh laptop starts with ${program.script}.`);
+          terminal.line(`Blackstart: ${program.archive}. To set up a new laptop, run ${program.script}.`);
         const problem = program === null ? null : findWindowProblem(place);
         if (problem !== null) terminal.line(`  ! ${problem}`);
         printPackedRunbooks(session, runbooks);
-        terminal.line(`People: ${people.join(', ') || 'nobody'}.`);
+        terminal.line(`People: ${people.join(', ') || 'none'}.`);
         printMissingServers(session, folder);
         terminal.line(`Add backups and tools to the folder, then run: ${session.command(['kit', 'sign', folder])}`);
       } catch (thrown) {
@@ -91,28 +91,28 @@ export function kitPackCommand(): CliCommand {
 }
 
 function printPackedRunbooks({ terminal, command }: Session, { packed, left_out, outside }: PackedRunbooks): void {
-  terminal.line(`Runbooks, with the files and backups in their folders: ${packed.join(', ') || 'none'}.`);
+  terminal.line(`Runbooks (including the files and backups in their folders): ${packed.join(', ') || 'none'}.`);
   for (const { from, why } of left_out)
     terminal.line(
-      `  ! ${from} is left out. ${why ?? `It is not signed. Read it, then run: ${command(['runbook', 'add', from, '--sign'])}`}`,
+      `  ! Skipped ${from}. ${why ?? `It is not signed. Review it, then run: ${command(['runbook', 'add', from, '--sign'])}`}`,
     );
   for (const { runbook, at } of outside)
     terminal.line(
-      `  ! ${runbook} reads its backup from ${at}. If the other laptop has no such path, copy the backup into backups/ of the kit, and write /media/kit/backups/… in the runbook.`,
+      `  ! ${runbook} reads its backup from ${at}. If that path does not exist on the other laptop, copy the backup to backups/ in the kit and use /media/kit/backups/… in the runbook.`,
     );
 }
 
 export function kitProgramCommand(): CliCommand {
   return new CliCommand('program')
-    .description('show which version of Blackstart is in use, and which one a rollback returns to')
+    .description('show the active Blackstart version and the version available for rollback')
     .example('blackstart kit program')
     .handle((session) => {
       const { terminal, io, dataDir } = session;
       const program = runningProgram(session);
       const earlier = earlierPrograms(findWindowPlace(io.env).programsDir, program).at(-1) ?? null;
       terminal.document({ program, earlier, event_types: listEventTypes() });
-      terminal.line(`Blackstart ${program.version} is in use, from ${program.root}.`);
-      if (earlier !== null) terminal.line(`To go back to ${earlier.version}, run: blackstart kit rollback REASON`);
+      terminal.line(`Active version: Blackstart ${program.version} (${program.root})`);
+      if (earlier !== null) terminal.line(`To roll back to ${earlier.version}, run: blackstart kit rollback REASON`);
       const waiting = describeWaitingUpdate(session.reader().journal, dataDir);
       if (waiting !== null) terminal.line(waiting);
     });
@@ -120,9 +120,9 @@ export function kitProgramCommand(): CliCommand {
 
 export function kitUpdateCommand(): CliCommand {
   return new CliCommand('update')
-    .description('test the version of Blackstart in the imported kit, then switch to it')
+    .description('test the Blackstart version in the imported kit, then switch to it')
     .option(...BY_OPTION)
-    .option('--allow-older <reason>', 'use an older version than the present one; needs --by; the reason is recorded')
+    .option('--allow-older <reason>', 'allow a downgrade; requires --by; the reason is recorded')
     .example('blackstart kit update')
     .handle(async (session, options: { by?: string; allowOlder?: string }) => {
       requireNameForOlder(options);
@@ -134,22 +134,22 @@ export function kitUpdateCommand(): CliCommand {
 
 export function describeUpdate({ version }: Program): string {
   return version === VERSION
-    ? `Blackstart ${version} is already in use.`
-    : `Blackstart ${version} passed its First drill and is now in use. To go back to ${VERSION}, run: blackstart kit rollback REASON`;
+    ? `Blackstart ${version} is already active.`
+    : `Blackstart ${version} ran the demo successfully and is now active. To roll back to ${VERSION}, run: blackstart kit rollback REASON`;
 }
 
 export function kitRollbackCommand(): CliCommand {
   return new CliCommand('rollback')
-    .description('go back to the version of Blackstart that was in use before the last update')
-    .argument('<reason>', 'why, for the record')
+    .description('roll back to the Blackstart version used before the last update')
+    .argument('<reason>', 'reason, recorded in the audit log')
     .option(...BY_OPTION)
-    .example('blackstart kit rollback "The window stays empty"')
+    .example('blackstart kit rollback "Blank window after the update"')
     .handle(async (session, reason: string, { by }: { by?: string }) => {
       if (reason.trim() === '')
-        throw new EngineError('usage', 'The reason is missing.', { hint: 'Say why you go back. The record keeps it.' });
+        throw new EngineError('usage', 'A reason is required.', { hint: 'Specify the reason for the rollback. It is recorded in the audit log.' });
       const program = await changeProgram(session, by, (change) => rollBackProgram(change, reason.trim()));
       session.terminal.document({ program });
-      session.terminal.line(`Blackstart ${program.version} is in use again.`);
+      session.terminal.line(`Rolled back to Blackstart ${program.version}.`);
     });
 }
 
@@ -160,6 +160,6 @@ function printMissingServers(session: Session, kit: string): void {
       const series = seriesOf(name, version);
       const add = session.command(['kit', 'add', `${name}@${series}`, '--save', join(kit, 'servers')]);
       if (!inKit.includes(`${name}@${series}`))
-        session.terminal.line(`  ! ${SERVERS[name].title} ${series} is not in the kit. With a network, run: ${add}`);
+        session.terminal.line(`  ! ${SERVERS[name].title} ${series} is not in the kit. To add it while online, run: ${add}`);
     }
 }

@@ -30,11 +30,11 @@ export function kitSignCommand(): CliCommand {
     .description('sign a folder as a kit (writes FOLDER/MANIFEST)')
     .argument(
       '<folder>',
-      'folder with runbooks/, toolbox/, backups/, images/, contacts/SYSTEM/ and anything else that the kit needs',
+      'kit folder containing runbooks/, toolbox/, backups/, images/, contacts/SYSTEM/ and any other files',
     )
-    .option('--key <file>', 'file with the signing key; default: the key of this laptop')
-    .option('--number <n>', 'number of the kit; default: the next number', wholeNumber(1, 999_999_999))
-    .example('blackstart kit sign /media/stick/kit --key kit.key')
+    .option('--key <file>', 'signing key file (default: the device key)')
+    .option('--number <n>', 'kit number (default: the next number)', wholeNumber(1, 999_999_999))
+    .example('blackstart kit sign /media/usb/kit --key kit.key')
     .handle(async (session, folder: string, { key, number }: { key?: string; number?: number }) => {
       const path = requireFolder(session.path(folder));
       const signer = await readSigner(session, key);
@@ -51,8 +51,8 @@ export function kitSignCommand(): CliCommand {
       );
       const { name, vkey } = signer;
       session.terminal.document({ kit: summariseKit(kit), signer: vkey });
-      session.terminal.line(`Signed kit ${kit.number}: ${amount(kit)}, by ${name}.`);
-      session.terminal.line(`A laptop that does not know this key asks you to compare its words: ${keyToWords(vkey)}`);
+      session.terminal.line(`Signed kit ${kit.number} (${amount(kit)}) as ${name}.`);
+      session.terminal.line(`A laptop that does not trust this key yet will ask you to compare these fingerprint words: ${keyToWords(vkey)}`);
     });
 }
 
@@ -63,10 +63,10 @@ function amount(kit: SignedKit): string {
 
 export function kitVerifyCommand(): CliCommand {
   return new CliCommand('verify')
-    .description('check that a kit is unchanged since it was signed')
-    .argument('<folder>', 'folder of the kit')
+    .description('verify that a kit has not changed since it was signed')
+    .argument('<folder>', 'kit folder')
     .repeatableOption(...TRUST_OPTION)
-    .example('blackstart kit verify /media/stick/kit --trust kit.vkey')
+    .example('blackstart kit verify /media/usb/kit --trust kit.vkey')
     .handle(async (session, folder: string, { trust }: { trust: string[] }) => {
       const path = requireFolder(session.path(folder));
       const verifiers = readVerifiers(session, trust);
@@ -75,7 +75,7 @@ export function kitVerifyCommand(): CliCommand {
         const sheet = summariseKit(kit);
         session.terminal.document({ ok: true, kit: sheet });
         session.terminal.line(
-          `The kit is valid: number ${sheet.number} of ${sheet.made_at.slice(0, 10)}, ${amount(kit)}, signed by ${sheet.signers.join(', ')}.`,
+          `Kit ${sheet.number} is valid: created ${sheet.made_at.slice(0, 10)}, ${amount(kit)}, signed by ${sheet.signers.join(', ')}.`,
         );
         return EXIT.good;
       } catch (thrown) {
@@ -96,7 +96,7 @@ async function verifyKit(
   for (const { path, sha256 } of kit.files) {
     const read = await readKitFile(folder, path, { signal, onBytes });
     if (read.sha256 !== sha256)
-      refuseKit(`${path} was changed after it was signed.`, 'Put the signed file back, or sign the folder again.');
+      refuseKit(`${path} was modified after it was signed.`, 'Restore the original file, or sign the folder again.');
   }
   return kit;
 }
@@ -109,12 +109,12 @@ interface ImportOptions {
 
 export function kitImportCommand(): CliCommand {
   return new CliCommand('import')
-    .description('import a signed kit; it replaces the kit on this laptop')
-    .argument('<folder>', 'folder of the kit, for example on a USB stick')
+    .description('import a signed kit, replacing the current kit')
+    .argument('<folder>', 'kit folder, for example on a USB drive')
     .repeatableOption(...TRUST_OPTION)
     .option(...BY_OPTION)
-    .option('--allow-older <reason>', 'import an older kit than the present one; needs --by; the reason is recorded')
-    .example('blackstart kit import /media/stick/kit --by "Kim Lee"')
+    .option('--allow-older <reason>', 'allow a kit older than the current one; requires --by; the reason is recorded')
+    .example('blackstart kit import /media/usb/kit --by "Kim Lee"')
     .handle(async (session, folder: string, options: ImportOptions) => {
       requireNameForOlder(options);
       const kit = await importKitFolder(session, requireFolder(session.path(folder)), options);
@@ -127,7 +127,7 @@ export function kitImportCommand(): CliCommand {
 
 export function requireNameForOlder({ by, allowOlder }: Omit<ImportOptions, 'trust'>): void {
   if (allowOlder !== undefined && (allowOlder.trim() === '' || by === undefined))
-    throw new EngineError('usage', '--allow-older needs a reason and --by NAME.', { hint: 'The record keeps both.' });
+    throw new EngineError('usage', '--allow-older requires a reason and --by NAME.', { hint: 'Provide both. They are recorded in the audit log.' });
 }
 
 export function importKitFolder(
@@ -151,15 +151,15 @@ export function importKitFolder(
 export function printImported({ terminal, command }: Session, kit: InstalledKit): void {
   const { sheet, older_because } = kit;
   terminal.line(
-    `${terminal.paint('green', 'Imported')}: kit ${sheet.number} of ${sheet.made_at.slice(0, 10)}, ${pluralize(sheet.files, 'file', 'files')}, ${formatBytes(sheet.bytes)}, signed by ${sheet.signers.join(', ')}.`,
+    `${terminal.paint('green', 'Imported')} kit ${sheet.number}: created ${sheet.made_at.slice(0, 10)}, ${pluralize(sheet.files, 'file', 'files')}, ${formatBytes(sheet.bytes)}, signed by ${sheet.signers.join(', ')}.`,
   );
   if (older_because !== null)
-    terminal.line(terminal.paint('amber', `This kit is older than the one before. Reason: ${older_because}`));
+    terminal.line(terminal.paint('amber', `This kit is older than the previous one. Reason: ${older_because}`));
   const own = kit.lacks.filter(({ other_system }) => other_system !== true);
   printMissingItems(terminal, kit, own);
   const others = kit.lacks.length - own.length;
   if (others > 0)
-    terminal.line(`Other systems need ${others} of the missing items. To see them, run: ${command(['kit', 'status'])}`);
+    terminal.line(`Other systems need ${others} of the missing items. To list them, run: ${command(['kit', 'status'])}`);
 }
 
 /** Prints the items missing from the installed kit, and the files removed since the previous kit. */
@@ -171,14 +171,14 @@ export function printMissingItems(
   if (problem !== null) terminal.line(terminal.paint('red', problem));
   terminal.line(
     lacks.length === 0
-      ? `Kit ${sheet.number} has everything that the checks need.`
-      : `Kit ${sheet.number} is imported, but ${pluralize(lacks.length, 'item that checks need is', 'items that checks need are')} missing:`,
+      ? `Kit ${sheet.number} contains everything that the checks require.`
+      : `Kit ${sheet.number} is imported, but ${pluralize(lacks.length, 'item required by checks is', 'items required by checks are')} missing:`,
   );
   for (const item of shown)
     terminal.line(
-      `  ${terminal.paint(item.severity === 'blocker' ? 'red' : 'amber', item.severity === 'blocker' ? '✕' : '!')} ${item.kind} ${item.what}, for ${neededBy(item)}`,
+      `  ${terminal.paint(item.severity === 'blocker' ? 'red' : 'amber', item.severity === 'blocker' ? '✕' : '!')} ${item.kind} ${item.what}, required by ${neededBy(item)}`,
     );
-  if (gone.length > 0) terminal.line(`Removed since the kit before: ${pluralize(gone.length, 'file', 'files')}`);
+  if (gone.length > 0) terminal.line(`Removed since the previous kit: ${pluralize(gone.length, 'file', 'files')}`);
   for (const { kind, path } of gone) terminal.line(`  - ${kind} ${path}`);
 }
 
@@ -194,7 +194,7 @@ function progressTeller({ progress }: Terminal): (progress: KitImportProgress) =
     if (tenth <= shownAt) return;
     shownAt = tenth;
     progress(
-      `${doing}: ${formatBytes(done)} of ${formatBytes(total)}${eta_s === null || done === total ? '' : `, about ${formatDuration(eta_s)} left`}`,
+      `${doing}: ${formatBytes(done)} of ${formatBytes(total)}${eta_s === null || done === total ? '' : `, about ${formatDuration(eta_s)} remaining`}`,
     );
   };
 }

@@ -42,13 +42,13 @@ interface Options {
 export function kitSetupCommand(): CliCommand {
   return new CliCommand('setup')
     .description(
-      'set this laptop up from a stick: import the kit, enrol its people, and use its Blackstart if that is newer',
+      'set up this laptop from a USB drive: import the kit, enroll its people, and update Blackstart if the kit has a newer version',
     )
-    .argument('<folder>', 'folder of the kit')
+    .argument('<folder>', 'kit folder')
     .repeatableOption(...TRUST_OPTION)
     .option(...BY_OPTION)
-    .option('--install', 'install Blackstart from the kit too; the kit’s install script sets this option for you')
-    .example('blackstart kit setup /media/stick/kit')
+    .option('--install', 'also install Blackstart from the kit; set automatically by the kit’s install script')
+    .example('blackstart kit setup /media/usb/kit')
     .handle(async (session, named: string, options: Options) => {
       const { terminal } = session;
       const folder = requireFolder(session.path(named));
@@ -77,26 +77,26 @@ async function agreeOnSigner(session: Session, folder: string): Promise<void> {
   const key = parseVerifier(readVerifierKey(session, join(folder, SIGNER_FILE)));
   const { number, made_at } = openKitManifest(note, [key]);
   if (!session.terminal.interactive)
-    throw new EngineError('waiting', 'This laptop does not know the key that signed the kit.', {
-      hint: 'Run this in a terminal to compare the key, or name it with --trust FILE.',
+    throw new EngineError('waiting', 'The kit is signed with an unknown key.', {
+      hint: 'Run this command in a terminal to verify the key, or specify it with --trust FILE.',
     });
   const questions = new Questions(session.io);
   questions.say(
-    `Kit ${number} of ${made_at.slice(0, 10)} is signed by a key that this laptop does not know. Its words are:`,
+    `Kit ${number}, created ${made_at.slice(0, 10)}, is signed with an unknown key. Its fingerprint words are:`,
   );
   questions.print(`\n  ${keyToWords(key.vkey)}\n`);
   questions.say(
-    'The laptop that signed the kit showed the words of its key. Get them from the person who signed, not from the stick.',
+    'Compare them with the words shown when the kit was signed. Get those from the signer, not from the USB drive.',
   );
   const answer = await questions
-    .line('Are they the same? Then this key is trusted from now on. Type yes or no: ')
+    .line('Do the words match? If so, this key will be trusted from now on (yes/no): ')
     .catch((thrown: unknown) => {
       if (thrown instanceof QuestionCancelled) return 'no';
       throw thrown;
     });
   if (!/^y(?:es)?$/iu.test(answer.trim()))
-    throw new EngineError('refused', 'The key is not trusted, so nothing was imported.', {
-      hint: 'Ask the person who signed the kit for the words, or for a new stick.',
+    throw new EngineError('refused', 'The key is not trusted. Nothing was imported.', {
+      hint: 'Ask the signer for the fingerprint words or for a new USB drive.',
     });
   addTrustedKey(session.dataDir, key);
 }
@@ -108,9 +108,9 @@ function enrolPeople({ dataDir, writer, terminal }: Session, kit: string): Peopl
   const say = (names: readonly string[], what: string): void => {
     if (names.length > 0) terminal.line(`${what}: ${names.join(', ')}.`);
   };
-  say(people.enrolled, 'Enrolled, with the passphrases that they already have');
-  say(people.revoked, 'Revoked, as on the laptop that made the kit');
-  say(people.different, 'Not changed, because this laptop has revoked them or knows another key');
+  say(people.enrolled, 'Enrolled with their existing passphrases');
+  say(people.revoked, 'Revoked, as on the laptop that created the kit');
+  say(people.different, 'Skipped (revoked on this laptop, or enrolled with a different key)');
   return people;
 }
 
@@ -122,7 +122,7 @@ async function addServers({ dataDir, io, terminal }: Session): Promise<string[]>
     const { addServer } = await import('../../engine/backup/servers/add-server.ts');
     const request = { dataDir, from: join(kitRoot(dataDir), 'servers'), env: io.env, progress: () => undefined };
     await interruptible(['SIGINT', 'SIGTERM'], (signal) => addServer(build, { ...request, signal }));
-    terminal.line(`${SERVERS[build.name].title} ${build.version} is added, for restores on this laptop.`);
+    terminal.line(`Added ${SERVERS[build.name].title} ${build.version} for restores on this laptop.`);
   }
   return builds.map(({ version }) => version);
 }
@@ -140,7 +140,7 @@ async function install(session: Session, by: string): Promise<Program> {
   const program = await changeProgram(session, by, (change) => updateProgram({ ...change, running: null }));
   const command = addCommand(program, homedir());
   const typed = (io.env['PATH'] ?? '').split(delimiter).includes(dirname(command)) ? 'blackstart' : command;
-  terminal.line(`Blackstart ${program.version} passed its First drill and is installed. To open it, run: ${typed}`);
-  if (typed === command) terminal.line(`To call it by its name, add ${dirname(command)} to your PATH.`);
+  terminal.line(`Blackstart ${program.version} ran the demo successfully and is installed. To start it, run: ${typed}`);
+  if (typed === command) terminal.line(`To run it by name, add ${dirname(command)} to your PATH.`);
   return program;
 }

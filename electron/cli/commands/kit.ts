@@ -12,7 +12,7 @@ import { CliCommand } from '../cli-command.ts';
 
 export function kitCommand(): CliCommand {
   return new CliCommand('kit')
-    .description('the kit of this laptop: programs, backups, images and contacts for a recovery')
+    .description('manage the recovery kit: tools, backups, images and contacts')
     .addCommand(statusCommand())
     .addCommand(kitAddCommand())
     .addCommand(pinCommand())
@@ -28,7 +28,7 @@ export function kitCommand(): CliCommand {
 
 function statusCommand(): CliCommand {
   return new CliCommand('status')
-    .description('show each part of the kit and until when it is good; status 1 if a blocking check has not passed')
+    .description('show the kit contents and when they expire; exits with 1 if a blocking check has not passed')
     .example('blackstart kit status --json')
     .handle(({ terminal, reader }) => {
       const board = reader().kit();
@@ -40,13 +40,13 @@ function statusCommand(): CliCommand {
 
 function pinCommand(): CliCommand {
   return new CliCommand('pin')
-    .description('pin programs: checks then accept only exactly these versions')
-    .argument('<tool...>', 'names of programs, as in the runbooks')
+    .description('pin tools, so checks accept only these exact versions')
+    .argument('<tool...>', 'tool names, as used in runbooks')
     .example('blackstart kit pin pg_restore kubectl')
     .handle(async ({ terminal, writer, io, dataDir }, tools: string[]) => {
       const pins = await pinTools(writer().journal, tools, withToolbox(toolEnvironment(io.env, []), dataDir));
       terminal.document({ pins });
-      for (const { tool, path, sha256 } of pins) terminal.line(`${tool} is pinned: ${path}, SHA-256 ${sha256}`);
+      for (const { tool, path, sha256 } of pins) terminal.line(`Pinned ${tool}: ${path}, SHA-256 ${sha256}`);
     });
 }
 
@@ -64,11 +64,11 @@ function printBoard(
   { laptop, good_until, itself, brings_back, pins, imported, words }: KitOverview,
 ): void {
   terminal.line(
-    `${terminal.paint('bold', laptop)}: ${good_until === null ? terminal.paint('amber', 'not ready: some blocking checks have not passed') : `good until ${good_until.slice(0, 10)}`}`,
+    `${terminal.paint('bold', laptop)}: ${good_until === null ? terminal.paint('amber', 'not ready: some blocking checks have not passed') : `valid until ${good_until.slice(0, 10)}`}`,
   );
   for (const [title, rows] of [
-    ['The kit itself', itself],
-    ['Systems that it can recover', brings_back],
+    ['Kit', itself],
+    ['Covered systems', brings_back],
   ] as const) {
     if (rows.length > 0) terminal.line(title);
     for (const row of rows) printRow(terminal, row);
@@ -83,6 +83,6 @@ function printRow(terminal: Terminal, { what, state, found, verified_at, good_un
   terminal.line(`  ${terminal.paint(colour, mark)} ${what}: ${found}`);
   if (verified_at !== null)
     terminal.line(
-      `      verified ${verified_at.slice(0, 10)}, ${good_until === null ? 'not good' : `good until ${good_until.slice(0, 10)}`}`,
+      `      verified ${verified_at.slice(0, 10)}, ${good_until === null ? 'not valid' : `valid until ${good_until.slice(0, 10)}`}`,
     );
 }

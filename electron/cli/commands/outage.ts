@@ -9,7 +9,7 @@ import { markOutage, viewOutage } from '../../engine/console/tasks/outage.ts';
 
 export function outageCommand(): CliCommand {
   return new CliCommand('outage')
-    .description('which services are down, which runbooks depend on them, and since when')
+    .description('show or set service status, and correct an incident start time')
     .addCommand(showCommand())
     .addCommand(markCommand())
     .addCommand(correctCommand());
@@ -17,16 +17,16 @@ export function outageCommand(): CliCommand {
 
 function showCommand(): CliCommand {
   return new CliCommand('show')
-    .description('list every service that runbooks depend on, and whether it is up or down')
+    .description('show the status of every service that runbooks depend on')
     .example('blackstart outage show')
     .handle(({ terminal, reader }) => printOutage(terminal, viewOutage(reader())));
 }
 
 function markCommand(): CliCommand {
   return new CliCommand('mark')
-    .description('set which services are down; all others are set to up')
-    .argument('[service...]', 'all services that are down; none if every service is up')
-    .requiredOption('--by <name>', 'your name, for the record')
+    .description('mark services as down, and all other services as up')
+    .argument('[service...]', 'all services that are down; omit to mark every service as up')
+    .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .example('blackstart outage mark dns identity-provider --by "Priya Raman"')
     .handle(({ terminal, writer }, down: string[], { by }: { by: string }) => {
       printOutage(terminal, markOutage(writer(), down, by));
@@ -35,11 +35,11 @@ function markCommand(): CliCommand {
 
 function correctCommand(): CliCommand {
   return new CliCommand('correct')
-    .description('correct when the outage of a run began; the record keeps both times')
+    .description('correct the incident start time of a run; the audit log keeps both times')
     .runArgument()
-    .requiredOption('--outage-at <time>', 'when the outage really began')
-    .requiredOption('--reason <text>', 'how you know, for the record')
-    .requiredOption('--by <name>', 'your name, for the record')
+    .requiredOption('--outage-at <time>', 'actual incident start time')
+    .requiredOption('--reason <text>', 'source of the corrected time, recorded in the audit log')
+    .requiredOption('--by <name>', 'your name, recorded in the audit log')
     .example('blackstart outage correct last --outage-at "2 h ago" --reason "First alert" --by "Priya Raman"')
     .handle(
       async (
@@ -51,7 +51,7 @@ function correctCommand(): CliCommand {
         const document = toRunDocument(runs.correctOutageTime({ run, outage_at: outageAt, reason, by }));
         terminal.document({ run: document });
         printResult(terminal, document);
-        if (document.incident !== undefined) terminal.line('The incident and its other runs use the new time too.');
+        if (document.incident !== undefined) terminal.line('The new time also applies to the incident and its other runs.');
       },
     );
 }
@@ -62,7 +62,7 @@ function printOutage(terminal: Terminal, view: OutageView): void {
   for (const { id, dead, runbooks } of view.lifelines) {
     const places = runbooks.reduce((sum, { dependents }) => sum + dependents.length, 0);
     terminal.line(
-      `${dead ? terminal.paint('red', '✕ down') : terminal.paint('green', '● up  ')} ${id}: used in ${pluralize(places, 'place', 'places')} in ${pluralize(runbooks.length, 'runbook', 'runbooks')}`,
+      `${dead ? terminal.paint('red', '✕ down') : terminal.paint('green', '● up  ')} ${id}: ${pluralize(places, 'reference', 'references')} in ${pluralize(runbooks.length, 'runbook', 'runbooks')}`,
     );
     if (!dead) continue;
     for (const runbook of runbooks) {

@@ -6,7 +6,7 @@ import { CliCommand } from '../cli-command.ts';
 
 export function peopleCommand(): CliCommand {
   return new CliCommand('people')
-    .description('the people enrolled on this laptop')
+    .description('manage the people enrolled on this laptop')
     .addCommand(enrollCommand())
     .addCommand(listCommand())
     .addCommand(endorseCommand())
@@ -15,15 +15,15 @@ export function peopleCommand(): CliCommand {
 
 function enrollCommand(): CliCommand {
   return new CliCommand('enroll')
-    .description('enrol a person, who chooses a passphrase')
-    .argument('<name>', 'the name, as reports show it')
-    .repeatableOption('--role <role>', 'a role of this person')
-    .option('--passphrase-env <variable>', 'environment variable that holds the passphrase')
+    .description('enroll a person and set their passphrase')
+    .argument('<name>', 'name, as shown in reports')
+    .repeatableOption('--role <role>', 'role to assign')
+    .option('--passphrase-env <variable>', 'read the passphrase from an environment variable')
     .example('blackstart people enroll "Priya Raman" --role operator --role dba --passphrase-env PASSPHRASE')
     .handle(async (session, name: string, { role, passphraseEnv }: { role: string[]; passphraseEnv?: string }) => {
       if (role.length === 0)
-        throw new EngineError('usage', 'The person has no role.', {
-          hint: 'Add at least one, for example: --role operator',
+        throw new EngineError('usage', 'At least one role is required.', {
+          hint: 'Add a role, for example --role operator.',
         });
       const person = await session
         .writer()
@@ -42,7 +42,7 @@ function enrollCommand(): CliCommand {
 
 function listCommand(): CliCommand {
   return new CliCommand('list')
-    .description('list the people who are enrolled')
+    .description('list enrolled people')
     .example('blackstart people list --json')
     .handle(({ terminal, reader }) => {
       const people = reader().people();
@@ -51,28 +51,28 @@ function listCommand(): CliCommand {
         terminal.line(
           `${person.id.padEnd(24)} ${person.name}: ${person.roles.join(', ')}${person.revoked_at === null ? '' : ' (revoked)'}`,
         );
-      if (people.length === 0) terminal.line('Nobody is enrolled yet.');
+      if (people.length === 0) terminal.line('No people enrolled yet.');
     });
 }
 
 function endorseCommand(): CliCommand {
   return new CliCommand('endorse')
-    .description('allow a person who was enrolled after the outage began to approve steps')
-    .argument('<person>', 'id of the new person, from "people list"')
-    .requiredOption('--by <id>', 'id of the person who confirms it; enrolled before the outage')
-    .option('--passphrase-env <variable>', 'environment variable with the passphrase of the person who confirms it')
+    .description('allow a person enrolled after the incident start to approve steps')
+    .argument('<person>', 'ID of the new person, from "people list"')
+    .requiredOption('--by <id>', 'ID of the endorser, who must have been enrolled before the incident')
+    .option('--passphrase-env <variable>', 'read the endorser’s passphrase from an environment variable')
     .example('blackstart people endorse new-colleague --by helena-brandt --passphrase-env PASSPHRASE')
     .handle(async (session, person: string, { by, passphraseEnv }: { by: string; passphraseEnv?: string }) => {
       await session.writer().people.endorse(person, by, await readPassphrase(session, passphraseEnv));
       session.terminal.document({ endorsed: person, by });
-      session.terminal.line(`${by} has confirmed the identity of ${person}.`);
+      session.terminal.line(`${by} confirmed the identity of ${person}.`);
     });
 }
 
 function revokeCommand(): CliCommand {
   return new CliCommand('revoke')
-    .description('remove a person’s enrolment; they can no longer approve or sign')
-    .argument('<person>', 'id of the person, from "people list"')
+    .description('revoke a person’s enrollment, so they can no longer approve or sign')
+    .argument('<person>', 'person ID, from "people list"')
     .example('blackstart people revoke priya-raman')
     .handle(async ({ terminal, writer }, person: string) => {
       await writer().people.revoke(person);

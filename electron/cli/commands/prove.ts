@@ -54,29 +54,29 @@ interface Results {
 
 export function proveCommand(): CliCommand {
   const command = withKeepOptions(withSourceOptions(new CliCommand('prove')))
-    .description('restore a backup on this laptop and show what came back; needs no runbook')
-    .argument('[path...]', 'a file, a folder of dated copies, a repository such as restic’s, or an s3:// address')
-    .option('--copy <name>', 'prove this file, snapshot or backup set (default: the newest)')
-    .option('--full-size <size>', 'size of the production backup, if this is a sample: 300GB', parseSize)
+    .description('test a backup by restoring it on this laptop; no runbook required')
+    .argument('[path...]', 'backup file, folder of dated backups, repository (such as restic) or s3:// URL')
+    .option('--copy <name>', 'file, snapshot or backup set to test (default: the latest)')
+    .option('--full-size <size>', 'size of the production backup when testing a sample, such as 300GB', parseSize)
     .option(
       '--page <file>',
-      'where to write the result as a signed HTML page (default: pages/ in the data folder)',
+      'write the signed HTML test report to this file (default: pages/ in the data folder)',
       parsePageFile,
     )
-    .option('--by <name>', 'your name, for the record (default: your account)')
-    .option('--list', 'list the proofs that were made on this laptop')
+    .option('--by <name>', 'your name, recorded in the audit log (default: your username)')
+    .option('--list', 'list the restore tests run on this laptop')
     .example('blackstart prove /mnt/nas/backups')
     .handle(async (session, paths: string[], options: Options) => {
       if (options.list === true) return listProofs(session);
       if (options.accept !== undefined) return acceptChanges(session, options.accept, options.by ?? accountName());
       const places = typeof options.compare === 'string' ? [options.compare, ...paths] : paths;
       if ((places.length === 0 && options.all !== true) || paths.includes(''))
-        throw new EngineError('usage', 'No backup was named.', {
-          hint: 'Name a file or a folder: blackstart prove /mnt/nas/backups',
+        throw new EngineError('usage', 'No backup specified.', {
+          hint: 'Specify a file or folder, for example: blackstart prove /mnt/nas/backups',
         });
       if (options.page !== undefined && (options.all === true || options.sinceWhen === true))
-        throw new EngineError('usage', '--all and --since-when write no page.', {
-          hint: 'Leave out --page. Afterwards, run: blackstart report proof ID -o FILE.html',
+        throw new EngineError('usage', '--page cannot be used with --all or --since-when.', {
+          hint: 'Omit --page. To export a test report afterwards, run: blackstart report proof ID -o FILE.html',
         });
       session.shareFolder();
       return interruptible(['SIGINT', 'SIGTERM', 'SIGHUP'], async (signal) => {
@@ -94,7 +94,7 @@ export function proveCommand(): CliCommand {
 
 function parseSize(text: string): string {
   const size = Size.safeParse(text.replace(' ', ''));
-  if (!size.success) throw new InvalidArgumentError('Write a size as 300GB or 200MiB.');
+  if (!size.success) throw new InvalidArgumentError('Expected a size such as 300GB or 200MiB.');
   return size.data;
 }
 
@@ -143,14 +143,14 @@ async function provePaths(
         proven.push({ proof: first, passphrase: opened.passphrase });
       } catch (thrown) {
         const cause = signal.aborted
-          ? new EngineError('bad', 'The proof was cancelled.', { hint: 'Run the command again to prove it.' })
+          ? new EngineError('bad', 'The restore test was cancelled.', { hint: 'Run the command again to test the backup.' })
           : thrown;
         if (sources.length === 1) throw cause;
         const error = toEnvelope(cause);
         system.add(null);
         results.errors.push({ path: source.at, error });
         session.terminal.line(
-          `${session.terminal.paint('amber', '? Not proven')}: ${source.at}`,
+          `${session.terminal.paint('amber', '? Not verified')}: ${source.at}`,
           `  ${error.message} ${error.hint ?? ''}`,
         );
       }
@@ -230,9 +230,9 @@ async function proveOne(
   printProof(terminal, proof);
   const passedOver = describePassedOver(opened.backup);
   if (passedOver !== null) terminal.line(`  ${passedOver}`);
-  if (proof.runbook !== null) terminal.line(`  The checks are those of the runbook ${proof.runbook}.`);
+  if (proof.runbook !== null) terminal.line(`  Checks taken from runbook ${proof.runbook}.`);
   if (proof.outcome === 'fail' && opened.backup.copies.length > 1 && findAlarm(proof.evidence)?.last_clean_at == null)
-    terminal.line('  To find the last good copy, run this command again with --since-when.');
+    terminal.line('  To find the last good restore point, run this command again with --since-when.');
   return proof;
 }
 
@@ -256,7 +256,7 @@ function conclude(
   });
   const warned = outcomes.filter((one) => one === 'warn').length;
   if (outcomes.length > 1)
-    terminal.line(`${good} of ${outcomes.length} backups passed${warned === 0 ? '' : `, ${warned} with a warning`}.`);
+    terminal.line(`${good} of ${outcomes.length} backups passed${warned === 0 ? '' : `, ${warned} with warnings`}.`);
   if (good < proofs.length || runbooks.some(({ rehearsal }) => rehearsal?.ok === false)) return EXIT.bad;
   const [first] = [...errors, ...unsaved];
   return first === undefined ? EXIT.good : exitStatusOf(first.error.code);

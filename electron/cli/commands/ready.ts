@@ -46,17 +46,17 @@ interface Options {
 
 export function readyCommand(): CliCommand {
   return new CliCommand('ready')
-    .description('run the readiness checks of a runbook: would a recovery work?')
-    .argument('<runbook>', 'its id, or the path of its file')
+    .description('run the readiness checks of a runbook')
+    .argument('<runbook>', 'runbook ID or path')
     .option('--param <name=value>', 'set a parameter (repeatable)', appendParam)
     .repeatableOption('--only <check>', 'run only this check')
     .repeatableOption(
       '--prove <check>',
-      'check only this backup, as far as possible: restore it here and query its content',
+      'run only this backup check, as thoroughly as possible: restore the backup locally and query its contents',
     )
-    .option('--answers <file>', 'YAML file with attestations, overrides and secrets, so that nobody is asked')
-    .repeatableOption('--accept-host-key <fingerprint>', 'accept this new or changed key of an SSH host')
-    .option('--by <name>', 'your name, for the record of an accepted host key')
+    .option('--answers <file>', 'read attestations, overrides and secrets from a YAML file instead of prompting')
+    .repeatableOption('--accept-host-key <fingerprint>', 'accept a new or changed SSH host key')
+    .option('--by <name>', 'your name, recorded in the audit log when accepting a host key')
     .example('blackstart ready ampora-total-loss --only newest-backup --json')
     .handle(async (session, wanted: string, options: Options) => {
       session.shareFolder();
@@ -125,12 +125,12 @@ function attestationsOf(plan: CheckPlan, { attestations = {} }: Answers) {
 function requireBackups(plan: CheckPlan, only: readonly string[], prove: readonly string[]): void {
   if (only.length > 0 && prove.length > 0)
     throw new EngineError('usage', '--only and --prove cannot be used together.', {
-      hint: 'Run the checks first, then prove the backup with a second command.',
+      hint: 'Run the checks first, then test the backup in a separate command.',
     });
   const other = prove.find((name) => checksNamed(plan, name).some(({ block }) => block.kind !== 'backup'));
   if (other !== undefined)
-    throw new EngineError('usage', `--prove ${other}: that check is not a backup check.`, {
-      hint: `Its backups: ${plan.checks.flatMap(({ id, block }) => (block.kind === 'backup' ? [id] : [])).join(', ') || 'none'}.`,
+    throw new EngineError('usage', `--prove ${other}: not a backup check.`, {
+      hint: `Backup checks in this runbook: ${plan.checks.flatMap(({ id, block }) => (block.kind === 'backup' ? [id] : [])).join(', ') || 'none'}.`,
     });
 }
 
@@ -144,7 +144,7 @@ async function takeSecrets(
   for (const [name, from] of Object.entries(answers.secrets ?? {})) {
     const spec = runbook.front.secrets?.[name];
     if (spec === undefined)
-      throw new EngineError('refused', `answers: secrets.${name}: this runbook has no secret "${name}".`, {
+      throw new EngineError('refused', `answers: secrets.${name}: the runbook does not define a secret "${name}".`, {
         hint: 'Remove it from the answers file, or correct the name.',
       });
     if ('shares' in from) {
@@ -171,8 +171,8 @@ async function takeQuorum(
   if (spec === undefined || key === undefined)
     throw new EngineError(
       'refused',
-      `answers: secrets.${name}: this secret is not escrowed; it cannot be rebuilt from shares.`,
-      { hint: 'Give it as a file or an environment variable.' },
+      `answers: secrets.${name}: this secret is not escrowed and cannot be reconstructed from shares.`,
+      { hint: 'Provide it in a file or an environment variable.' },
     );
   const answer = await access.obtain(key, {
     secret: name,
@@ -183,8 +183,8 @@ async function takeQuorum(
     ...(passphrase === undefined ? {} : { passphrase }),
   });
   if (answer.kind === 'absent')
-    throw new EngineError('refused', `The escrow ${key} did not give the key: ${answer.why}.`, {
-      hint: 'Give more shares, or check them with: blackstart escrow verify-share',
+    throw new EngineError('refused', `Could not retrieve the key ${key} from escrow: ${answer.why}.`, {
+      hint: 'Provide more shares, or verify them with: blackstart escrow verify-share',
     });
   storeSecret(name, spec, answer.bytes, answer.source, secrets);
 }
@@ -193,7 +193,7 @@ function readVariable(env: Session['io']['env'], name: string): Buffer {
   const value = env[name];
   if (value === undefined)
     throw new EngineError('refused', `answers: the environment variable ${name} is not set.`, {
-      hint: `Set ${name}, or name another variable.`,
+      hint: `Set ${name}, or specify a different variable.`,
     });
   return Buffer.from(value, 'utf8');
 }
@@ -208,7 +208,7 @@ const MARK: Readonly<Record<CheckResult['outcome'], readonly [string, Colour]>> 
 const STATE: Readonly<Record<ReadinessState, readonly [string, Colour]>> = {
   READY: ['Ready', 'green'],
   READY_WITH_OVERRIDES: ['Ready with overrides', 'amber'],
-  NEEDS_VERIFICATION: ['Not proven', 'amber'],
+  NEEDS_VERIFICATION: ['Not verified', 'amber'],
   NOT_READY: ['Not ready', 'red'],
 };
 
@@ -217,7 +217,7 @@ function fullSizeWords({ evidence }: CheckResult): string | null {
   const { projected_ms: time, full_size: size } = factsOf(evidence);
   return time === undefined
     ? null
-    : `Restoring the full size${size === undefined ? '' : ` (${formatBytes(size)})`} would take ${formatEstimate(time)} on this laptop.`;
+    : `Estimated time for a full restore${size === undefined ? '' : ` (${formatBytes(size)})`} on this laptop: ${formatEstimate(time)}.`;
 }
 
 function printReadiness(
@@ -250,14 +250,14 @@ function printReadiness(
     if (hostKey.success) terminal.line(`      ${hostKeyAdvice(hostKey.data)}`);
     else if (check.evidence['reason'] === 'not-attested')
       terminal.line(
-        `      To confirm it, use the window, or add --answers FILE with the line: attestations: { ${check.id}: { by: NAME, note: TEXT } }`,
+        `      Confirm it in the window, or pass --answers FILE containing: attestations: { ${check.id}: { by: NAME, note: TEXT } }`,
       );
     else if ((check.outcome === 'fail' || check.outcome === 'unknown') && check.remedy !== null)
-      terminal.line(`      What to do: ${check.remedy}`);
+      terminal.line(`      Fix: ${check.remedy}`);
   }
   for (const { program, steps } of missing)
     terminal.line(
-      `  ${terminal.paint('red', '✕')} ${program} is not on this laptop; ${steps.length === 1 ? 'step' : 'steps'} ${steps.join(', ')} ${steps.length === 1 ? 'needs' : 'need'} it. Install it, or put it into the kit's toolbox.`,
+      `  ${terminal.paint('red', '✕')} ${program} not found (required by ${steps.length === 1 ? 'step' : 'steps'} ${steps.join(', ')}). Install it, or add it to the kit's toolbox.`,
     );
   for (const dependency of dependencies) printDependency(terminal, dependency);
   for (const warning of warnings) terminal.line(`  ! ${warning}`);

@@ -7,13 +7,13 @@ import { type NewPassphraseOptions, readNamedNewPassphrase, requireNewSecret } f
 
 export function recordKeyCommand(): CliCommand {
   return new CliCommand('key')
-    .description('show how the signing key of this laptop is protected, and whether it is unlocked')
+    .description('show how the device key is protected and whether it is unlocked')
     .example('blackstart record key --json')
     .handle(async ({ terminal, reader, devicePassphrase }) => {
       const device_key = await reader().deviceKey(devicePassphrase);
       if (device_key === null)
-        throw new EngineError('not-found', 'There is no key yet. It is created at the first start.', {
-          hint: 'If you use another data folder, name it with --data-dir.',
+        throw new EngineError('not-found', 'No device key exists yet. It is created on first start.', {
+          hint: 'If you use a different data folder, specify it with --data-dir.',
         });
       terminal.document({ device_key });
       terminal.line(device_key.words);
@@ -32,16 +32,16 @@ interface ProtectOptions extends NewPassphraseOptions {
 export function recordProtectKeyCommand(): CliCommand {
   return new CliCommand('protect-key')
     .description(
-      'protect the signing key of this laptop with the keyring, a passphrase, or both (either one unlocks it)',
+      'protect the device key with the system keyring, a passphrase, or both (either one unlocks it)',
     )
-    .option('--keyring', 'protect it with the keyring of the operating system')
-    .option('--passphrase', 'protect it with a passphrase, which you are asked for')
-    .option('--new-passphrase-env <variable>', 'protect it with the passphrase in this environment variable')
-    .option('--new-passphrase-file <file>', 'protect it with the passphrase in this file')
-    .option('--unwrap', 'remove the protection; only the file permissions remain')
-    .option('--by <name>', 'your name, for the record')
+    .option('--keyring', 'use the system keyring')
+    .option('--passphrase', 'prompt for a new passphrase')
+    .option('--new-passphrase-env <variable>', 'read the new passphrase from an environment variable')
+    .option('--new-passphrase-file <file>', 'read the new passphrase from a file')
+    .option('--unwrap', 'remove protection and rely on file permissions only')
+    .option('--by <name>', 'your name, recorded in the audit log')
     .note(
-      'If a passphrase protects the key now, give it with --device-passphrase-env, --device-passphrase-file, or by typing it.',
+      'If the key already has a passphrase, enter it at the prompt, or use --device-passphrase-env or --device-passphrase-file.',
     )
     .example('blackstart record protect-key --keyring --passphrase --by "Priya Raman"')
     .handle(async (session, options: ProtectOptions) => {
@@ -51,7 +51,7 @@ export function recordProtectKeyCommand(): CliCommand {
         const device_key = await protect(session, options, byPassphrase);
         session.terminal.document({ device_key });
         session.terminal.line(device_key.words);
-        session.terminal.line('Older copies of the data folder still have the key with its earlier protection.');
+        session.terminal.line('Existing copies of the data folder still contain the key with its previous protection.');
         return EXIT.good;
       } finally {
         byPassphrase?.fill(0);
@@ -62,14 +62,14 @@ export function recordProtectKeyCommand(): CliCommand {
 async function newPassphrase(session: Session, options: ProtectOptions): Promise<Uint8Array | undefined> {
   const named = await readNamedNewPassphrase(session, options);
   if (named !== null) return named;
-  return options.passphrase === true ? requireNewSecret(session.io, 'this laptop’s key') : undefined;
+  return options.passphrase === true ? requireNewSecret(session.io, 'the device key') : undefined;
 }
 
 function requireOneWay({ keyring, unwrap }: ProtectOptions, byPassphrase: Uint8Array | undefined): void {
   const guarded = keyring === true || byPassphrase !== undefined;
   if (guarded === (unwrap === true))
-    throw new EngineError('usage', 'Choose how the key is protected.', {
-      hint: 'Add --keyring, --passphrase or both, or only --unwrap.',
+    throw new EngineError('usage', 'The key protection options are missing or conflicting.', {
+      hint: 'Specify --keyring, --passphrase or both, or --unwrap on its own.',
     });
 }
 

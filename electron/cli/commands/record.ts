@@ -26,7 +26,7 @@ import { personId } from '../../engine/record/people/person-name.ts';
 
 export function recordCommand(): CliCommand {
   return new CliCommand('record')
-    .description('verify, sign and export the record: the signed log of all runs and checks on this laptop')
+    .description('verify, sign and export the audit log of all runs and checks')
     .addCommand(verifyCommand())
     .addCommand(checkpointCommand())
     .addCommand(matchCommand())
@@ -40,7 +40,7 @@ export function recordCommand(): CliCommand {
 }
 
 /** Prints the verification result and returns the matching exit code. */
-function printVerification(terminal: Terminal, verification: RecordVerification, what = 'The record') {
+function printVerification(terminal: Terminal, verification: RecordVerification, what = 'The audit log') {
   terminal.document(verification);
   const { ok, entries, checkpoints, head, problems } = verification;
   terminal.line(
@@ -49,7 +49,7 @@ function printVerification(terminal: Terminal, verification: RecordVerification,
       : terminal.paint(
           'red',
           problems.every(({ kind }) => kind === 'anchor.unreadable')
-            ? 'The record could not be compared with the checkpoint that you gave.'
+            ? 'The audit log could not be compared with the specified checkpoint.'
             : `${what} is NOT valid.`,
         ),
   );
@@ -64,13 +64,13 @@ function printVerification(terminal: Terminal, verification: RecordVerification,
 
 function verifyCommand(): CliCommand {
   return new CliCommand('verify')
-    .description('check that no entry, output or checkpoint of the record was changed')
-    .repeatableOption('--anchor <file>', 'a checkpoint that was kept outside this laptop')
+    .description('verify that no audit log entry, output or checkpoint has been modified')
+    .repeatableOption('--anchor <file>', 'also verify against a checkpoint stored outside this laptop')
     .option(
       '--accept-damage <reason>',
-      'continue to use a damaged record; the reason is recorded, and every verification reports the damage',
+      'keep using a corrupt audit log; the reason is recorded, and every verification still reports the corruption',
     )
-    .option('--by <name>', 'your name, for the record')
+    .option('--by <name>', 'your name, recorded in the audit log')
     .example('blackstart record verify --anchor /media/witness/checkpoint.note')
     .handle(
       async (
@@ -80,7 +80,7 @@ function verifyCommand(): CliCommand {
         const { terminal, installation, path, dataDir } = session;
         if (reason !== undefined) await recordAcceptedDamage(session, reason, by);
         else if (by !== undefined)
-          throw new EngineError('usage', '--by is only used together with --accept-damage.', {
+          throw new EngineError('usage', '--by requires --accept-damage.', {
             hint: 'Add --accept-damage REASON.',
           });
         // Do not open the data folder first: this command must also work on a database that is unsafe to use.
@@ -97,12 +97,12 @@ function verifyCommand(): CliCommand {
 async function recordAcceptedDamage(session: Session, reason: string, by: string | undefined): Promise<void> {
   const { terminal, dataDir } = session;
   if (by === undefined)
-    throw new EngineError('usage', '--by is missing: say who accepts the damage.', {
-      hint: 'Add --by NAME. The record keeps the name and the reason.',
+    throw new EngineError('usage', '--accept-damage requires --by.', {
+      hint: 'Add --by NAME. The name and reason are recorded in the audit log.',
     });
   if (!existsSync(join(dataDir, 'journal.sqlite')) && !existsSync(join(dataDir, 'checkpoints')))
-    throw new EngineError('not-found', `There is no record in ${dataDir}.`, {
-      hint: 'Name the right data folder with --data-dir.',
+    throw new EngineError('not-found', `No audit log found in ${dataDir}.`, {
+      hint: 'Specify the correct data folder with --data-dir.',
     });
   const found = acceptDamage({
     dataDir,
@@ -111,37 +111,37 @@ async function recordAcceptedDamage(session: Session, reason: string, by: string
     reason,
     openedKey: await openDeviceKey(join(dataDir, 'keys'), createSystemKeychain(), session.devicePassphrase),
   });
-  terminal.progress(`The damage is accepted and recorded: ${found}. You can use the record again.`);
+  terminal.progress(`Accepted and recorded the corruption: ${found}. The audit log can be used again.`);
 }
 
 function checkpointCommand(): CliCommand {
   return new CliCommand('checkpoint')
-    .description('sign the record and print the checkpoint; keep the checkpoint outside this laptop')
+    .description('sign the audit log and print a checkpoint to store outside this laptop')
     .example('blackstart record checkpoint > /media/witness/checkpoint.note')
     .handle(async ({ terminal, signing, io }) => {
       const folder = await signing();
-      const checkpoint = folder.journal.checkpoint('asked for on the command line');
+      const checkpoint = folder.journal.checkpoint('requested from the command line');
       const device_key = folder.deviceKey.view();
       if (terminal.json) terminal.document({ checkpoint, device_key });
       else io.stdout.write(checkpoint.note);
-      terminal.progress(`In words: ${checkpoint.words}`);
-      terminal.progress(`The key that signed it: ${device_key.words}`);
+      terminal.progress(`Checkpoint words: ${checkpoint.words}`);
+      terminal.progress(`Signing key: ${device_key.words}`);
       if (terminal.interactive) terminal.progress(...encodeQR(checkpoint.note, 'ascii').split('\n'));
     });
 }
 
 function matchCommand(): CliCommand {
   return new CliCommand('match')
-    .description('compare a printed or saved checkpoint with the record of this laptop')
-    .argument('[words...]', 'the number of entries and the twelve words')
-    .option('--file <file>', 'a checkpoint file, a text with the words, or a PNG of the QR code')
+    .description('compare a printed or saved checkpoint with the audit log')
+    .argument('[words...]', 'entry count followed by the twelve checkpoint words')
+    .option('--file <file>', 'checkpoint file, text file containing the words, or PNG of the QR code')
     .example(
       'blackstart record match 83 wreck romance can forward dilemma economy discover normal notable frequent chase object',
     )
     .handle(async ({ terminal, reader, read }, words: string[], { file }: { file?: string }) => {
       if ((file === undefined) === (words.length === 0))
-        throw new EngineError('usage', 'Give either the words of the checkpoint or a file.', {
-          hint: 'Type the line from the paper, or add for example: --file checkpoint.note',
+        throw new EngineError('usage', 'Either the checkpoint words or --file is required, but not both.', {
+          hint: 'Enter the line from the printout, or specify a file, for example --file checkpoint.note.',
         });
       return printMatch(
         terminal,
@@ -158,21 +158,21 @@ function printMatch(terminal: Terminal, match: RecordMatch) {
   terminal.line(terminal.paint(fits ? 'green' : 'red', match.message));
   for (const { name, kind, holds, time } of match.signatures)
     terminal.line(
-      `  ${holds === null ? '?' : holds ? '✓' : '×'} ${name} (${kind})${time === null ? '' : `, seen ${formatUtcDateTime(time)}`}${holds === null ? ': its key is not known here' : ''}`,
+      `  ${holds === null ? '?' : holds ? '✓' : '×'} ${name} (${kind})${time === null ? '' : `, seen ${formatUtcDateTime(time)}`}${holds === null ? ': unknown key' : ''}`,
     );
   return fits ? EXIT.good : EXIT.bad;
 }
 
 function cosignCommand(): CliCommand {
   return new CliCommand('cosign')
-    .description('sign a checkpoint of another laptop as a witness')
-    .argument('<file>', 'checkpoint file of the other laptop')
-    .requiredOption('-o, --output <file>', 'file to write the signed checkpoint to')
-    .option('--as <person>', 'id of the enrolled person who signs; default: this laptop signs')
-    .option('--passphrase-env <variable>', 'environment variable with their passphrase')
+    .description('cosign another laptop’s checkpoint as a witness')
+    .argument('<file>', 'checkpoint file from the other laptop')
+    .requiredOption('-o, --output <file>', 'output file for the cosigned checkpoint')
+    .option('--as <person>', 'ID of the enrolled person to sign as (default: sign with the device key)')
+    .option('--passphrase-env <variable>', 'read the signer’s passphrase from an environment variable')
     .repeatableOption(
       '--trust <vkey>',
-      'public key of the other laptop, or its file: keys/device.vkey in its data folder',
+      'public key or key file of the other laptop (keys/device.vkey in its data folder)',
     )
     .example('blackstart record cosign checkpoint.note --trust device.vkey -o witnessed.note')
     .handle(
@@ -192,10 +192,10 @@ function cosignCommand(): CliCommand {
         writeReport(path(options.output), cosigned.note);
         terminal.document({ cosigned, path: path(options.output) });
         terminal.line(
-          `${cosigned.by} has seen ${pluralize(cosigned.size, 'entry', 'entries')} of ${cosigned.origin}. Written: ${path(options.output)}`,
+          `${cosigned.by} witnessed ${pluralize(cosigned.size, 'entry', 'entries')} of ${cosigned.origin}. Wrote ${path(options.output)}`,
         );
         terminal.line(
-          `Key of this witness. Save it as trust/NAME.vkey in the data folder of the other laptop: ${cosigned.vkey}`,
+          `Save this witness key as trust/NAME.vkey in the other laptop’s data folder: ${cosigned.vkey}`,
         );
       },
     );
@@ -203,8 +203,8 @@ function cosignCommand(): CliCommand {
 
 function witnessedCommand(): CliCommand {
   return new CliCommand('witnessed')
-    .description('store a checkpoint of this laptop that a witness has signed; reports then name the witness')
-    .argument('<file>', 'checkpoint file with the signature of the witness')
+    .description('store a checkpoint cosigned by a witness, so reports name the witness')
+    .argument('<file>', 'cosigned checkpoint file')
     .example('blackstart record witnessed witnessed.note')
     .handle(async ({ terminal, writer, read }, file: string) =>
       printMatch(terminal, await writer().record.keepWitnessed(readPrintedCheckpoint(read(file, SIZE_LIMITS.picture)))),
@@ -214,13 +214,13 @@ function witnessedCommand(): CliCommand {
 function importCommand(): CliCommand {
   return new CliCommand('import')
     .description('import an evidence bundle from another laptop (read-only)')
-    .argument('<file>', 'the evidence bundle')
+    .argument('<file>', 'evidence bundle')
     .example('blackstart record import evidence.zip')
     .handle(async ({ terminal, writer, path }, file: string) => {
       const imported = await writer().imported.add(path(file));
       terminal.document({ imported });
       terminal.line(
-        `Imported (read-only): run ${imported.run} of ${imported.device}.${imported.known ? '' : ' The key of that laptop is not known here: compare it with a copy from another source.'}`,
+        `Imported run ${imported.run} from ${imported.device} (read-only).${imported.known ? '' : ' Its device key is unknown. Verify the key against an independent source.'}`,
       );
     });
 }
@@ -229,20 +229,20 @@ function exportCommand(): CliCommand {
   return new CliCommand('export')
     .description('export a run as an evidence bundle')
     .runArgument()
-    .requiredOption('-o, --output <file>', 'file to write, for example evidence.zip')
+    .requiredOption('-o, --output <file>', 'output file, such as evidence.zip')
     .example('blackstart record export last -o evidence.zip')
     .handle(async ({ terminal, signing, path }, run: string, { output }: { output: string }) => {
       const written = await (await signing()).record.exportRun(run, path(output));
       terminal.document(written);
-      terminal.line(`Written: ${written.path}`);
+      terminal.line(`Wrote ${written.path}`);
       terminal.line(`SHA-256: ${written.sha256}`);
     });
 }
 
 function verifyBundleCommand(): CliCommand {
   return new CliCommand('verify-bundle')
-    .description('check that an evidence bundle is unchanged')
-    .argument('<file>', 'the evidence bundle')
+    .description('verify that an evidence bundle has not been modified')
+    .argument('<file>', 'evidence bundle')
     .example('blackstart record verify-bundle evidence.zip')
     .handle(async ({ terminal, path, dataDir }, file: string) => {
       const device = readDeviceVkey(dataDir);

@@ -20,22 +20,22 @@ const TENTHS = 10;
 
 export function replicateCommand(): CliCommand {
   return new CliCommand('replicate')
-    .description('copy the record to an S3 bucket with Object Lock, where nobody can delete it, and verify the copy')
-    .requiredOption('--to <address>', 's3://BUCKET/PREFIX; each laptop gets its own folder there')
-    .option('--endpoint <url>', 'address of your own object store; default: AWS')
+    .description('replicate the audit log to an S3 bucket with Object Lock, and verify the immutable copy')
+    .requiredOption('--to <address>', 'destination as s3://BUCKET/PREFIX; each laptop uses its own subfolder')
+    .option('--endpoint <url>', 'object store endpoint (default: AWS)')
     .option(
       '--credentials <where>',
-      'keychain:SERVICE/ACCOUNT, a file, or an AWS profile; default: the environment, then the credential store (blackstart-s3/BUCKET), then the AWS profile',
+      'keychain:SERVICE/ACCOUNT, a file or an AWS profile (default: the environment, then blackstart-s3/BUCKET in the credential store, then the AWS profile)',
     )
     .option(
       '--retain <period>',
-      'how long the copy cannot be deleted, such as 90d or 7y; a longer retention of the bucket wins',
+      'retention period, such as 90d or 7y; a longer bucket retention takes precedence',
       readPeriod,
       '1y',
     )
-    .option('--by <name>', 'your name, for the record')
+    .option('--by <name>', 'your name, recorded in the audit log')
     .note(
-      'Nothing is ever deleted or replaced. If the copy is interrupted, run the command again: it continues where it stopped.\nStatus 1: the copy differs from the record on this laptop. 3: the store or bucket cannot be reached.\n4: the store refuses, or the bucket has no Object Lock. 5: no credentials are available.',
+      'Objects are never deleted or overwritten. To resume an interrupted upload, run the command again.\nExits with 1 if the copy differs from the local audit log, 3 if the store or bucket is unreachable,\n4 if the store rejects the request or the bucket has no Object Lock, and 5 if no credentials are available.',
     )
     .example('blackstart replicate --to s3://records/laptops --endpoint https://s3.example.org --retain 7y')
     .handle(async ({ signing, terminal }, options: Options) => {
@@ -50,7 +50,7 @@ export function replicateCommand(): CliCommand {
 
 function readPeriod(text: string): string {
   if (!Period.safeParse(text).success || /^0+\D/u.test(text))
-    throw new InvalidArgumentError('Write a period as 90d, 6mo or 7y.');
+    throw new InvalidArgumentError('Expected a period such as 90d, 6mo or 7y.');
   return text;
 }
 
@@ -70,13 +70,13 @@ function printReplication(terminal: Terminal, replication: Replication): ExitSta
   terminal.document({ replication });
   terminal.line(
     good
-      ? terminal.paint('green', `The record is copied up to entry ${entries}, and the copy was verified.`)
+      ? terminal.paint('green', `Replicated the audit log up to entry ${entries} and verified the copy.`)
       : terminal.paint('red', `The copy is NOT valid: ${pluralize(problems.length, 'problem', 'problems')}.`),
   );
   terminal.line(
-    `${folder}: ${pluralize(objects ?? 0, 'object', 'objects')}, ${created ?? 0} of them new (${formatBytes(bytes ?? 0)})${locked_until === null ? '' : `, none can be deleted before ${formatUtcDateTime(locked_until)}`}`,
+    `${folder}: ${pluralize(objects ?? 0, 'object', 'objects')}, ${created ?? 0} new (${formatBytes(bytes ?? 0)})${locked_until === null ? '' : `, all locked until at least ${formatUtcDateTime(locked_until)}`}`,
   );
-  if (signed < entries) terminal.line(`Entries after ${signed} are not signed yet: the key of this laptop is locked.`);
+  if (signed < entries) terminal.line(`Entries after ${signed} are not signed yet because the device key is locked.`);
   for (const problem of problems) terminal.line(`  ${problem}`);
   return good ? EXIT.good : EXIT.bad;
 }

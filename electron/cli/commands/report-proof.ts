@@ -4,14 +4,14 @@ import { writePage } from '../prove/write-page.ts';
 
 export function reportProofCommand(): CliCommand {
   return new CliCommand('proof')
-    .description('write the result of an earlier "prove" as a signed HTML page')
-    .argument('[proof]', 'id from "prove --list", or the first characters of it', 'last')
-    .example('blackstart report proof last -o proof.html')
+    .description('export a restore test as a signed HTML test report')
+    .argument('[proof]', 'ID from "prove --list", or an ID prefix', 'last')
+    .example('blackstart report proof last -o test-report.html')
     .handle(async (session, id: string, _options: unknown, command: CliCommand) => {
       const { output, format } = command.optsWithGlobals<{ output?: string; format: string }>();
       if (format !== 'html' || (output !== undefined && !/\.html$/iu.test(output)))
-        throw new EngineError('usage', 'The signed page is an HTML file.', {
-          hint: 'Use -o FILE.html. For a PDF, print that file.',
+        throw new EngineError('usage', 'Test reports are only available as HTML.', {
+          hint: 'Use -o FILE.html. To get a PDF, print that file.',
         });
       const folder = await session.signing();
       session.terminal.document({ path: writePage(session, folder, folder.proofs.get(id), output) });

@@ -11,16 +11,16 @@ import { DAY_MS } from '../../contract/wording.ts';
 
 export function reportYearCommand(): CliCommand {
   return new CliCommand('year')
-    .description('compare the tests of a year with what DORA, NIS2, ISO 27001 and SOC 2 require; as HTML or CSV')
-    .argument('[year]', 'a calendar year (default: the last twelve months)')
-    .option('--from <day>', 'first day of another period')
-    .option('--to <day>', 'its last day (default: today)')
+    .description('compare a year of tests with DORA, NIS2, ISO 27001 and SOC 2 requirements (HTML or CSV)')
+    .argument('[year]', 'calendar year (default: the last 12 months)')
+    .option('--from <day>', 'start date of a custom period')
+    .option('--to <day>', 'end date of a custom period (default: today)')
     .example('blackstart report year 2026 -o tests.html')
     .handle(async (session, named: string | undefined, days: Partial<ReportPeriod>, command: CliCommand) => {
       const { terminal, folderOptions } = session;
       const { output, format } = command.optsWithGlobals<{ output?: string; format: string }>();
       if (!['html', 'csv'].includes(format) || /\.(?:pdf|json|md)$/iu.test(output ?? ''))
-        throw new EngineError('usage', 'The yearly report exists only as HTML and CSV.', {
+        throw new EngineError('usage', 'The annual report is only available as HTML or CSV.', {
           hint: 'Use -o FILE.html, -o FILE.csv or --json.',
         });
       const period = periodOf(named, days, new Date(folderOptions.clock.now()).toISOString().slice(0, 10));
@@ -38,21 +38,21 @@ export function reportYearCommand(): CliCommand {
       terminal.line(`${year.from} to ${year.to}. ${summariseYear(year)}`);
       for (const { system, text } of year.gaps) terminal.line(`  ${terminal.paint('red', '×')} ${system}: ${text}`);
       terminal.line(NO_CLAIM);
-      terminal.line(path === null ? 'To write the page, add -o FILE.html or -o FILE.csv.' : `Written: ${path}`);
+      terminal.line(path === null ? 'To export the report, add -o FILE.html or -o FILE.csv.' : `Wrote ${path}`);
     });
 }
 
 /** The period is capped at today, so future days are not reported as gaps. */
 function periodOf(year: string | undefined, days: Partial<ReportPeriod>, today: string): ReportPeriod {
-  const hint = 'Give a year, such as 2026, or --from DAY and --to DAY.';
+  const hint = 'Specify either a year, such as 2026, or --from DAY and --to DAY.';
   if (year !== undefined && (!/^2\d{3}$/u.test(year) || (days.from ?? days.to) !== undefined))
-    throw new EngineError('usage', 'The period is not clear.', { hint });
+    throw new EngineError('usage', 'The reporting period is invalid.', { hint });
   const last = year === undefined ? parseDayOption('--to', days.to ?? today) : `${year}-12-31`;
   const to = last < today ? last : today;
   const start = new Date(Date.parse(to) + DAY_MS);
   start.setUTCFullYear(start.getUTCFullYear() - 1);
   const from =
     year === undefined ? parseDayOption('--from', days.from ?? start.toISOString().slice(0, 10)) : `${year}-01-01`;
-  if (from > to) throw new EngineError('usage', `The period begins on ${from}, which is after ${to}.`, { hint });
+  if (from > to) throw new EngineError('usage', `The start date ${from} is after the end date ${to}.`, { hint });
   return { from, to };
 }

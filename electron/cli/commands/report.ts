@@ -24,37 +24,37 @@ interface Options {
 }
 
 const UNSIGNED_NOTICES = {
-  draft: 'This report is a draft, and nothing in it is signed. To sign it, run: blackstart report sign RUN --as PERSON',
+  draft: 'This report is an unsigned draft. To sign it, run: blackstart report sign RUN --as PERSON',
   'file-missing':
-    'This file will not verify: the signed file cannot be read from the record. To see why, run: blackstart record verify',
+    'This file will fail verification because the signed original cannot be read from the audit log. For details, run: blackstart record verify',
 };
 
 export function reportCommand(): CliCommand {
   return new CliCommand('report')
-    .description('write the report of a run; add facts to reports, sign and check them')
+    .description('export, complete, sign and verify reports')
     .runArgument()
     .choiceOption(
       '--format <format>',
-      'format of the report; pdf works only in the window',
+      'output format; pdf is only available in the window',
       ['html', 'pdf', 'json', 'csv', 'md'],
       'html',
     )
-    .option('-o, --output <file>', 'file to write; without it, json, csv and md go to standard output')
-    .option('--revision <number>', 'number of a signed revision; default: the newest text', wholeNumber(1))
+    .option('-o, --output <file>', 'output file (default for json, csv and md: standard output)')
+    .option('--revision <number>', 'signed revision to export (default: the latest content)', wholeNumber(1))
     .example('blackstart report last --format html -o report.html')
     .handle(async ({ io, terminal, reader, path }, run: string, { format, output, revision }: Options) => {
       const isText = format === 'md' || format === 'csv' || format === 'json';
       if (output === undefined && (!isText || terminal.json))
-        throw new EngineError('usage', 'The report needs a file to be written to.', { hint: 'Add -o FILE.' });
+        throw new EngineError('usage', 'An output file is required.', { hint: 'Add -o FILE.' });
       if (format === 'pdf')
-        throw new EngineError('not-found', 'The command line cannot write PDF files.', {
-          hint: 'Save the PDF from the window, or write --format html and print that file.',
+        throw new EngineError('not-found', 'PDF export is not supported on the command line.', {
+          hint: 'Export the PDF from the window, or use --format html and print that file.',
         });
       const file = output === undefined ? undefined : path(output);
       const { text, unsigned } = await exportReport(reader(), { run, format, revision, path: file });
       // Bypass `terminal`, which rewrites commands in the text and would invalidate the signature.
       if (file === undefined) io.stdout.write(text);
-      else terminal.line(`Written: ${file}`);
+      else terminal.line(`Wrote ${file}`);
       terminal.document({ path: file, signed: unsigned === null });
       if (unsigned !== null && !terminal.json) terminal.progress(UNSIGNED_NOTICES[unsigned]);
       return EXIT.good;
@@ -69,13 +69,13 @@ export function reportCommand(): CliCommand {
 
 function completeCommand(): CliCommand {
   return new CliCommand('complete')
-    .description('add facts to a report that only people know; without --answers: list what is missing')
+    .description('add details that must be entered manually to a report; without --answers, list what is missing')
     .runArgument()
     .option(
       '--answers <file>',
-      'YAML: trigger, third_parties, criterion_met, deactivated_by, regulator, reviewer, retention …',
+      'YAML file with fields such as trigger, third_parties, criterion_met, deactivated_by, regulator, reviewer and retention',
     )
-    .option('--by <name>', 'your name, for the record')
+    .option('--by <name>', 'your name, recorded in the audit log')
     .option('--reason <text>', 'reason for correcting an earlier answer')
     .example('blackstart report complete last --by "Ruth Adeyemi" --answers facts.yaml')
     .handle(
@@ -86,8 +86,8 @@ function completeCommand(): CliCommand {
       ) => {
         if (options.answers === undefined) return printStatus(terminal, reader().reports.statusOfRun(run), true);
         if (options.by === undefined)
-          throw new EngineError('usage', '--by is missing: say who completes the report.', {
-            hint: 'Add --by NAME. The report shows the name.',
+          throw new EngineError('usage', '--answers requires --by.', {
+            hint: 'Add --by NAME. The name is shown in the report.',
           });
         const { reports, runs } = writer();
         const view = runs.view(runs.resolveId(run));
@@ -99,20 +99,20 @@ function completeCommand(): CliCommand {
 
 function hotWashCommand(): CliCommand {
   return new CliCommand('hot-wash')
-    .description('record the debrief right after a run; without --answers: show it')
+    .description('record the debrief of a run; without --answers, show it')
     .runArgument()
-    .option('--answers <file>', 'YAML: planned, happened, went_well, went_badly, why')
-    .option('--by <name>', 'your name, for the record')
+    .option('--answers <file>', 'YAML file with the fields planned, happened, went_well, went_badly and why')
+    .option('--by <name>', 'your name, recorded in the audit log')
     .note(
-      'A later debrief corrects an earlier one; the record keeps both. To add action items, use "finding add --run".',
+      'A new debrief supersedes the previous one; the audit log keeps both. To add action items, use "finding add --run".',
     )
     .example('blackstart report hot-wash last --by "Ruth Adeyemi" --answers hot-wash.yaml')
     .handle(
       ({ terminal, reader, writer, readText }, run: string, { answers, by }: { answers?: string; by?: string }) => {
         if (answers === undefined) return printHotWash(terminal, reader().reports.ofRun(run).hot_wash ?? null);
         if (by === undefined)
-          throw new EngineError('usage', '--by is missing: say who records the debrief.', {
-            hint: 'Add --by NAME. The report shows the name.',
+          throw new EngineError('usage', '--answers requires --by.', {
+            hint: 'Add --by NAME. The name is shown in the report.',
           });
         const said = parseYamlOrThrow(HotWash, readText(answers), answers);
         return printHotWash(terminal, writer().actionItems.recordHotWash(run, by, said));
@@ -122,7 +122,7 @@ function hotWashCommand(): CliCommand {
 
 function printHotWash(terminal: Terminal, wash: RecordedHotWash | null): ExitStatus {
   terminal.document({ hot_wash: wash });
-  if (wash === null) terminal.line('No debrief was recorded.');
+  if (wash === null) terminal.line('No debrief has been recorded.');
   else
     for (const part of HOT_WASH_PARTS)
       if (wash.said[part] !== undefined) terminal.line(`${HOT_WASH_QUESTIONS[part]}: ${wash.said[part]}`);
@@ -135,16 +135,16 @@ function printStatus(terminal: Terminal, status: ReportStatus, asked: boolean): 
   const { issued, roles, open } = status;
   terminal.line(
     issued === null
-      ? 'Nobody has signed the report.'
-      : `Revision ${issued.number}${issued.current ? '' : ', which is not current: something was recorded since'}, SHA-256 ${issued.sha256}`,
+      ? 'The report is not signed.'
+      : `Revision ${issued.number}${issued.current ? '' : ' (outdated: entries have been recorded since)'}, SHA-256 ${issued.sha256}`,
   );
   for (const { role, signed, may } of roles)
     terminal.line(
-      `  ${signed === null ? '○' : '✓'} ${role}: ${signed ?? (may.length === 0 ? 'nobody enrolled here may sign' : `can be signed by: ${may.map(({ id }) => id).join(', ')}`)}`,
+      `  ${signed === null ? '○' : '✓'} ${role}: ${signed ?? (may.length === 0 ? 'no eligible signer is enrolled' : `eligible signers: ${may.map(({ id }) => id).join(', ')}`)}`,
     );
   if (open.length > 0) {
     terminal.line(`Not recorded: ${open.join(', ')}`);
-    terminal.line('  To add facts, run: blackstart report complete RUN --answers FILE --by NAME');
+    terminal.line('  To add these details, run: blackstart report complete RUN --answers FILE --by NAME');
   }
   return asked && open.length > 0 ? EXIT.waiting : EXIT.good;
 }
@@ -153,20 +153,20 @@ function signCommand(): CliCommand {
   return new CliCommand('sign')
     .description('sign the report of a finished run with your passphrase')
     .runArgument()
-    .requiredOption('--as <person>', 'id of the person who signs, from "people list"')
+    .requiredOption('--as <person>', 'ID of the signer, from "people list"')
     .option(
       '--role <role>',
-      'operator, witness, compliance-officer, or another role that the runbook allows; default: the role of the person',
+      'operator, witness, compliance-officer, or another role allowed by the runbook (default: the signer’s role)',
     )
-    .option('--passphrase-env <variable>', 'environment variable with the passphrase')
+    .option('--passphrase-env <variable>', 'read the passphrase from an environment variable')
     .example('blackstart report sign last --as ruth-adeyemi --role witness')
     .handle(async (session, run: string, options: { as: string; role?: string; passphraseEnv?: string }) => {
       const { reports, runs, people } = await session.signing();
       const view = runs.view(runs.resolveId(run));
       if (view.finished_at === null) throw notEndedRefusal(view);
       if (options.role === undefined && people.find(options.as) === null)
-        throw new EngineError('refused', `Nobody is enrolled as "${options.as}".`, {
-          hint: 'To see the ids, run: blackstart people list',
+        throw new EngineError('refused', `"${options.as}" is not enrolled.`, {
+          hint: 'To list enrolled people and their IDs, run: blackstart people list',
         });
       const role = options.role ?? onlyRole(reports.status(view), options.as);
       return printStatus(
@@ -188,27 +188,27 @@ function onlyRole({ roles }: ReportStatus, person: string): string {
   throw new EngineError(
     open.length === 0 ? 'refused' : 'usage',
     open.length === 0
-      ? `${person} may not sign this report.`
-      : `${person} may sign as ${open.map(({ role }) => role).join(' or ')}.`,
+      ? `${person} is not allowed to sign this report.`
+      : `${person} can sign as ${open.map(({ role }) => role).join(' or ')}.`,
     {
       hint:
         open.length === 0
-          ? `To see why, add --role with one of: ${roles.map(({ role }) => role).join(', ')}.`
-          : 'Choose one with --role ROLE.',
+          ? `For details, add --role with one of: ${roles.map(({ role }) => role).join(', ')}.`
+          : 'Select a role with --role ROLE.',
     },
   );
 }
 
 function verifyCommand(): CliCommand {
   return new CliCommand('verify')
-    .description('check the signatures of a saved report, and that it was not changed')
+    .description('verify the signatures and integrity of a saved report')
     .argument(
       '<file>',
-      'an HTML or JSON report, or a signed page; Markdown and CSV are compared with the record on this laptop',
+      'HTML or JSON report, or test report; Markdown and CSV reports are compared with the local audit log',
     )
     .repeatableOption(
       '--trust <vkey>',
-      'public key of the signer, or its file, that you got by another way than the report',
+      'signer’s public key or key file, obtained separately from the report',
     )
     .example('blackstart report verify report.html')
     .handle((session, file: string, { trust }: { trust: string[] }) => {
@@ -225,10 +225,10 @@ function printVerification(terminal: Terminal, verification: ReportVerification)
   if (sha256 !== '') terminal.line(`SHA-256 ${sha256}`);
   for (const { name, role, at, holds, known } of signatures)
     terminal.line(
-      `  ${holds ? '✓' : '×'} ${name}, ${role}, ${formatUtcDateTime(at)}${known ? '' : ': this key is not known here; compare it with a copy from another source'}`,
+      `  ${holds ? '✓' : '×'} ${name}, ${role}, ${formatUtcDateTime(at)}${known ? '' : ': unknown key; verify it against an independent source'}`,
     );
   if (device !== null)
-    terminal.line(`  made by ${device.name}${device.known ? '' : ', a laptop whose key is not known here'}`);
+    terminal.line(`  generated by ${device.name}${device.known ? '' : ' (unknown device key)'}`);
   for (const { kind, message } of problems) terminal.line(`  ${kind}: ${message}`);
   return ok ? EXIT.good : EXIT.bad;
 }
@@ -236,8 +236,8 @@ function printVerification(terminal: Terminal, verification: ReportVerification)
 function describeVerification({ ok, page, run, revision, signatures }: ReportVerification): string {
   if (page !== undefined)
     return ok && page !== null
-      ? `The page is valid: "${page.title}", signed ${formatUtcDateTime(page.at)}.`
-      : 'The page is NOT verified.';
+      ? `The report is valid: "${page.title}", signed ${formatUtcDateTime(page.at)}.`
+      : 'The report is NOT verified.';
   return ok
     ? `The report is valid: run ${run}, revision ${revision}, ${pluralize(signatures.length, 'signature', 'signatures')}.`
     : 'The report is NOT valid.';

@@ -26,22 +26,22 @@ interface Options extends SourceOptions {
 
 export function restoreCommand(): CliCommand {
   const command = new CliCommand('restore')
-    .description('get the data out of a backup, into a folder or a database; never replaces what is there')
-    .argument('<backup>', 'what `prove` takes: a file, a folder of dated copies, a repository or an address')
+    .description('restore a backup to a folder or database; never overwrites existing data')
+    .argument('<backup>', 'backup file, folder of dated backups, repository or URL, as for `prove`')
     .requiredOption(
       '--to <folder-or-database>',
-      'a new or empty folder, postgres://USER@HOST/NAME, mysql://USER@HOST/NAME, or a new file NAME.sqlite',
+      'restore target: a new or empty folder, postgres://USER@HOST/NAME, mysql://USER@HOST/NAME, or a new NAME.sqlite file',
     )
-    .option('--only <table-or-path>', 'restore only this table, or the files with this path or pattern')
-    .option('--copy <name>', 'restore this file, snapshot or backup set (default: the newest)')
-    .option('--by <name>', 'your name, for the record (default: your account)');
+    .option('--only <table-or-path>', 'restore only this table, or the files matching this path or pattern')
+    .option('--copy <name>', 'file, snapshot or backup set to restore (default: the latest)')
+    .option('--by <name>', 'your name, recorded in the audit log (default: your username)');
   return withSourceOptions(command)
     .example('blackstart restore /mnt/nas/backups --to postgres://postgres@localhost/shop --only orders')
     .handle(async (session, path: string, options: Options) => {
       const { copy, only, by = accountName() } = options;
       if (path === '' || only?.trim() === '')
-        throw new EngineError('usage', path === '' ? 'No backup was named.' : '--only names nothing.', {
-          hint: 'Check that the variables in your command are set.',
+        throw new EngineError('usage', path === '' ? 'No backup specified.' : '--only must not be empty.', {
+          hint: 'Check that the shell variables in your command are set.',
         });
       const target = parseTarget(options.to, session.path);
       session.shareFolder();
@@ -66,12 +66,12 @@ function refuseSeveral(
   copy?: string,
 ): void {
   if (others.length > 0)
-    throw new EngineError('usage', `There are ${others.length + 1} different backups at ${source.at}.`, {
-      hint: `Name one of these, in quotes: ${[pattern, ...others].join(', ')}.`,
+    throw new EngineError('usage', `Found ${others.length + 1} different backups at ${source.at}.`, {
+      hint: `Specify one of these, in quotes: ${[pattern, ...others].join(', ')}.`,
     });
   if (stanzas.length > 0 && copy === undefined)
-    throw new EngineError('usage', `The repository holds ${stanzas.length + 1} different backups.`, {
-      hint: `Choose one of these with --stanza: ${[source.stanza ?? '', ...stanzas].join(', ')}.`,
+    throw new EngineError('usage', `The repository contains ${stanzas.length + 1} different backups.`, {
+      hint: `Select one with --stanza: ${[source.stanza ?? '', ...stanzas].join(', ')}.`,
     });
 }
 
@@ -94,16 +94,16 @@ function printRestore({ terminal }: Session, restore: BackupRestore): void {
   terminal.document(restore);
   const verdict = {
     pass: terminal.paint('green', '✓ Restored'),
-    warn: terminal.paint('amber', '! Restored, with a warning'),
-    fail: terminal.paint('red', '✕ Damaged'),
-    unknown: terminal.paint('amber', written === 'nothing' ? '? Not restored' : '? Restored in part'),
+    warn: terminal.paint('amber', '! Restored with warning'),
+    fail: terminal.paint('red', '✕ Corrupt'),
+    unknown: terminal.paint('amber', written === 'nothing' ? '? Not restored' : '? Partially restored'),
   }[outcome];
   terminal.line(`${verdict}: ${summary}`);
-  if (written !== 'nothing') terminal.line(`  From ${copy.name}${parts.length === 0 ? '' : `: ${parts.join(', ')}`}`);
+  if (written !== 'nothing') terminal.line(`  Source: ${copy.name}${parts.length === 0 ? '' : ` (${parts.join(', ')})`}`);
   for (const note of notes) terminal.line(`  ${note}`);
-  if (outcome === 'fail') terminal.line('  To find the last good copy, run: blackstart prove BACKUP --since-when');
+  if (outcome === 'fail') terminal.line('  To find the last good restore point, run: blackstart prove BACKUP --since-when');
   if (commands.length === 0) return;
   terminal.line();
-  terminal.line(written === 'nothing' ? 'To open it by hand:' : 'The same with stock programs:');
+  terminal.line(written === 'nothing' ? 'To open the backup manually:' : 'Equivalent commands using standard tools:');
   for (const command of commands) terminal.line(`  ${toPasteable(command)}`);
 }

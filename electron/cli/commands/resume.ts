@@ -15,17 +15,17 @@ interface Options {
 
 export function resumeCommand(): CliCommand {
   return new CliCommand('resume')
-    .description('continue a run that was interrupted, failed, or waits for a person')
+    .description('resume a run that was interrupted, failed or is waiting for input')
     .runArgument()
-    .option('--answers <file>', 'YAML file with answers, so that nobody is asked')
-    .option('--retry', 'try failed and interrupted steps again; a rehearsal always does this')
+    .option('--answers <file>', 'read answers from a YAML file instead of prompting')
+    .option('--retry', 'retry failed and interrupted steps; always on in a rehearsal')
     .choiceOption(
       '--runbook <text>',
-      'if the runbook was edited since: keep the old text, or use the new text for the steps that have not run',
+      'if the runbook has been edited: keep the old version, or use the new one for steps that have not run',
       ['old', 'new'],
     )
-    .option('--operator <name>', 'name of the operator who continues the run')
-    .option('--json-lines', 'print each event as one line of JSON, and the run at the end')
+    .option('--operator <name>', 'operator who resumes the run')
+    .option('--json-lines', 'stream events as JSON lines, followed by a run summary')
     .example('blackstart resume last --retry')
     .handle(async (session, run: string, options: Options) => {
       const folder = await session.signing();
@@ -66,20 +66,20 @@ async function chooseText(
     ['changed', edited.changed],
     ['new', edited.added],
     ['removed', edited.removed],
-    ['changed, but done already', edited.done],
+    ['changed, but already done', edited.done],
   ] as const;
   terminal.progress(
-    `The runbook was edited after this run began.${edited.problem === null ? '' : ` The new text cannot be used: ${edited.problem}`}`,
+    `The runbook was edited after this run started.${edited.problem === null ? '' : ` The new version cannot be applied: ${edited.problem}`}`,
   );
   for (const [what, paths] of steps) if (paths.length > 0) terminal.progress(`  ${what}: ${paths.join(', ')}`);
   if (edited.problem !== null || !isInteractiveSession(session)) {
     terminal.progress(
-      `The run continues with the old text.${edited.problem === null ? ' To use the new text for the steps that have not run, add --runbook new.' : ''}`,
+      `Continuing with the old version.${edited.problem === null ? ' To use the new version for steps that have not run, add --runbook new.' : ''}`,
     );
     return 'old';
   }
   const said = await new Questions(session.io).line(
-    'Use the new text for the steps that have not run? Type yes, or Enter for the old text: ',
+    'Use the new version for steps that have not run? [y/N] ',
   );
   return /^y(?:es)?$/iu.test(said.trim()) ? 'new' : 'old';
 }

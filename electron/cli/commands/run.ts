@@ -31,35 +31,35 @@ export interface RunOptions {
 
 export function runCommand(): CliCommand {
   return new CliCommand('run')
-    .description('start a runbook: a live recovery, a rehearsal or a tabletop exercise')
-    .argument('<runbook>', 'its id, or the path of its file')
+    .description('start a live recovery, rehearsal or tabletop exercise from a runbook')
+    .argument('<runbook>', 'runbook ID or path')
     .addOption(
-      new Option('--mode <mode>', 'live, rehearsal or tabletop')
+      new Option('--mode <mode>', 'run mode: live, rehearsal or tabletop')
         .choices(['live', 'rehearsal', 'tabletop'])
         .makeOptionMandatory(),
     )
     .option('--param <name=value>', 'set a parameter (repeatable)', appendParam)
-    .option('--outage-at <time>', 'when the outage began; the recovery time counts from then')
-    .option('--what <text>', 'what has happened, for the first page of the report')
-    .option('--declared-at <time>', 'when the disaster was declared')
-    .option('--operator <name>', 'name of the operator; must be enrolled for a live run')
-    .option('--dead <name...>', 'services to simulate as down in this drill')
-    .option('--answers <file>', 'YAML file with answers, so that nobody is asked')
-    .option('--json-lines', 'print each event as one line of JSON, and the run at the end')
+    .option('--outage-at <time>', 'incident start time, from which recovery time is measured')
+    .option('--what <text>', 'incident description for the first page of the report')
+    .option('--declared-at <time>', 'time the disaster was declared')
+    .option('--operator <name>', 'operator name; must be enrolled for a live run')
+    .option('--dead <name...>', 'services to simulate as down in this exercise')
+    .option('--answers <file>', 'read answers from a YAML file instead of prompting')
+    .option('--json-lines', 'stream events as JSON lines, followed by a run summary')
     .option(
       '--acknowledge-unsigned <reason>',
-      'start although no trusted person has signed the runbook; the reason is recorded',
+      'start even if the runbook has no trusted signature; the reason is recorded',
     )
     .option(
       '--proceed-not-ready <reason>',
-      'start although not every readiness check has passed; the reason is recorded',
+      'start even if some readiness checks have not passed; the reason is recorded',
     )
-    .option('--incident <id>', 'the incident that this run belongs to; the run takes its outage time')
+    .option('--incident <id>', 'attach the run to this incident and use its start time')
     .option(
       '--despite-dependencies <reason>',
-      'start although systems that this one depends on are not back yet; the reason is recorded',
+      'start even if systems this one depends on are not recovered yet; the reason is recorded',
     )
-    .option('--by <name>', 'your name, if --operator is not given')
+    .option('--by <name>', 'your name, if --operator is not set')
     .example('blackstart run ampora-total-loss --mode rehearsal --answers answers.yaml --json')
     .handle(async (session, id: string, options: RunOptions) => {
       const { param, mode, incident } = options;
@@ -111,6 +111,6 @@ function warnOfOpenIncident(
     );
   if (named === undefined && open !== undefined && mode !== 'live')
     terminal.progress(
-      `This run does not belong to the open incident ${open.id}, although ${runbook} is in it. To include a run, start it with --incident ${open.id}.`,
+      `${runbook} is part of open incident ${open.id}, but this run is not attached to it. To attach a run, start it with --incident ${open.id}.`,
     );
 }

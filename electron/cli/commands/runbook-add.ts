@@ -23,17 +23,17 @@ function namesOf({ runbooks }: AddedRunbooks): string {
 
 export function runbookAddCommand(): CliCommand {
   return new CliCommand('add')
-    .description('add your own runbook to this laptop, or update it')
-    .argument('<path>', 'a runbook file, or a folder of runbooks')
-    .option('--copy', 'keep a copy in the data folder; the default for a new runbook')
-    .option('--link', 'use the files where they are')
-    .option('--sign', 'you have read it and trust its commands: sign it with the key of this laptop')
+    .description('add or update your own runbooks on this laptop')
+    .argument('<path>', 'runbook file or folder')
+    .option('--copy', 'copy the files to the data folder (default for a new runbook)')
+    .option('--link', 'link to the files instead of copying them')
+    .option('--sign', 'sign with the device key, confirming that you have reviewed the runbook and trust its commands')
     .option(...BY_OPTION)
     .example('blackstart runbook add wiki/wiki.runbook.md --sign --by "Kim Lee"')
     .handle(async (session, named: string, { link, copy, sign = false, by = accountName() }: AddOptions) => {
       if (link === true && copy === true)
-        throw new EngineError('usage', 'A runbook is either copied or linked.', {
-          hint: 'Leave out --copy or --link.',
+        throw new EngineError('usage', '--copy and --link cannot be used together.', {
+          hint: 'Specify only one of them.',
         });
       const { terminal } = session;
       const folder = sign ? await session.signing() : session.writer();
@@ -46,19 +46,19 @@ export function runbookAddCommand(): CliCommand {
         `${before === null ? 'Added' : 'Updated'} ${namesOf(added)}: ${pluralize(files.length, 'file', 'files')} ${isLink ? 'linked' : 'copied'}.`,
       );
       if (!isLink && files.some(({ data }) => data))
-        terminal.line('Backups were copied as they are now. To use each new backup, add the runbook with --link.');
+        terminal.line('Backup files were copied in their current state. To pick up new backups, add the runbook with --link.');
       terminal.line(
         added.signature.state === 'signed'
           ? `Signed by ${added.signature.signers.join(', ')}.`
-          : `It has no trusted signature, so a live run asks for a reason. To sign it, add it again with --sign.`,
+          : `The runbook has no trusted signature, so a live run will require a reason. To sign it, add it again with --sign.`,
       );
     });
 }
 
 export function runbookRemoveCommand(): CliCommand {
   return new CliCommand('remove')
-    .description('remove a runbook that was added; the original files and the record stay')
-    .argument('<id>', 'its id, or the file or folder that was added')
+    .description('remove an added runbook; the original files and the audit log are kept')
+    .argument('<id>', 'runbook ID, or the file or folder that was added')
     .option(...BY_OPTION)
     .example('blackstart runbook remove wiki-restore')
     .handle((session, wanted: string, { by = accountName() }: { by?: string }) => {
@@ -71,7 +71,7 @@ export function runbookRemoveCommand(): CliCommand {
         });
       const addition = owner ?? all.find(({ from }) => from === session.path(wanted));
       if (addition === undefined)
-        throw new EngineError('not-found', `"${wanted}" is not a runbook, file or folder that you added.`, {
+        throw new EngineError('not-found', `No added runbook, file or folder matches "${wanted}".`, {
           hint: 'Only added runbooks can be removed. To hide the examples, run: blackstart examples hide',
         });
       const removed = added.remove(addition.from, by);

@@ -18,8 +18,8 @@ import { importDraft } from '../../engine/console/tasks/runbooks.ts';
 
 export function runbookImportCommand(): CliCommand {
   return new CliCommand('import')
-    .description('turn a page, script or job into a draft runbook; runs nothing')
-    .argument('<file>', 'a Markdown, wiki or HTML page, a Runme notebook, a shell script or a Rundeck job')
+    .description('convert a page, script or job into a draft runbook without running anything')
+    .argument('<file>', 'Markdown, wiki or HTML page, Runme notebook, shell script or Rundeck job')
     .option(...OUT_OPTION)
     .example('blackstart runbook import restore.sh')
     .handle(async (session, file: string, { out }: { out?: string }) => {
@@ -40,20 +40,20 @@ export function runbookImportCommand(): CliCommand {
       const { findings } = checkRunbookText(text, path, new Date());
       terminal.document({ id, path, system_file, format, steps, notes, findings });
       terminal.line(
-        `Imported the ${format} as ${path}: ${pluralize(steps.commands, 'command', 'commands')}, ${pluralize(steps.by_hand, 'step', 'steps')} by hand.`,
+        `Imported the ${format} as ${path}: ${pluralize(steps.commands, 'command', 'commands')}, ${pluralize(steps.by_hand, 'manual step', 'manual steps')}.`,
       );
-      if (system_file !== null) terminal.line(`Its hosts are places in ${system_file}.`);
+      if (system_file !== null) terminal.line(`Its hosts are defined as targets in ${system_file}.`);
       if (isTaken)
         terminal.line(
-          `The system ${id} has a file there, which was not changed. So commands on other hosts are steps by hand.`,
+          `A system file for ${id} already exists and was not changed. Commands on other hosts were imported as manual steps.`,
         );
-      if (summary.length > 0) terminal.line('\nNot carried over as it was:');
+      if (summary.length > 0) terminal.line('\nChanged or omitted during import:');
       for (const note of summary) terminal.line(`  ${note}`);
       const errors = findings.filter(({ severity }) => severity === 'error');
       for (const { line, message, fix } of errors)
         terminal.line(`${path}:${line}: ${terminal.paint('red', 'error')} ${message} ${fix}`);
       terminal.line(
-        `\nNothing runs until you have reviewed each step: ${session.command(['runbook', 'review', path])}`,
+        `\nReview every step before running this runbook: ${session.command(['runbook', 'review', path])}`,
       );
       return errors.length === 0 ? EXIT.good : EXIT.bad;
     });
@@ -61,8 +61,8 @@ export function runbookImportCommand(): CliCommand {
 
 export function runbookReviewCommand(): CliCommand {
   return new CliCommand('review')
-    .description('read the imported steps of a runbook, and accept them one by one')
-    .argument('<id>', 'its id, or the path of its file')
+    .description('review and accept imported steps one by one')
+    .argument('<id>', 'runbook ID or path')
     .example('blackstart runbook review restore.runbook.md')
     .handle(async (session, id: string) => {
       const { terminal } = session;
@@ -70,8 +70,8 @@ export function runbookReviewCommand(): CliCommand {
       const steps = unreviewedSteps(runbook);
       const left = new Set(steps.map((step) => step.id));
       if (left.size > 0 && !terminal.interactive)
-        throw new EngineError('waiting', 'A review needs a person at a terminal.', {
-          hint: 'You can also read each step in your editor, and delete its line "unreviewed: true".',
+        throw new EngineError('waiting', 'Reviewing steps requires an interactive terminal.', {
+          hint: 'Alternatively, review each step in an editor and delete its "unreviewed: true" line.',
         });
       let [{ text }, digest] = [decodeTextOrThrow(bytes, runbook.path), hash('sha256', bytes)];
       const questions = new Questions(session.io);
@@ -83,7 +83,7 @@ export function runbookReviewCommand(): CliCommand {
           await questions.discardTypedLines();
           if (
             !/^\s*y(?:es)?\s*$/iu.test(
-              await questions.line(`Accept step ${index + 1} of ${steps.length} as it is? [y/N] `),
+              await questions.line(`Accept step ${index + 1} of ${steps.length}? [y/N] `),
             )
           )
             continue;
@@ -97,8 +97,8 @@ export function runbookReviewCommand(): CliCommand {
       terminal.document({ path: runbook.path, unreviewed: [...left] });
       terminal.line(
         left.size === 0
-          ? `Every step is reviewed. Rehearse it: ${session.command(['run', runbook.path, '--mode', 'rehearsal'])}`
-          : `Not accepted: ${[...left].join(', ')}. Correct or delete these steps in ${runbook.path}, then review again.`,
+          ? `All steps are reviewed. To rehearse the runbook, run: ${session.command(['run', runbook.path, '--mode', 'rehearsal'])}`
+          : `Not accepted: ${[...left].join(', ')}. Fix or delete these steps in ${runbook.path}, then review again.`,
       );
       return left.size === 0 ? EXIT.good : EXIT.waiting;
     });

@@ -19,8 +19,8 @@ async function askMissing({ terminal, io }: Session, given: NewOptions): Promise
   const answers = { ...NO_ANSWERS };
   for (const { name } of NEW_RUNBOOK_QUESTIONS) answers[name] = given[name]?.trim() ?? '';
   const missing = NEW_RUNBOOK_QUESTIONS.filter(({ name }) => answers[name] === '');
-  const unanswered = new EngineError('usage', 'Nothing was written, because answers are missing.', {
-    hint: `Answer at a terminal, or add ${missing.map(({ name }) => `--${name} TEXT`).join(' ')}.`,
+  const unanswered = new EngineError('usage', 'Required answers are missing. Nothing was written.', {
+    hint: `Answer the prompts in a terminal, or add ${missing.map(({ name }) => `--${name} TEXT`).join(' ')}.`,
   });
   if (missing.length > 0 && !terminal.interactive) throw unanswered;
   const questions = new Questions(io);
@@ -37,18 +37,18 @@ async function askMissing({ terminal, io }: Session, given: NewOptions): Promise
 
 export function runbookNewCommand(): CliCommand {
   const command = new CliCommand('new').description(
-    'write a short runbook from five questions, or copy a ready-made runbook',
+    'create a runbook from five questions or from a template',
   );
-  for (const { name, question } of NEW_RUNBOOK_QUESTIONS) command.option(`--${name} <text>`, `answers "${question}"`);
+  for (const { name, question } of NEW_RUNBOOK_QUESTIONS) command.option(`--${name} <text>`, `answer to "${question}"`);
   return command
     .option(
       '--from [name]',
-      'copy a ready-made runbook, such as wordpress, or an example system; without a name, list them',
+      'copy a template, such as wordpress, or an example system; omit the name to list them',
     )
-    .option('--as <name>', 'the name of your copy of an example system')
+    .option('--as <name>', 'name for the copy of an example system')
     .option(
       '--param <name=value>',
-      'a value of that copy (repeatable); at a terminal the others are asked',
+      'set a parameter of the copy (repeatable); in a terminal, you are prompted for the rest',
       appendParam,
     )
     .option(...OUT_OPTION)
@@ -58,10 +58,10 @@ export function runbookNewCommand(): CliCommand {
       const example = listExamples().find(({ name }) => name === String(options.from).toLowerCase());
       if (example !== undefined) return copyExampleSystem(session, example.name, options);
       if ((options.as ?? options.param) !== undefined)
-        throw new EngineError('usage', '--as and --param are for the copy of an example system.', {
-          hint: `Add --from with one of ${listExamples()
-            .map(({ name }) => name)
-            .join(', ')}.`,
+        throw new EngineError('usage', '--as and --param only apply when copying an example system.', {
+          hint: `Add --from with one of: ${listExamples()
+                .map(({ name }) => name)
+                .join(', ')}.`,
         });
       if (options.from !== undefined) return copyStarter(session, options.from, options);
       const { terminal } = session;
@@ -70,13 +70,13 @@ export function runbookNewCommand(): CliCommand {
       const { known, ...written } = await composeRunbook(session.writer, answers, place);
       const path = saveNewRunbook(session, written, options.out);
       terminal.document({ id: written.id, path });
-      terminal.line(`Wrote ${path}, a draft.`);
+      terminal.line(`Created draft runbook ${path}.`);
       terminal.line(
         known === null
-          ? 'Blackstart could not read the backup, so the runbook asks the operator to check it by hand.'
-          : `Its check restores the newest of ${known.at}.`,
+          ? 'The backup could not be read, so the runbook asks the operator to check it manually.'
+          : `Its check restores the latest backup from ${known.at}.`,
       );
-      terminal.line(`Rehearse it: ${session.command(['run', path, '--mode', 'rehearsal'])}`);
-      terminal.line(`Add it to this laptop: ${session.command(['runbook', 'add', path, '--link'])}`);
+      terminal.line(`To rehearse it, run: ${session.command(['run', path, '--mode', 'rehearsal'])}`);
+      terminal.line(`To add it to this laptop, run: ${session.command(['runbook', 'add', path, '--link'])}`);
     });
 }

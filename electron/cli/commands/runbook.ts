@@ -17,7 +17,7 @@ import { printCommands } from '../print-commands.ts';
 
 export function runbookCommand(): CliCommand {
   return new CliCommand('runbook')
-    .description('write, import, add, list, lint and sign runbooks')
+    .description('create, import, list, lint and sign runbooks')
     .addCommand(listCommand())
     .addCommand(runbookNewCommand())
     .addCommand(runbookImportCommand())
@@ -33,7 +33,7 @@ export function runbookCommand(): CliCommand {
 
 function listCommand(): CliCommand {
   return new CliCommand('list')
-    .description('list the available runbooks')
+    .description('list available runbooks')
     .example('blackstart runbook list --json')
     .handle(({ terminal, reader }) => {
       const runbooks = reader().library.list().map(summariseRunbook);
@@ -41,7 +41,7 @@ function listCommand(): CliCommand {
       for (const row of runbooks) {
         const title = `${row.title ?? ''}${row.draft === true ? ' (draft)' : ''}`;
         terminal.line(
-          `${(row.id ?? '?').padEnd(24)} ${row.signature.state.padEnd(10)} ${row.error === null ? title : terminal.paint('red', `broken: ${row.error}`)}`,
+          `${(row.id ?? '?').padEnd(24)} ${row.signature.state.padEnd(10)} ${row.error === null ? title : terminal.paint('red', `invalid: ${row.error}`)}`,
         );
         for (const { id, title } of row.parts) terminal.line(`  ${id.padEnd(22)} ${'(part)'.padEnd(10)} ${title}`);
       }
@@ -50,9 +50,9 @@ function listCommand(): CliCommand {
 
 function showCommand(): CliCommand {
   return new CliCommand('show')
-    .description('print the text of a runbook, or its content with --json')
-    .argument('<id>', 'its id, or the path of its file')
-    .option('--commands', 'print each step with its commands, filled with the usual values')
+    .description('print a runbook’s source, or its parsed content with --json')
+    .argument('<id>', 'runbook ID or path')
+    .option('--commands', 'print the commands of each step, using default parameter values')
     .example('blackstart runbook show first-drill')
     .handle(({ terminal, reader, io }, id: string, { commands }: { commands?: true }) => {
       const { runbook, signature, bytes } = reader().library.find(id);
@@ -64,9 +64,9 @@ function showCommand(): CliCommand {
 
 function lintCommand(): CliCommand {
   return new CliCommand('lint')
-    .description('check runbooks for mistakes')
+    .description('check runbooks for errors')
     .argument('<path...>', 'runbook files or folders')
-    .option('--at <date>', 'the day for which due dates are checked; default: today')
+    .option('--at <date>', 'check due dates as of this date (default: today)')
     .example('blackstart runbook lint runbooks --at 2026-12-01')
     .handle(({ terminal, path }, paths: string[], { at }: { at?: string }) => {
       const day = at === undefined ? new Date() : new Date(parseTimeOption('--at', at));
@@ -79,7 +79,7 @@ function lintCommand(): CliCommand {
 
 function printLint(terminal: Terminal, { files, errors, warnings }: LintReport, path: (named: string) => string): void {
   for (const file of files) printFindings(terminal, path(file.path), file.findings);
-  if (files.length === 0) terminal.line('No runbook was found. The name of a runbook ends in .runbook.md.');
+  if (files.length === 0) terminal.line('No runbooks found. Runbook file names must end in .runbook.md.');
   terminal.line(
     `${pluralize(files.length, 'file', 'files')}, ${pluralize(errors, 'error', 'errors')}, ${pluralize(warnings, 'warning', 'warnings')}`,
   );
@@ -97,31 +97,31 @@ function schemaCommand(): CliCommand {
 function signCommand(): CliCommand {
   return new CliCommand('sign')
     .description('sign a folder of runbooks (writes DIR/MANIFEST)')
-    .argument('<dir>', 'the folder of runbooks')
-    .option('--key <file>', 'file with the signing key; default: the key of this laptop')
+    .argument('<dir>', 'runbook folder')
+    .option('--key <file>', 'signing key file (default: the device key)')
     .example('blackstart runbook sign runbooks')
     .handle(async (session, dir: string, { key }: { key?: string }) => {
       const path = session.path(dir);
       const folder = requireFolder(
         path,
-        `To sign one runbook, run: ${session.command(['runbook', 'add', path, '--sign'])}`,
+        `To sign a single runbook, run: ${session.command(['runbook', 'add', path, '--sign'])}`,
       );
       const signer = await readSigner(session, key);
       const version = (existingManifestVersion(folder) ?? 0) + 1;
       const signed = { ...signRunbooks(folder, [signer], version), version, signer: signer.vkey };
       session.terminal.document(signed);
       session.terminal.line(
-        `Signed ${pluralize(signed.files, 'file', 'files')} as version ${version} by ${signer.name}.`,
+        `Signed ${pluralize(signed.files, 'file', 'files')} (version ${version}) as ${signer.name}.`,
       );
     });
 }
 
 function verifyCommand(): CliCommand {
   return new CliCommand('verify')
-    .description('check that a folder of runbooks is unchanged since it was signed')
-    .argument('<dir>', 'the folder of runbooks')
+    .description('verify that a folder of runbooks has not changed since it was signed')
+    .argument('<dir>', 'runbook folder')
     .repeatableOption(...TRUST_OPTION)
-    .option('--require <n>', 'how many of these keys must have signed', wholeNumber(1, 99), 1)
+    .option('--require <n>', 'number of trusted signatures required', wholeNumber(1, 99), 1)
     .example('blackstart runbook verify runbooks --require 2')
     .handle((session, dir: string, { trust, require }: { trust: string[]; require: number }) => {
       const verifiers = readVerifiers(session, trust);

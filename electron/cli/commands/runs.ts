@@ -6,7 +6,7 @@ import { OUTCOME_WORDS } from '../../contract/tabletop/result.ts';
 
 export function runsCommand(): CliCommand {
   return new CliCommand('runs')
-    .description('list all runs, newest first')
+    .description('list runs, latest first')
     .example('blackstart runs --json')
     .handle(async ({ terminal, reader }) => {
       const folder = reader();
@@ -32,12 +32,12 @@ export function runsCommand(): CliCommand {
       });
       for (const run of all)
         terminal.line(
-          `${run.id}  ${run.mode.padEnd(9)}  ${run.state.padEnd(11)}  ${run.declared_at === null ? '' : formatUtcDateTime(run.declared_at)}  ${run.runbook.id}${run.tabletop === undefined || run.finished_at === null ? '' : `  ${OUTCOME_WORDS[run.tabletop.outcome].toLowerCase()}`}${run.imported === null ? '' : `  from ${run.imported.device}${run.imported.known ? '' : ', a laptop whose key is not known here'}`}`,
+          `${run.id}  ${run.mode.padEnd(9)}  ${run.state.padEnd(11)}  ${run.declared_at === null ? '' : formatUtcDateTime(run.declared_at)}  ${run.runbook.id}${run.tabletop === undefined || run.finished_at === null ? '' : `  ${OUTCOME_WORDS[run.tabletop.outcome].toLowerCase()}`}${run.imported === null ? '' : `  from ${run.imported.device}${run.imported.known ? '' : ' (unknown device key)'}`}`,
         );
       for (const { run, device, problems } of broken)
         terminal.line(
-          `${run}  from ${device}: ${terminal.paint('red', 'its bundle is damaged')}: ${problems[0] ?? ''}`,
+          `${run}  from ${device}: ${terminal.paint('red', 'corrupt evidence bundle')}: ${problems[0] ?? ''}`,
         );
-      if (all.length === 0) terminal.line('There are no runs yet. To try one, run: blackstart drill first');
+      if (all.length === 0) terminal.line('No runs yet. To try the demo, run: blackstart drill first');
     });
 }

@@ -23,10 +23,10 @@ import type { Session } from '../session.ts';
 import { HANDOUT_OPTION, type PaperFiles, SHEET_OPTION, writePapers } from '../write-papers.ts';
 import { requireTabletopAnswers } from '../../engine/recovery/run/manager/answers.ts';
 
-const SCENARIO_ARGUMENT = ['<scenario>', 'its id, or the path of its file'] as const;
+const SCENARIO_ARGUMENT = ['<scenario>', 'scenario ID or path'] as const;
 const FACT_OPTION = [
   '--fact <name=value>',
-  `a fact that this laptop does not know: ${AskedFact.options.join(', ')} (repeatable)`,
+  `provide a fact that is not available on this laptop: ${AskedFact.options.join(', ')} (repeatable)`,
   appendParam,
 ] as const;
 
@@ -36,7 +36,7 @@ interface FactOptions {
 
 export function scenarioCommand(): CliCommand {
   return new CliCommand('scenario')
-    .description('tabletops that need no runbook: ready stories, filled with the facts of this laptop')
+    .description('manage tabletop scenarios, filled in with facts from this laptop; no runbook required')
     .addCommand(listCommand())
     .addCommand(showCommand())
     .addCommand(copyCommand())
@@ -50,7 +50,7 @@ function openScenario({ dataDir, path }: Session, named: string): ScenarioFile {
 function readGivenFacts({ fact = {} }: FactOptions): GivenFacts {
   const given: GivenFacts = {};
   for (const [name, value] of Object.entries(fact))
-    given[parseChoice(AskedFact, name, `--fact: "${name}" is not a fact that you can give.`)] = parseValue(
+    given[parseChoice(AskedFact, name, `--fact: "${name}" is not a supported fact.`)] = parseValue(
       GivenFacts.valueType,
       '--fact',
       value,
@@ -60,7 +60,7 @@ function readGivenFacts({ fact = {} }: FactOptions): GivenFacts {
 
 function listCommand(): CliCommand {
   return new CliCommand('list')
-    .description('list the ready scenarios and your own')
+    .description('list built-in and custom scenarios')
     .example('blackstart scenario list')
     .handle(({ terminal, dataDir }) => {
       const scenarios = listScenarios(dataDir).map(({ scenario, ...entry }) => ({
@@ -83,7 +83,7 @@ function listCommand(): CliCommand {
 
 function showCommand(): CliCommand {
   return new CliCommand('show')
-    .description('check a scenario, and show it with the facts of this laptop; records nothing')
+    .description('validate a scenario and preview it with facts from this laptop; nothing is recorded')
     .argument(...SCENARIO_ARGUMENT)
     .option(...FACT_OPTION)
     .option(...SHEET_OPTION)
@@ -106,28 +106,28 @@ function showCommand(): CliCommand {
 
 function copyCommand(): CliCommand {
   return new CliCommand('copy')
-    .description('write a scenario to a Markdown file, to edit it or pass it on; it has none of your facts')
+    .description('export a scenario as Markdown for editing or sharing; your facts are not included')
     .argument(...SCENARIO_ARGUMENT)
-    .argument('[file]', `where to; default: ID${SCENARIO_SUFFIX}`)
+    .argument('[file]', `output file (default: ID${SCENARIO_SUFFIX})`)
     .example('blackstart scenario copy ransomware ours.scenario.md')
     .handle((session, named: string, target: string | undefined) => {
       const { id, text } = openScenario(session, named);
       const path = session.path(target ?? `${id}${SCENARIO_SUFFIX}`);
-      if (existsSync(path)) throw new EngineError('refused', `${path} already exists.`, { hint: 'Name a new file.' });
+      if (existsSync(path)) throw new EngineError('refused', `${path} already exists.`, { hint: 'Specify a different file name.' });
       writeReport(path, text);
       session.terminal.document({ id, path });
-      session.terminal.line(`Written: ${path}`);
-      session.terminal.line(`Edit it, then check it: ${session.command(['scenario', 'show', path])}`);
+      session.terminal.line(`Wrote ${path}`);
+      session.terminal.line(`To validate it after editing, run: ${session.command(['scenario', 'show', path])}`);
     });
 }
 
 function holdCommand(): CliCommand {
   return new CliCommand('hold')
-    .description('record a tabletop of a scenario from an answers file; to hold one with a clock, use the window')
+    .description('record a tabletop exercise from an answers file; for a timed exercise, use the window')
     .argument(...SCENARIO_ARGUMENT)
     .requiredOption('--answers <file>', 'YAML file with participants, scores, ratings and notes')
     .option(...FACT_OPTION)
-    .option('--facilitator <name>', 'who led the exercise')
+    .option('--facilitator <name>', 'name of the facilitator')
     .example('blackstart scenario hold ransomware --answers table.yaml --facilitator "Kim Lee"')
     .handle(async (session, named: string, options: FactOptions & { answers: string; facilitator?: string }) => {
       const file = openScenario(session, named);

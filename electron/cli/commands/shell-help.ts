@@ -9,8 +9,8 @@ const programOf = (command: Command): Command => command.parent ?? command;
 export function completionCommand(): CliCommand {
   const command = new CliCommand('completion');
   return command
-    .description('print the script that completes commands and options with the Tab key')
-    .addArgument(new Argument('<shell>', 'your shell').choices(Object.keys(COMPLETIONS)))
+    .description('generate a shell completion script')
+    .addArgument(new Argument('<shell>', 'shell to generate the script for').choices(Object.keys(COMPLETIONS)))
     .example('blackstart completion fish > ~/.config/fish/completions/blackstart.fish')
     .handle(({ terminal, io }, shell: Shell) => {
       const script = COMPLETIONS[shell](programOf(command));
@@ -22,7 +22,7 @@ export function completionCommand(): CliCommand {
 export function manualCommand(): CliCommand {
   const command = new CliCommand('manual');
   return command
-    .description('print the help of all commands in the format of man (see the example)')
+    .description('generate a man page for all commands')
     .example('blackstart manual | man -l -')
     .handle(({ terminal, io }) => {
       const page = formatManualPage(programOf(command));

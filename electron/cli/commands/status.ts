@@ -8,9 +8,9 @@ import { EXIT } from '../../contract/exit-codes.ts';
 
 export function statusCommand(): CliCommand {
   return new CliCommand('status')
-    .description('could each system be recovered now? With a run: the state of its steps')
-    .argument('[run]', 'id of a run, the first characters of it, or "last"')
-    .option('--steps', 'list every step, not only the phases')
+    .description('show whether each system can be recovered now, or the status of a run')
+    .argument('[run]', 'run ID, ID prefix, or "last"')
+    .option('--steps', 'list all steps instead of only the stages')
     .example('blackstart status')
     .handle(async ({ terminal, reader, command: typed }, run: string | undefined, options: { steps?: boolean }) => {
       const folder = reader();
@@ -25,7 +25,7 @@ export function statusCommand(): CliCommand {
       else printRun(terminal, document);
       if (isOwn && document.finished_at === null)
         terminal.line(
-          'This run is not finished. Continue in the window, or with:',
+          'This run is not finished. Resume it in the window, or run:',
           `  ${typed(['resume', document.id])}`,
         );
       return EXIT.good;

@@ -18,10 +18,10 @@ interface Options {
 
 export function takeoverCommand(): CliCommand {
   return new CliCommand('takeover')
-    .description('continue a run of another laptop that has failed, from its evidence bundle')
-    .argument('<run>', 'id of an imported run, or the evidence bundle file')
-    .requiredOption('--operator <name>', 'name of the new operator; must be enrolled on this laptop for a live run')
-    .requiredOption('--reason <text>', 'the reason, for the record')
+    .description('take over a run from a failed laptop, using its evidence bundle')
+    .argument('<run>', 'ID of an imported run, or an evidence bundle file')
+    .requiredOption('--operator <name>', 'new operator; must be enrolled on this laptop for a live run')
+    .requiredOption('--reason <text>', 'reason, recorded in the audit log')
     .option('--param <name=value>', 'override a parameter on this laptop (repeatable)', appendParam)
     .option(
       '--use-bundle-runbook <reason>',
@@ -29,17 +29,17 @@ export function takeoverCommand(): CliCommand {
     )
     .option(
       '--accept-unknown-laptop <reason>',
-      'accept the bundle although the key of the other laptop is not known here; the reason is recorded',
+      'accept a bundle signed with an unknown device key; the reason is recorded',
     )
-    .option('--incident <id>', 'the incident on this laptop that the run joins; the outage must be the same')
+    .option('--incident <id>', 'attach the run to this local incident; the incident start must match')
     .option(
       '--despite-dependencies <reason>',
-      'continue although systems that this one depends on are not back yet; the reason is recorded',
+      'continue even if systems this one depends on are not recovered yet; the reason is recorded',
     )
-    .option('--answers <file>', 'YAML file with answers, so that nobody is asked')
-    .option('--json-lines', 'print each event as one line of JSON, and the run at the end')
+    .option('--answers <file>', 'read answers from a YAML file instead of prompting')
+    .option('--json-lines', 'stream events as JSON lines, followed by a run summary')
     .example(
-      'blackstart takeover /media/stick/run.zip --operator priya-raman --reason "The first laptop does not start any more"',
+      'blackstart takeover /media/usb/run.zip --operator priya-raman --reason "The first laptop no longer boots"',
     )
     .handle(async (session, named: string, options: Options) => {
       const folder = await session.signing();

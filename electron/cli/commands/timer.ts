@@ -26,16 +26,16 @@ interface SetOptions extends TimerRequest {
   vaultPassphraseEnv?: string;
 }
 
-const NO_TIMER = 'No timer is set for this data folder.';
+const NO_TIMER = 'No nightly run is scheduled for this data folder.';
 
 export function timerCommand(): CliCommand {
   const set = new CliCommand('set')
-    .description('run "prove --all" every night; replaces the timer that was set before')
-    .option('--at <time>', 'local time of day', '03:30')
-    .choiceOption('--system <name>', 'which timer to use, if not the usual one of this laptop', TimerSystem.options)
-    .option('--print', 'show the files and commands, and change nothing');
+    .description('schedule "prove --all" to run nightly, replacing any existing schedule')
+    .option('--at <time>', 'start time, in local time', '03:30')
+    .choiceOption('--system <name>', 'scheduler to use (default: detected automatically)', TimerSystem.options)
+    .option('--print', 'print the files and commands without changing anything');
   return new CliCommand('timer')
-    .description('prove your backups every night, with systemd, cron, launchd or the Task Scheduler')
+    .description('schedule nightly restore tests with systemd, cron, launchd or Task Scheduler')
     .example('blackstart timer set --mail ops@example.com')
     .addCommand(
       withNightlyOptions(set)
@@ -44,18 +44,18 @@ export function timerCommand(): CliCommand {
     )
     .addCommand(
       new CliCommand('status')
-        .description('show whether the timer is set, and the last result')
+        .description('show the schedule and the last result')
         .example('blackstart timer status')
         .handle(showStatus),
     )
     .addCommand(
       new CliCommand('remove')
-        .description('remove the timer')
+        .description('remove the schedule')
         .example('blackstart timer remove')
         .handle(async ({ terminal, folderOptions }) => {
           const removed = await removeTimer(folderOptions);
           terminal.document({ removed });
-          terminal.line(removed === null ? NO_TIMER : `The timer is removed from ${removed.system}.`);
+          terminal.line(removed === null ? NO_TIMER : `Removed the schedule from ${removed.system}.`);
         }),
     );
 }
@@ -63,7 +63,7 @@ export function timerCommand(): CliCommand {
 async function setUp(session: Session, options: SetOptions): Promise<void> {
   const { terminal, path, folderOptions: host } = session;
   if (options.devicePassphraseEnv !== undefined || options.vaultPassphraseEnv !== undefined)
-    throw new EngineError('usage', 'A timer does not have the variables of your shell.', {
+    throw new EngineError('usage', 'A scheduled job does not inherit the environment variables of your shell.', {
       hint: 'Use --device-passphrase-file or --vault-passphrase-file.',
     });
   const request = {
@@ -74,23 +74,23 @@ async function setUp(session: Session, options: SetOptions): Promise<void> {
     vaultPassphraseFile: options.vaultPassphraseFile && path(options.vaultPassphraseFile),
   };
   if (options.print === true) return printPlan(session, previewTimer(host, await composeTimer(host, request)));
-  terminal.progress('Trying what the night will need …');
+  terminal.progress('Checking the scheduled job…');
   const { system, job, files, note, warnings } = await setNightlyTimer(host, request);
   terminal.document({ timer: { system, job }, files: files.map((file) => file.path), warnings });
-  terminal.line(`The timer is set (${system}). Every day at ${job.at} it runs this command. Try it once now:`);
+  terminal.line(`Scheduled this command to run daily at ${job.at} (${system}). Run it once now to test it:`);
   terminal.line(`  ${formatCommand(job.argv)}`);
   terminal.line(note);
   if (request.webhookFile !== undefined)
     terminal.line(
-      `Format of the webhook: ${WEBHOOK_SERVICE_NAMES[readWebhook(request.webhookFile, request.webhookService).service]}.`,
+      `Webhook format: ${WEBHOOK_SERVICE_NAMES[readWebhook(request.webhookFile, request.webhookService).service]}.`,
     );
   if (warnings.length === 0)
-    terminal.line(`${outcomeSign(terminal, 'pass')} The timer finds every backup, and no key is missing.`);
-  else terminal.line(terminal.paint('amber', 'The night may fail. Correct this, then set the timer again:'));
+    terminal.line(`${outcomeSign(terminal, 'pass')} The scheduled job can find all backups, and all keys are available.`);
+  else terminal.line(terminal.paint('amber', 'The nightly run may fail. Fix these problems, then set the schedule again:'));
   for (const warning of warnings) terminal.line(`  ${warning}`);
   if (options.mail.length === 0 && options.webhookFile === undefined && options.prometheus === undefined)
-    terminal.line(terminal.paint('amber', 'Nobody is notified. Add --mail, --webhook-file or --prometheus.'));
-  terminal.line(`To remove it, run: ${session.command(['timer', 'remove'])}`);
+    terminal.line(terminal.paint('amber', 'No notifications are configured. Add --mail, --webhook-file or --prometheus.'));
+  terminal.line(`To remove the schedule, run: ${session.command(['timer', 'remove'])}`);
 }
 
 const formatCommand = (argv: readonly string[]): string => argv.map(quoteForShell).join(' ');
@@ -98,7 +98,7 @@ const formatCommand = (argv: readonly string[]): string => argv.map(quoteForShel
 function printPlan({ terminal }: Session, { files, cronLine, enable, disable }: TimerPlan): void {
   terminal.document({ files, cron_line: cronLine, enable, disable });
   for (const { path, text } of files) terminal.line(`# ${path}`, ...text.split('\n'));
-  if (cronLine !== null) terminal.line('# In your crontab', cronLine);
+  if (cronLine !== null) terminal.line('# crontab entry', cronLine);
   for (const argv of enable) terminal.line(formatCommand(argv));
   terminal.progress('Nothing was changed.');
 }
@@ -109,18 +109,18 @@ async function showStatus({ terminal, folderOptions: host }: Session): Promise<E
   const last = readLastResult(host.dataDir);
   const isOverdue = last !== null && host.clock.now() - Date.parse(last.ended_at) > NIGHT_OVERDUE_MS;
   terminal.document({ timer, is_active: isActive, is_overdue: isOverdue, last });
-  if (timer === null) terminal.line(`${NO_TIMER} To set one, run: blackstart timer set`);
+  if (timer === null) terminal.line(`${NO_TIMER} To schedule one, run: blackstart timer set`);
   else if (isActive)
-    terminal.line(`Every day at ${timer.job.at}, ${timer.system} runs: ${formatCommand(timer.job.argv)}`);
+    terminal.line(`Scheduled daily at ${timer.job.at} (${timer.system}): ${formatCommand(timer.job.argv)}`);
   else if (!hasLauncher(timer))
     terminal.line(
-      `The timer starts ${timer.job.argv[0] ?? ''}, which is gone. To set it again, run: blackstart timer set`,
+      `The scheduled job runs ${timer.job.argv[0] ?? ''}, which no longer exists. To recreate the schedule, run: blackstart timer set`,
     );
-  else terminal.line(`The timer is no longer active in ${timer.system}. To set it again, run: blackstart timer set`);
+  else terminal.line(`The schedule is no longer active in ${timer.system}. To recreate it, run: blackstart timer set`);
   if (isActive)
     for (const warning of await warnOfLingering(host, timer.system)) terminal.line(terminal.paint('amber', warning));
   if (last === null) {
-    terminal.line('There is no result yet.');
+    terminal.line('No results yet.');
     return EXIT.bad;
   }
   terminal.line(

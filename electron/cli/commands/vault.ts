@@ -17,7 +17,7 @@ import { type NewPassphraseOptions, readNamedNewPassphrase, requireNewSecret } f
 
 export function vaultCommand(): CliCommand {
   return new CliCommand('vault')
-    .description('credentials of this laptop, kept in the keyring of the operating system or in an encrypted file')
+    .description('manage credentials in the system keyring or an encrypted file')
     .addCommand(setCommand())
     .addCommand(listCommand())
     .addCommand(removeCommand())
@@ -37,22 +37,22 @@ interface SetOptions {
 function setCommand(): CliCommand {
   return (
     new CliCommand('set')
-      .description('store a credential; the value comes from standard input, a file, a variable or a prompt')
+      .description('store a credential read from standard input, a file, an environment variable or a prompt')
       .argument(
         '<name>',
-        'SERVICE/ACCOUNT, as in runbooks after "keychain:"; for object stores blackstart-s3/BUCKET or blackstart-s3/default',
+        'SERVICE/ACCOUNT, as used after "keychain:" in runbooks; for object stores, blackstart-s3/BUCKET or blackstart-s3/default',
       )
       .option('--value-stdin', 'read the value from standard input')
-      .option('--value-file <file>', 'read the value from a file; a newline at the end is removed')
+      .option('--value-file <file>', 'read the value from a file, stripping a trailing newline')
       .option('--value-env <variable>', 'read the value from an environment variable')
       .choiceOption(
         '--in <place>',
-        'where to store it; default: the store that "vault status" shows',
+        'credential store to use (default: the one shown by "vault status")',
         CredentialStore.options,
       )
-      .option('--by <name>', 'your name, for the record')
+      .option('--by <name>', 'your name, recorded in the audit log')
       .note(STORES_NOTE)
-      .note('Write the keys of an object store as KEY_ID:SECRET, or give a credentials file of the AWS tools.')
+      .note('For an object store, the value is either KEY_ID:SECRET or an AWS credentials file.')
       .example('blackstart vault set blackstart-s3/default --value-file keys.txt')
       // Otherwise commander would echo the extra argument, which may be the secret, in its error message.
       .allowExcessArguments(true)
@@ -61,9 +61,9 @@ function setCommand(): CliCommand {
         if (command.args.length > 1)
           throw new EngineError(
             'usage',
-            'Do not put the value on the command line: other programs can read it there, and the shell history keeps it.',
+            'Do not pass the value as an argument: it is visible to other processes and saved in the shell history.',
             {
-              hint: 'If you typed a real value, change that credential. Then give the new value with --value-stdin, --value-file or --value-env.',
+              hint: 'If you entered a real credential, rotate it. Then provide the new value with --value-stdin, --value-file or --value-env.',
             },
           );
         const value = await valueOf(session, options);
@@ -78,21 +78,21 @@ async function valueOf(session: Session, { valueEnv, valueFile, valueStdin }: Se
   const named = await readNamedSecret({ env: valueEnv, file: valueFile, stdin: valueStdin }, 'The value', session);
   const value =
     named === null
-      ? await askSecret(session.io, 'Value (hidden while you type): ')
+      ? await askSecret(session.io, 'Value (input hidden): ')
       : Uint8Array.from(normalizeSecret(named));
   named?.fill(0);
   if (value !== null) return value;
-  throw new EngineError('waiting', 'A value is needed, but there is no terminal to ask in.', {
-    hint: 'Give it with --value-stdin, --value-file or --value-env.',
+  throw new EngineError('waiting', 'A value is required, but no terminal is available to prompt for it.', {
+    hint: 'Provide it with --value-stdin, --value-file or --value-env.',
   });
 }
 
 const STORES_NOTE =
-  'keyring is the keyring of this system, keytar the same through an older library, vault an encrypted file on this laptop.';
+  'Stores: keyring (system keyring), keytar (system keyring via an older library), vault (encrypted file on this laptop).';
 
 const PLACES: Readonly<Record<CredentialStore, string>> = {
-  keyring: 'the system’s keyring',
-  keytar: 'the system’s keyring, by keytar',
+  keyring: 'the system keyring',
+  keytar: 'the system keyring (via keytar)',
   vault: 'the credential file',
 };
 const ANSWERS = {
@@ -100,14 +100,14 @@ const ANSWERS = {
   absent: 'missing',
   'absent-or-locked': 'missing or locked',
   locked: 'locked',
-  unavailable: 'store not available',
+  unavailable: 'store unavailable',
 } as const;
 
 function listCommand(): CliCommand {
   return new CliCommand('list')
-    .description('list the credentials that were stored on this laptop, without their values')
-    .option('--check', 'check whether each one can be read now')
-    .note('Credentials that other programs stored in the keyring can be used, but are not listed.')
+    .description('list stored credentials without their values')
+    .option('--check', 'check that each credential is readable')
+    .note('Credentials added to the keyring by other programs can be used, but are not listed.')
     .example('blackstart vault list --check')
     .handle(async ({ terminal, reader }, { check }: { check?: boolean }) => {
       const { credentials } = reader();
@@ -117,9 +117,9 @@ function listCommand(): CliCommand {
       terminal.document({ credentials: rows });
       for (const row of rows)
         terminal.line(
-          `${row.name.padEnd(32)} ${PLACES[row.place]}, since ${row.at.slice(0, 10)}${row.by === null ? '' : ` by ${row.by}`}${row.state === 'unknown' ? ', unknown: cut off while it was written' : ''}${'now' in row ? `, ${ANSWERS[row.now]}` : ''}`,
+          `${row.name.padEnd(32)} ${PLACES[row.place]}, stored ${row.at.slice(0, 10)}${row.by === null ? '' : ` by ${row.by}`}${row.state === 'unknown' ? ', state unknown (write was interrupted)' : ''}${'now' in row ? `, ${ANSWERS[row.now]}` : ''}`,
         );
-      if (rows.length === 0) terminal.line('No credentials are stored on this laptop yet.');
+      if (rows.length === 0) terminal.line('No credentials stored yet.');
       return rows.some((row) => 'now' in row && row.now !== 'found') ? EXIT.bad : EXIT.good;
     });
 }
@@ -136,9 +136,9 @@ async function lookUp(
 
 function removeCommand(): CliCommand {
   return new CliCommand('remove')
-    .description('delete a credential from every store')
+    .description('delete a credential from all stores')
     .argument('<name>', 'SERVICE/ACCOUNT')
-    .option('--by <name>', 'your name, for the record')
+    .option('--by <name>', 'your name, recorded in the audit log')
     .example('blackstart vault remove blackstart-s3/default')
     .handle(async ({ terminal, writer }, name: string, { by }: { by?: string }) => {
       await writer().credentials.remove(name, toActorId(by));
@@ -149,7 +149,7 @@ function removeCommand(): CliCommand {
 
 function statusCommand(): CliCommand {
   return new CliCommand('status')
-    .description('show where credentials are stored, and why')
+    .description('show which credential store is in use and why')
     .example('blackstart vault status --json')
     .handle(async ({ terminal, reader }) => {
       const view = await reader().credentials.view();
@@ -159,23 +159,23 @@ function statusCommand(): CliCommand {
 }
 
 function statusLines({ setting, set_by, place, why, keyring, vault, credentials }: CredentialsView): string[] {
-  const by = { default: 'default', record: 'chosen with "vault use"', environment: 'chosen by BLACKSTART_CREDENTIALS' }[
+  const by = { default: 'default', record: 'set with "vault use"', environment: 'set by BLACKSTART_CREDENTIALS' }[
     set_by
   ];
   return [
-    `New credentials are stored in: ${place === null ? 'no available store' : PLACES[place]}. ${why}`,
+    `Store for new credentials: ${place === null ? 'none available' : PLACES[place]}. ${why}`,
     `Setting: ${setting} (${by})`,
     `Keyring: ${keyring.state}${keyring.detail === null ? '' : `: ${keyring.detail}`}`,
     `File:    ${vault.state}, ${vault.path}${vault.detail === null ? '' : `: ${vault.detail}`}`,
-    `Stored: ${credentials.length === 0 ? 'nothing' : credentials.map(({ name }) => name).join(', ')}`,
+    `Stored:  ${credentials.length === 0 ? 'none' : credentials.map(({ name }) => name).join(', ')}`,
   ];
 }
 
 function useCommand(): CliCommand {
   return new CliCommand('use')
-    .description('set the default credential store; existing credentials stay readable')
+    .description('set the default credential store; existing credentials remain readable')
     .argument('<place>', CredentialStoreSetting.options.join(', '))
-    .option('--by <name>', 'your name, for the record')
+    .option('--by <name>', 'your name, recorded in the audit log')
     .note(STORES_NOTE)
     .example('blackstart vault use vault')
     .handle(async ({ terminal, writer }, place: string, { by }: { by?: string }) => {
@@ -191,8 +191,8 @@ function useCommand(): CliCommand {
 function passphraseCommand(): CliCommand {
   return new CliCommand('passphrase')
     .description('change the passphrase of the credential file')
-    .option('--new-passphrase-env <variable>', 'environment variable with the new passphrase')
-    .option('--new-passphrase-file <file>', 'file with the new passphrase')
+    .option('--new-passphrase-env <variable>', 'read the new passphrase from an environment variable')
+    .option('--new-passphrase-file <file>', 'read the new passphrase from a file')
     .example('blackstart vault passphrase --vault-passphrase-file old --new-passphrase-file new')
     .handle(async (session, options: NewPassphraseOptions) => {
       const given =
@@ -200,7 +200,7 @@ function passphraseCommand(): CliCommand {
       await session.writer().credentials.vault.changePassphrase(given);
       session.terminal.document({ changed: true });
       session.terminal.line(
-        'The credential file has a new passphrase. Older copies of the file still have the old one.',
+        'Changed the credential file passphrase. Existing copies of the file still use the old passphrase.',
       );
     });
 }

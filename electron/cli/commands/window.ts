@@ -30,14 +30,14 @@ export function wordsWithoutArguments(env: WindowPlace['env']): string[] {
 
 export function windowCommand(): CliCommand {
   return new CliCommand('window')
-    .description('open the window; also what happens without a command')
-    .argument('[switch...]', 'switches for Chromium, after --')
+    .description('open the application window (default command)')
+    .argument('[switch...]', 'Chromium switches, after --')
     .example('blackstart window')
     .handle(async (session, switches: string[]) => {
       const place = requireInstalled(session);
       if (!hasDisplay(place.env))
-        throw new EngineError('not-found', 'There is no display for the window.', {
-          hint: 'Everything also works in this terminal. To see the commands, run: blackstart --help',
+        throw new EngineError('not-found', 'Cannot open the window because no display is available.', {
+          hint: 'You can use the command line instead. To list the commands, run: blackstart --help',
         });
       const program = await requireWindow(session, place, {});
       const { kind, root, node } = place.installation;
@@ -51,25 +51,25 @@ export function windowCommand(): CliCommand {
 
 export function setupCommand(): CliCommand {
   return new CliCommand('setup')
-    .description('get what the window needs (Electron), so that it opens later without a network')
+    .description('download Electron, so the window can be opened offline')
     .option(
       '--from <address-or-folder>',
-      'a mirror of Electron’s releases, or a folder; default: ELECTRON_MIRROR, else GitHub',
+      'Electron release mirror or local folder (default: ELECTRON_MIRROR if set, otherwise GitHub)',
     )
-    .option('--save <folder>', 'also save the download there, for --from on a laptop without a network')
+    .option('--save <folder>', 'also save the download to this folder, for use with --from on an offline laptop')
     .example('blackstart setup')
     .handle(async (session, options: SetupOptions) => {
       const program = await requireWindow(session, requireInstalled(session), options);
       session.terminal.document({ window: program });
-      session.terminal.line('The window is ready, also without a network. To open it, run: blackstart window');
+      session.terminal.line('Setup complete. The window now works offline. To open it, run: blackstart window');
     });
 }
 
 function requireInstalled({ io }: Session): WindowPlace {
   const place = findWindowPlace(io.env);
   if (place.installation.kind !== 'checkout') return place;
-  throw new EngineError('usage', 'This is a checkout, not an installed Blackstart.', {
-    hint: 'To set up its window and open it, run: npm start',
+  throw new EngineError('usage', 'This command is not available in a source checkout.', {
+    hint: 'To set up and open the window, run: npm start',
   });
 }
 
@@ -80,7 +80,7 @@ async function requireWindow(session: Session, place: WindowPlace, options: Setu
     await download(session, place, options);
   const [program, problem] = [findWindowProgram(place), findWindowProblem(place)];
   if (program === null || problem !== null)
-    throw new EngineError('not-found', problem ?? 'The window is missing. Install Blackstart again.');
+    throw new EngineError('not-found', problem ?? 'The window executable was not found. Reinstall Blackstart.');
   if (process.platform === 'linux') await requireLibraries(program, session);
   return program;
 }
@@ -93,7 +93,7 @@ async function download(session: Session, { programsDir, env }: WindowPlace, opt
     parseSource(session, options.from ?? env['ELECTRON_MIRROR'] ?? '', 'ELECTRON_MIRROR') ?? new URL(ELECTRON_RELEASES);
   const save = options.save === undefined ? undefined : session.path(options.save);
   session.terminal.progress(
-    'Getting Electron for the window: about 120 MB, only this once. All commands work without it.',
+    'Downloading Electron for the window (about 120 MB, one time only). The command line works without it.',
   );
   await interruptible(['SIGINT', 'SIGTERM'], (signal) => addElectron(pinned, { programsDir, from, save, env, signal }));
 }
@@ -115,7 +115,7 @@ async function requireLibraries(program: string, { io }: Session): Promise<void>
   if (missing.size > 0)
     throw new EngineError(
       'not-found',
-      `The window needs libraries that are not installed (${[...missing].join(', ')}).`,
+      `The window requires libraries that are not installed: ${[...missing].join(', ')}.`,
       {
         hint: 'On Debian, run: sudo apt install libgtk-3-0 libnss3 libasound2 libgbm1 libx11-xcb1',
       },

@@ -28,18 +28,18 @@ export async function askChecks(dialog: Dialog, proposed: readonly BackupToKeep[
 async function askLimits(dialog: Dialog, backup: BackupToKeep): Promise<readonly ProposedCheck[]> {
   // The maximum backup age is set by the RPO prompt instead.
   for (let checks = backup.checks.filter(({ kind }) => kind !== 'copy-age'); ;) {
-    dialog.say(`\nWhat must hold for every copy of ${backup.proof.backup.name}:`);
+    dialog.say(`\nChecks for every restore point of ${backup.proof.backup.name}:`);
     for (const [index, check] of checks.entries())
       dialog.say(
-        `${String(index + 1).padStart(3)} [${check.ticked ? 'x' : ' '}] ${describeCheck(check)} (${holdsNow(check) ? '' : 'fails '}now: ${formatAmount(check.found, check.unit)})`,
+        `${String(index + 1).padStart(3)} [${check.ticked ? 'x' : ' '}] ${describeCheck(check)} (${holdsNow(check) ? '' : 'failing, '}currently ${formatAmount(check.found, check.unit)})`,
       );
     const answer = await dialog.ask(
-      'Enter keeps these. 2 ticks or unticks line 2. 1=500 sets the limit of line 1; write an age as 3d: ',
+      'Type a number to toggle a check, 1=500 or 1=3d to set the limit of check 1, or press Enter to accept: ',
     );
     if (answer === '') return checks;
     for (const word of answer.replace(/\s*=\s*/gu, '=').split(/,?\s+/u)) {
       const changed = applyChange(checks, word);
-      if (changed === null) dialog.say(`"${word}" was not understood. Write an age with its unit: 12h or 3d.`);
+      if (changed === null) dialog.say(`Invalid input "${word}". An age requires a unit, such as 12h or 3d.`);
       checks = changed ?? checks;
     }
   }
@@ -61,16 +61,16 @@ function applyChange(checks: readonly ProposedCheck[], word: string): ProposedCh
 
 async function askKnownSecret(dialog: Dialog): Promise<KnownSecret | undefined> {
   dialog.say(
-    'Optional: every copy can be checked for a value that you know, or for a secret that your application’s key must open.',
+    'Optional: check every restore point for a canary, either a known value or a secret that your application’s key must decrypt.',
   );
-  const place = await dialog.ask('Where is it? TABLE.COLUMN, or a file in the backup (Enter to skip): ');
+  const place = await dialog.ask('Canary location (TABLE.COLUMN or a file in the backup; Enter to skip): ');
   if (place === '') return undefined;
-  const keyFile = await dialog.ask('File of the key that opens it (Enter if it is not encrypted): ');
+  const keyFile = await dialog.ask('Decryption key file (Enter if not encrypted): ');
   if (keyFile === '')
-    return { place, value: (await dialog.ask('The value (it is written into the system file): ')) || undefined };
+    return { place, value: (await dialog.ask('Expected value (saved in the system file): ')) || undefined };
   return {
     place,
     key_file: dialog.session.typedPath(keyFile),
-    value: (await dialog.askHidden('What it must open to (not shown, not saved; Enter for any): ')) || undefined,
+    value: (await dialog.askHidden('Expected plaintext (input hidden, not saved; Enter to accept any): ')) || undefined,
   };
 }

@@ -52,7 +52,7 @@ export function chosenProofs({ backups, answers }: KeepChoice): BackupProof[] {
 export async function askWhatToKeep(dialog: Dialog, proposed: KeepChoice): Promise<KeepChoice> {
   await dialog.discardTypedLines();
   const these = proposed.backups.length === 1 ? 'this backup' : 'these backups';
-  if (!(await dialog.agrees(`\nMake a system of ${these}, with checks and a runbook?`)))
+  if (!(await dialog.agrees(`\nSave ${these} as a system, with checks and a runbook?`)))
     throw new QuestionCancelled('declined');
   const parts = await askParts(dialog, proposed);
   const isChosen = ({ proof }: KeepChoice['backups'][number]): boolean => parts.some((part) => isPartOf(part, proof));
@@ -63,7 +63,7 @@ export async function askWhatToKeep(dialog: Dialog, proposed: KeepChoice): Promi
   const choice = { ...named, answers };
   if (isRehearsalUnisolated(dialog.session.writer(), chosenProofs(choice)))
     return { ...choice, rehearse: await askWithoutIsolation(dialog) };
-  dialog.say('\nA rehearsal restores into temporary targets on this laptop.');
+  dialog.say('\nA rehearsal restores to a temporary sandbox on this laptop.');
   return { ...choice, rehearse: await dialog.agrees('Rehearse now?') };
 }
 
@@ -80,14 +80,14 @@ async function askParts(dialog: Dialog, { backups, answers }: KeepChoice): Promi
     .map((part) => ({ ...part, ticked: answers.parts.length === 0 ? part.ticked : wasChosen(part) }));
   if (parts.length === 1) return parts;
   for (;;) {
-    dialog.say('\nThe parts of the system:');
+    dialog.say('\nSystem components:');
     for (const [index, { ticked, title }] of parts.entries())
       dialog.say(`${String(index + 1).padStart(3)} [${ticked ? 'x' : ' '}] ${title}`);
-    const answer = await dialog.ask('Enter confirms these. 2 ticks or unticks part 2: ');
+    const answer = await dialog.ask('Type a number to toggle a component, or press Enter to accept: ');
     if (answer === '' && parts.some(({ ticked }) => ticked)) return parts.filter(({ ticked }) => ticked);
     for (const word of answer.split(/[\s,]+/u)) {
       const part = parts[Number(word) - 1];
-      if (part === undefined) dialog.say(`Tick at least one part, by its number from 1 to ${parts.length}.`);
+      if (part === undefined) dialog.say(`Select at least one component by number (1 to ${parts.length}).`);
       else part.ticked = !part.ticked;
     }
   }
@@ -97,20 +97,20 @@ async function askName(dialog: Dialog, proposed: KeepChoice): Promise<KeepChoice
   const { session } = dialog;
   const systems = listOwnSystems(session.writer());
   const names = systems.map(({ name }) => name).join(', ');
-  dialog.say(names === '' ? '' : `\nTo add this to a system that you have, give its name: ${names}.`);
+  dialog.say(names === '' ? '' : `\nTo add to an existing system, enter its name: ${names}.`);
   for (;;) {
-    const typed = await dialog.askValue('Name of the system', proposed.name, (text) =>
+    const typed = await dialog.askValue('System name', proposed.name, (text) =>
       text === '' ? 'Enter a name.' : null,
     );
     const name = typed.replace(/(?:\.runbook)?\.md$/u, '');
     const own = systems.find((one) => one.name === systemIdOf(name));
     if (own !== undefined) {
-      if (!(await dialog.agrees(`Add it to ${own.path}? That must then be signed again.`))) continue;
+      if (!(await dialog.agrees(`Add to ${own.path}? The file will need to be signed again.`))) continue;
       const { host, via, sudo } = own;
       const answers = { ...proposed.answers, extends: true, host, via, sudo };
       return { ...proposed, name: own.name, into: dirname(own.path), answers };
     }
-    const folder = await dialog.ask(`Folder for its files [${proposed.into}]: `);
+    const folder = await dialog.ask(`Output folder [${proposed.into}]: `);
     const into = folder === '' ? proposed.into : session.typedPath(folder);
     try {
       placeSystem(session.writer(), name, into);
@@ -131,14 +131,14 @@ async function askAnswers(dialog: Dialog, choice: KeepChoice, parts: readonly Sy
       answers[field] = await dialog.askValue(label, answers[field], (text) => answerProblem(field, text));
     }
   };
-  dialog.say('\nEnter takes what stands in brackets, and a hyphen takes it away.');
+  dialog.say('\nPress Enter to accept the default in brackets, or type "-" to clear it.');
   if (!answers.extends) await ask('rto', 'rpo');
   await ask('host');
   if (answers.host !== '') await ask('via');
   const wasAsked = answers.host === choice.answers.host;
   answers.sudo =
     mayNeedSudo(answers.host) &&
-    (await dialog.agrees('Use sudo there? It must not ask for a password.', !wasAsked || answers.sudo));
+    (await dialog.agrees('Use sudo on this host (must be passwordless)?', !wasAsked || answers.sudo));
   answers.parts = [];
   for (const part of parts) answers.parts.push(await askTarget(dialog, part, choice, answers.host));
   if (answers.extends) return answers;
@@ -156,7 +156,7 @@ async function askTarget(dialog: Dialog, part: SystemPart, choice: KeepChoice, h
   dialog.say(`\n${part.title}`);
   if (isOnServer(part)) {
     const { port, user } = usualDatabaseLogin(part, host);
-    dialog.say(`  The port is ${port}, and the user is ${user}. For others, write :PORT/NAME or USER@HOST:PORT/NAME.`);
+    dialog.say(`  The defaults are port ${port} and user ${user}. To override them, enter :PORT/NAME or USER@HOST:PORT/NAME.`);
   }
   const to = await dialog.askValue(`  ${labels.to}`, usual, (text) => targetProblem(part, text));
   if (labels.owner === null) return { id, to, owner: '' };

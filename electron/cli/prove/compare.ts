@@ -16,19 +16,19 @@ export interface CompareOptions extends SourceOptions {
 
 export function withCompareOptions(command: CliCommand): CliCommand {
   return command
-    .optionsGroup('Against the copy before:')
+    .optionsGroup('Comparison:')
     .option(
       '--compare [earlier]',
-      'prove an earlier copy too, by its name or path, and compare (default: the one before)',
+      'also test an earlier restore point, by name or path, and compare the two (default: the previous one)',
     )
-    .option('--accept <id>', 'accept the changes that a comparison found, including signs of ransomware');
+    .option('--accept <id>', 'accept the changes found by a comparison, including signs of ransomware');
 }
 
 export function acceptChanges(session: Session, id: string, by: string): ExitStatus {
   session.shareFolder();
   const copy = session.writer().proofs.accept(id, by);
   session.terminal.document({ accepted: id, copy });
-  session.terminal.line(`The changes in ${copy} are accepted. Later copies are compared with this one.`);
+  session.terminal.line(`Accepted the changes in ${copy}. It is now the baseline for later restore points.`);
   return EXIT.good;
 }
 
@@ -40,7 +40,7 @@ export async function compareInTerminal(
   signal: AbortSignal,
 ): Promise<BackupProof[]> {
   if (places.length > 2)
-    throw new EngineError('usage', '--compare takes two copies at most.', { hint: 'Put a pattern in quotes.' });
+    throw new EngineError('usage', '--compare accepts at most two restore points.', { hint: 'If you used a pattern, put it in quotes.' });
   const open = (path: string, typed?: Uint8Array): Promise<OpenedBackup> =>
     openBackup(session, sourceOf(session, path, options), signal, typed, refuseSeveral);
   const later = await open(places.at(-1) ?? '');
@@ -61,7 +61,7 @@ export async function compareInTerminal(
       printProof(session.terminal, proof);
       session.terminal.line();
     }
-    if (proofs[1].comparison === undefined) session.terminal.line('Only copies that are proven can be compared.');
+    if (proofs[1].comparison === undefined) session.terminal.line('Only verified restore points can be compared.');
     return proofs;
   } finally {
     for (const { passphrase } of [earlier, later]) passphrase?.fill(0);
@@ -72,7 +72,7 @@ function nameOfCopyBefore({ copies, source }: RecognisedBackup, name: string | u
   const place = copies.findIndex((copy) => copy.name === name);
   const before = copies[Math.max(0, place) + 1];
   if (before !== undefined) return before.name;
-  throw new EngineError('usage', `There is no earlier copy at ${source.at}.`, {
-    hint: 'Name both copies: blackstart prove --compare EARLIER LATER',
+  throw new EngineError('usage', `No earlier restore point found at ${source.at}.`, {
+    hint: 'Specify both restore points: blackstart prove --compare EARLIER LATER',
   });
 }

@@ -18,37 +18,37 @@ export interface KeepOptions {
 function parsePair(text: string): Pair {
   const [, name, value] = /^(.+?)=(.+)$/su.exec(text) ?? [];
   if (name === undefined || value === undefined)
-    throw new InvalidArgumentError('Write both parts, with = between them.');
+    throw new InvalidArgumentError('Expected NAME=VALUE.');
   return [name, value];
 }
 
 function appendMinimum(text: string, before: Pair[] = []): Pair[] {
-  if (!/^[^=]+=\d{1,15}$/u.test(text)) throw new InvalidArgumentError('Write it as orders=1200.');
+  if (!/^[^=]+=\d{1,15}$/u.test(text)) throw new InvalidArgumentError('Expected TABLE=NUMBER, such as orders=1200.');
   return [...before, parsePair(text)];
 }
 
 export function withKeepOptions(command: CliCommand): CliCommand {
   return command
-    .option('--save', 'save NAME.runbook.md and NAME.system.yaml with the proposed checks, and rehearse once')
-    .option('--no-save', 'do not offer to make a system')
-    .option('--name <name>', 'with --save: one system of this name for all the backups (default: one for each)')
-    .option('--into <folder>', 'with --save: folder for the runbook (default: the current one)')
+    .option('--save', 'save NAME.runbook.md and NAME.system.yaml with the suggested checks, and run one rehearsal')
+    .option('--no-save', 'do not offer to save a system')
+    .option('--name <name>', 'with --save: save all backups as one system with this name (default: one system per backup)')
+    .option('--into <folder>', 'with --save: output folder for the runbook (default: the current folder)')
     .option(
       '--min-rows <table=number>',
-      'with --save: fail if the table has fewer rows; 0 turns the check off (repeatable)',
+      'with --save: fail if the table has fewer rows; 0 disables the check (repeatable)',
       appendMinimum,
     )
     .option(
       '--planted <table.column=value>',
-      'with --save: a value that you know is in the database; a copy without it fails',
+      'with --save: fail if a restore point does not contain this known value',
       parsePair,
     )
     .option(
       '--app-key <table.column=file>',
-      'with --save: check that the key in the file, or in .env#VARIABLE, decrypts the values of this column',
+      'with --save: check that the key in the file (or .env#VARIABLE) decrypts this column',
       parsePair,
     )
-    .option('--no-rehearse', 'with --save: do not rehearse the new runbook');
+    .option('--no-rehearse', 'with --save: skip the rehearsal');
 }
 
 /** Validates the options up front, because the restore can take a long time. */
@@ -63,9 +63,9 @@ export function checkKeepOptions({ save, name, into, minRows, planted, appKey, r
   };
   const [option] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
   if (save !== true && option !== undefined)
-    throw new EngineError('usage', `--${option} works only with --save.`, {
+    throw new EngineError('usage', `--${option} requires --save.`, {
       hint: 'Add --save.',
     });
   if (planted !== undefined && appKey !== undefined)
-    throw new EngineError('usage', '--planted and --app-key cannot be combined.', { hint: 'Keep one of them.' });
+    throw new EngineError('usage', '--planted and --app-key cannot be used together.', { hint: 'Specify only one of them.' });
 }

@@ -77,22 +77,22 @@ const GOES_WITH = new Map<string, (other: string) => boolean>([
 
 export function withKeepProvingOptions(command: CliCommand): CliCommand {
   command
-    .optionsGroup('Every night (see also: blackstart timer set):')
-    .option('--all', 'prove the backups of all your own runbooks')
-    .option('--dry-run', 'only find each backup and try its key; restore and send nothing')
-    .addOption(new Option('--report-killed', 'for the timer: report that the night was killed').hideHelp());
+    .optionsGroup('Nightly run (see also: blackstart timer set):')
+    .option('--all', 'test the backups of all your own runbooks')
+    .option('--dry-run', 'only locate each backup and try its key; do not restore or send notifications')
+    .addOption(new Option('--report-killed', 'used by the scheduler to report that the nightly run was killed').hideHelp());
   return withNightlyOptions(command)
-    .optionsGroup('Older copies:')
-    .option('--since-when', 'search the copies for the first broken one')
+    .optionsGroup('Older restore points:')
+    .option('--since-when', 'search for the first restore point that fails')
     .option(
       '--cross-checks <count>',
-      'copies to restore after the search, to test its answer (default: 2)',
+      'extra restore points to test after the search, to confirm its result (default: 2)',
       wholeNumber(),
     )
-    .option('--pick <words>', 'a random seed, for example from an auditor; it selects the copy and the rows to test')
-    .option('--pick-qr <picture>', 'the same with a PNG picture of a QR code')
-    .option('--record-rows', 'put the content of the picked rows into the record, for good')
-    .option('--runbook <runbook>', 'use the checks of this runbook (default: the one that checks this backup)')
+    .option('--pick <words>', 'seed that selects the restore point and rows to test, for example from an auditor')
+    .option('--pick-qr <picture>', 'read the seed from a PNG image of a QR code')
+    .option('--record-rows', 'permanently store the sampled rows in the audit log')
+    .option('--runbook <runbook>', 'use the checks from this runbook (default: the runbook that checks this backup)')
     .hook('preAction', () => refuseIgnoredOptions(command));
 }
 
@@ -109,16 +109,16 @@ function refuseIgnoredOptions(command: CliCommand): void {
   );
   for (const flag of given) {
     const needed = NEEDS.get(flag) ?? [flag];
-    if (!needed.some((one) => given.includes(one))) refuse(`${flag} works only with ${needed.join(' or ')}.`);
+    if (!needed.some((one) => given.includes(one))) refuse(`${flag} requires ${needed.join(' or ')}.`);
     const other = given.find((one) => one !== flag && GOES_WITH.get(flag)?.(one) === false);
     if (other !== undefined) refuse(`${flag} and ${other} cannot be used together.`);
   }
   if (given.includes('--all') && command.args.length > 0)
-    refuse('--all takes no path: it proves the backups of your runbooks.');
+    refuse('--all does not accept a path. It tests the backups of your runbooks.');
   if (given.includes('--accept') && command.args.length > 0)
-    refuse('--accept takes no path, only the id from the warning.');
+    refuse('--accept takes only the ID from the warning, not a path.');
   if (given.includes('--since-when') && command.args.length > 1)
-    refuse('--since-when takes one path. Put a pattern in quotes.');
+    refuse('--since-when accepts only one path. If you used a pattern, put it in quotes.');
 }
 
 export async function proveNight(session: Session, options: Options, signal: AbortSignal): Promise<ExitStatus> {
@@ -132,8 +132,8 @@ export async function proveNight(session: Session, options: Options, signal: Abo
     const night = await proveAll(await session.signing(), {
       ...options,
       signal: limited,
-      onBackup: ({ runbook, check }) => terminal.progress(`  Proving ${runbook.front.id}, ${check.id} …`),
-      onApplication: ({ front }) => terminal.progress(`  Starting the application of ${front.system} …`),
+      onBackup: ({ runbook, check }) => terminal.progress(`  Testing ${runbook.front.id}, ${check.id}…`),
+      onApplication: ({ front }) => terminal.progress(`  Starting the ${front.system} application…`),
     });
     if (night.backups.length === 0) failure = EXIT.notFound;
     return night;
@@ -154,11 +154,11 @@ export async function proveNight(session: Session, options: Options, signal: Abo
 async function runDry({ terminal, signing }: Session, { skip }: Options): Promise<ExitStatus> {
   const problems = await signing()
     .then((folder) => reachBackups(folder, skip))
-    .catch((thrown: unknown) => [`No backup could be tried. ${describeError(thrown)}`]);
+    .catch((thrown: unknown) => [`The backups could not be checked. ${describeError(thrown)}`]);
   terminal.document({ problems });
   for (const problem of problems) terminal.line(`${outcomeSign(terminal, 'warn')} ${problem}`);
   if (problems.length > 0) return EXIT.bad;
-  terminal.line('Every backup was found, and no key is missing. Nothing was restored or sent.');
+  terminal.line('All backups were found, and all keys are available. Nothing was restored or sent.');
   return EXIT.good;
 }
 
@@ -191,17 +191,17 @@ export async function searchSinceWhen(
   terminal.line(`\n${terminal.paint('bold', search.summary)}`);
   terminal.line(
     search.runbook === null
-      ? 'No runbook checks this backup, so "good" means only that a copy restores and is not empty.'
-      : `The checks are those of the runbook ${search.runbook}.`,
+      ? 'No runbook checks this backup, so "good" only means that a restore point can be restored and is not empty.'
+      : `Checks taken from runbook ${search.runbook}.`,
   );
   if (search.not_checked.length > 0) {
     terminal.line(
-      `Not checked: ${copies.length - search.checked.length} of ${copies.length} copies. To check all, add --cross-checks ${copies.length}.`,
+      `Not checked: ${copies.length - search.checked.length} of ${copies.length} restore points. To check them all, add --cross-checks ${copies.length}.`,
     );
     for (const { from, to, count } of search.not_checked)
       terminal.line(count === 1 ? `  ${from}` : `  ${from} to ${to} (${count})`);
   }
-  if (stanzas.length > 0) terminal.line(`Other backups here were not searched (use --stanza): ${stanzas.join(', ')}`);
+  if (stanzas.length > 0) terminal.line(`Other backups at this location were not searched (use --stanza): ${stanzas.join(', ')}`);
   return search.answer === 'not-broken' ? EXIT.good : EXIT.bad;
 }
 
@@ -209,29 +209,29 @@ export function readPickWords(session: Session, { pick, pickQr }: KeepProvingOpt
   if (pickQr === undefined) return pick;
   const bytes = session.read(pickQr, SIZE_LIMITS.picture);
   if (isPng(bytes)) return readQrCode(bytes);
-  throw new EngineError('refused', `The file ${pickQr} is not a PNG picture.`, {
-    hint: 'Save the picture as PNG, or give the text of the code with --pick.',
+  throw new EngineError('refused', `${pickQr} is not a PNG image.`, {
+    hint: 'Convert the image to PNG, or pass the text of the QR code to --pick.',
   });
 }
 
 export function printPick({ terminal }: Session, { proof, rows, earlier }: AuditorPick, recordRows = false): void {
   const { among, draw, words: used = '' } = proof.choice;
   terminal.line(
-    `The words "${used}" pick copy ${draw?.position ?? 0} of ${among}, counted from the oldest: ${proof.copy.name}`,
+    `Seed "${used}" selects restore point ${draw?.position ?? 0} of ${among} (oldest first): ${proof.copy.name}`,
   );
   terminal.line(
-    `  To check: echo $(( 0x$(printf %s ${quoteWord(used, 'linux')} | ${process.platform === 'darwin' ? 'shasum -a 256' : 'sha256sum'} | cut -c1-12) % ${among} + 1 ))`,
+    `  To reproduce: echo $(( 0x$(printf %s ${quoteWord(used, 'linux')} | ${process.platform === 'darwin' ? 'shasum -a 256' : 'sha256sum'} | cut -c1-12) % ${among} + 1 ))`,
   );
   if (earlier.length > 0)
     terminal.line(
-      terminal.paint('amber', `This backup has ${pluralize(earlier.length, 'earlier pick', 'earlier picks')}:`),
+      terminal.paint('amber', `This backup has ${pluralize(earlier.length, 'earlier sample', 'earlier samples')}:`),
     );
   for (const one of earlier)
-    terminal.line(`  ${formatUtcDateTime(one.at)}, "${one.words}", ${one.copy}: ${one.outcome ?? 'did not end'}`);
-  if (rows.length === 0) terminal.line('No rows could be picked from this copy.');
+    terminal.line(`  ${formatUtcDateTime(one.at)}, "${one.words}", ${one.copy}: ${one.outcome ?? 'did not finish'}`);
+  if (rows.length === 0) terminal.line('No rows could be sampled from this restore point.');
   else
     terminal.line(
-      recordRows ? 'These rows are in the record:' : 'These rows are shown here only, and are not recorded:',
+      recordRows ? 'Sampled rows (stored in the audit log):' : 'Sampled rows (shown here only, not recorded):',
     );
   for (const { title, text } of rows) terminal.line(`  ${title}`, `      ${text}`);
 }

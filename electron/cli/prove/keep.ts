@@ -123,7 +123,7 @@ async function offerSystem(
     .map((backup) => ({ ...backup, checks: proposeChecks(backup.proof) }));
   if (backups.length === 0) return [];
   if (!isInteractiveSession(session)) {
-    session.terminal.line('  To keep checks and restore commands as a runbook, add --save.');
+    session.terminal.line('  To save checks and restore commands as a runbook, add --save.');
     return [];
   }
   const dialog = new Dialog(session, signal);

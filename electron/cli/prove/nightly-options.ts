@@ -7,25 +7,25 @@ import { wholeNumber } from '../option-values.ts';
 
 export function withNightlyOptions(command: CliCommand): CliCommand {
   return command
-    .option('--older-every <days>', 'also prove a random older copy this often; 0: never (default: 7)', wholeNumber())
-    .repeatableOption('--skip <runbook>', 'leave out this runbook, or one check as RUNBOOK/CHECK')
-    .option('--prometheus <file>', 'write the result for the textfile collector of Prometheus')
-    .repeatableOption('--mail <address>', 'mail the result through the local sendmail')
-    .option('--webhook-file <file>', 'post the result to the address in this file')
+    .option('--older-every <days>', 'days between tests of a random older restore point; 0 disables them (default: 7)', wholeNumber())
+    .repeatableOption('--skip <runbook>', 'skip a runbook, or a single check as RUNBOOK/CHECK')
+    .option('--prometheus <file>', 'write metrics for the Prometheus textfile collector')
+    .repeatableOption('--mail <address>', 'email the result using the local sendmail')
+    .option('--webhook-file <file>', 'post the result to the webhook URL in this file')
     .choiceOption(
       '--webhook-service <name>',
-      'the service behind the webhook, if you host it yourself',
+      'webhook service type, if self-hosted',
       WebhookService.options,
     )
-    .option('--only-problems', 'send nothing when everything passes, except to Healthchecks')
+    .option('--only-problems', 'do not notify if everything passes, except for Healthchecks')
     .option(
       '--time-limit <duration>',
-      'stop after this time, and report that (default for a timer: 22h)',
+      'stop after this duration and report a timeout (default for scheduled runs: 22h)',
       parseTimeLimit,
     );
 }
 
 function parseTimeLimit(text: string): number {
   if (Duration.safeParse(text).success && durationSeconds(text) > 0) return durationSeconds(text);
-  throw new InvalidArgumentError('Write a time limit as 30m or 4h.');
+  throw new InvalidArgumentError('Expected a duration such as 30m or 4h.');
 }

@@ -10,7 +10,7 @@ import type { Session } from '../session.ts';
 import { quoteForShell } from '../own-command.ts';
 
 const TRIES = 3;
-const KEY_QUESTION = 'Path of the key file, or the key itself (not shown): ';
+const KEY_QUESTION = 'Key file path, or the key itself (input hidden): ';
 
 export interface SourceOptions {
   passphraseFile?: string;
@@ -31,21 +31,21 @@ export interface OpenedBackup {
 
 export function withSourceOptions(command: CliCommand): CliCommand {
   command
-    .option('--passphrase-file <file>', 'file with the passphrase of the backup')
-    .option('--passphrase-env <variable>', 'environment variable with the passphrase of the backup')
-    .option('--key-file <file>', 'file with the age identity, the OpenPGP private key or the key of Borg')
-    .option('--database <name>', 'the database to count, if the backup holds several (default: the largest)');
+    .option('--passphrase-file <file>', 'read the backup passphrase from a file')
+    .option('--passphrase-env <variable>', 'read the backup passphrase from an environment variable')
+    .option('--key-file <file>', 'age identity, OpenPGP private key or Borg key file')
+    .option('--database <name>', 'database to inspect if the backup contains several (default: the largest)');
   return withPlaceOptions(command);
 }
 
 export function withPlaceOptions(command: CliCommand): CliCommand {
   return command
-    .option('--stanza <name>', 'stanza of pgBackRest; host, tag or path of restic; series of Borg')
-    .option('--endpoint <url>', 'address of the object store, if it is not AWS')
-    .option('--region <name>', 'region of the object store (default: from your AWS settings, else us-east-1)')
+    .option('--stanza <name>', 'pgBackRest stanza; restic host, tag or path; Borg series')
+    .option('--endpoint <url>', 'object store endpoint, if not AWS')
+    .option('--region <name>', 'object store region (default: from your AWS settings, otherwise us-east-1)')
     .option(
       '--credentials <source>',
-      'keys of the object store: a file, an AWS profile or keychain:SERVICE/ACCOUNT; for SFTP the key file',
+      'object store credentials (a file, an AWS profile or keychain:SERVICE/ACCOUNT), or an SFTP key file',
     );
 }
 
@@ -79,7 +79,7 @@ export async function openBackup(
   const { io, terminal } = session;
   const named = await readNamedSecret(
     { env: given.passphrase_env, file: given.passphrase_file },
-    'The passphrase of the backup',
+    'The backup passphrase',
     session,
   );
   named?.fill(0);
@@ -105,7 +105,7 @@ async function askPassphrase(session: Session): Promise<Uint8Array | null> {
   const typed = await askSecret(session.io, 'Passphrase: ');
   if (typed === null || typed.length >= MIN_SECRET_BYTES) return typed;
   session.terminal.progress(
-    `That is under ${MIN_SECRET_BYTES} characters, too short to hide in what programs print. Type it again, or press Enter to stop.`,
+    `Passphrases shorter than ${MIN_SECRET_BYTES} characters cannot be masked in program output. Try again, or press Enter to cancel.`,
   );
   return askPassphrase(session);
 }
@@ -118,9 +118,9 @@ function withResticPassword({ io: { env }, path }: Session, source: BackupSource
 }
 
 const HOW_TO_GIVE = {
-  passphrase: 'Give its passphrase with --passphrase-file FILE or --passphrase-env VARIABLE.',
-  key: 'Give its key with --key-file FILE.',
-  'store-keys': 'Give the keys with --credentials, or store them: blackstart vault set blackstart-s3/default',
+  passphrase: 'Provide the passphrase with --passphrase-file FILE or --passphrase-env VARIABLE.',
+  key: 'Provide the key with --key-file FILE.',
+  'store-keys': 'Provide credentials with --credentials, or store them with: blackstart vault set blackstart-s3/default',
 };
 
 /** If a key was provided but does not decrypt the file, the restore test goes ahead and is recorded as failed. */
@@ -138,7 +138,7 @@ function stillClosed(opened: OpenedBackup): OpenedBackup {
 /** Guards operations that accept only a single backup. */
 export function refuseSeveral({ source, pattern, others }: RecognisedBackup): void {
   if (others.length > 0 && source.at !== pattern)
-    throw new EngineError('usage', `There are several backups at ${source.at}.`, {
-      hint: `Name one of: ${[pattern, ...others].map(quoteForShell).join(' ')}`,
+    throw new EngineError('usage', `Found multiple backups at ${source.at}.`, {
+      hint: `Specify one of: ${[pattern, ...others].map(quoteForShell).join(' ')}`,
     });
 }

@@ -14,16 +14,16 @@ export function printKept({ terminal }: Session, kept: KeptRunbook): void {
   const { id, files, steps, untried, good_until } = kept;
   const good = terminal.paint('green', '✓');
   terminal.line();
-  terminal.line(`Saved ${files.map(({ path }) => path).join(' and ')}. On this laptop, the runbook is ${id}.`);
+  terminal.line(`Saved ${files.map(({ path }) => path).join(' and ')}. The runbook ID is ${id}.`);
   for (const proof of [kept.proof, ...kept.other_proofs]) {
     for (const { title, ok, found } of proof.checks)
       terminal.line(`  ${ok ? good : terminal.paint('red', '✕')} ${title}: ${found}`);
     const until = good_until === null ? '' : ` until ${formatUtcDateTime(good_until)}`;
-    const key = proof.level === 'key-proven' ? 'The key opens the stored secrets. ' : '';
+    const key = proof.level === 'key-proven' ? 'The key decrypts the stored secrets. ' : '';
     terminal.line(
       isProven(proof.outcome)
-        ? `${key}${proof.backup.name} is proven${until} (proof ${proof.id}).`
-        : terminal.paint('red', `Not proven: ${proof.summary}`),
+        ? `${key}${proof.backup.name} is verified${until} (restore test ${proof.id}).`
+        : terminal.paint('red', `Not verified: ${proof.summary}`),
     );
   }
   terminal.line();
@@ -31,7 +31,7 @@ export function printKept({ terminal }: Session, kept: KeptRunbook): void {
     terminal.line(
       tried
         ? `  ${good} ${title} (${formatElapsed(took_ms ?? 0)})`
-        : `  ${terminal.paint('amber', '? Untried:')} ${title}`,
+        : `  ${terminal.paint('amber', '? Not tested:')} ${title}`,
     );
   terminal.line(untried ?? describeTried(kept));
   printIsolation(terminal, kept.rehearsal ?? {});
@@ -58,7 +58,7 @@ export async function offerSigning(dialog: Dialog, { path, sign_path, files, pro
       .filter((name) => !files.some((one) => basename(one.path) === name));
     if (others.length > 0) dialog.say(`\nThe signature also covers ${others.join(', ')}.`);
     await dialog.discardTypedLines();
-    if (!(await dialog.agrees(`\nHave you read both files, and do you sign them as ${proof.by}?`, false))) return false;
+    if (!(await dialog.agrees(`\nSign both files as ${proof.by}, confirming that you have reviewed them?`, false))) return false;
     await added.add({ path, digest: plan.digest, link: true, sign: true, by: proof.by });
     return true;
   } catch (thrown) {
@@ -71,10 +71,10 @@ export async function offerSigning(dialog: Dialog, { path, sign_path, files, pro
 export function printNextSteps({ terminal, command }: Session, kept: KeptRunbook, isSigned: boolean): void {
   const { id, sign_path, rehearsal } = kept;
   terminal.line();
-  if (isSigned) terminal.line('Both files are signed.');
-  if (rehearsal?.ok === false) terminal.line(`See why:     ${command(['status', rehearsal.run])}`);
-  terminal.line(`Read it:     ${command(['runbook', 'show', id])}`);
-  if (!isSigned) terminal.line(`Sign it:     ${command(['runbook', 'add', sign_path, '--sign'])}`);
-  terminal.line(`Check it:    ${command(['ready', id])}`);
-  terminal.line(`Rehearse it: ${command(['run', id, '--mode', 'rehearsal'])}`);
+  if (isSigned) terminal.line('Signed both files.');
+  if (rehearsal?.ok === false) terminal.line(`Diagnose: ${command(['status', rehearsal.run])}`);
+  terminal.line(`Review:   ${command(['runbook', 'show', id])}`);
+  if (!isSigned) terminal.line(`Sign:     ${command(['runbook', 'add', sign_path, '--sign'])}`);
+  terminal.line(`Check:    ${command(['ready', id])}`);
+  terminal.line(`Rehearse: ${command(['run', id, '--mode', 'rehearsal'])}`);
 }

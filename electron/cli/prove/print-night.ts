@@ -10,8 +10,8 @@ const SIGNS: Readonly<Record<NightlyItem['outcome'], readonly [Colour, string]>>
   unknown: ['amber', '?'],
 };
 const DELIVERED = {
-  prometheus: 'The file for Prometheus is written.',
-  mail: 'The mail was handed to sendmail.',
+  prometheus: 'Wrote the Prometheus metrics file.',
+  mail: 'Submitted the email to sendmail.',
   webhook: 'The webhook accepted the result.',
 };
 
@@ -30,6 +30,6 @@ export function printNight(terminal: Terminal, result: DeliveredResult): void {
   for (const at of result.not_included) terminal.line(`  Not included: ${at}`);
   for (const { channel, problem } of result.deliveries)
     terminal.line(
-      problem === null ? DELIVERED[channel] : `${outcomeSign(terminal, 'fail')} Not delivered (${channel}): ${problem}`,
+      problem === null ? DELIVERED[channel] : `${outcomeSign(terminal, 'fail')} Delivery failed (${channel}): ${problem}`,
     );
 }

@@ -42,10 +42,10 @@ const SHORT_SAMPLE_MS = 10_000;
 export const CLEAR_LINE = '\r\u001b[K';
 
 const VERDICTS: Readonly<Record<BackupProof['outcome'], readonly [Colour, string]>> = {
-  pass: ['green', '✓ Proven'],
-  warn: ['amber', '! Restored, with a warning'],
+  pass: ['green', '✓ Verified'],
+  warn: ['amber', '! Verified with warning'],
   fail: ['red', '✕ Failed'],
-  unknown: ['amber', '? Not proven'],
+  unknown: ['amber', '? Not verified'],
 };
 
 export async function withProgressLine<T>(
@@ -78,7 +78,7 @@ function formatProgress(
   return [
     `  ${formatDuration(elapsedMs / 1000)}: ${capitalize(doing)}`,
     ...(done === null || total === null || done >= total ? [] : [`${Math.floor((100 * done) / total)}%`]),
-    ...(left === null ? [] : [`${formatEstimate(left)} left`]),
+    ...(left === null ? [] : [`${formatEstimate(left)} remaining`]),
     ...tables
       .filter((table) => !table.is_done)
       .slice(-1)
@@ -101,24 +101,24 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
   const newest = findNewestEntry(proof);
   const ended = Date.parse(proof.ended_at);
   if (newest !== undefined)
-    terminal.line(`  Newest entry: ${formatAgo(newest.at, ended)} (${nameForPeople(newest.name)}, ${newest.column}).`);
+    terminal.line(`  Latest record: ${formatAgo(newest.at, ended)} (${nameForPeople(newest.name)}, ${newest.column}).`);
   const { size = 0, restore_ms: took, full_size: full = size, projected_ms: projected = 0 } = factsOf(proof.evidence);
   if (took !== undefined) {
     terminal.line(
-      `  Restoring ${full === size ? 'the full ' : ''}${formatBytes(size)} took ${formatElapsed(took)}; the whole proof took ${formatElapsed(ended - Date.parse(proof.started_at))}.`,
+      `  Restored ${full === size ? 'the full ' : ''}${formatBytes(size)} in ${formatElapsed(took)}. Total test time: ${formatElapsed(ended - Date.parse(proof.started_at))}.`,
     );
     if (full !== size)
       terminal.line(
-        `  At this speed, the full size (${formatBytes(full)}) would take ${formatEstimate(projected)}.${took < SHORT_SAMPLE_MS ? ' A sample this small overstates the time.' : ''}`,
+        `  At this rate, a full restore (${formatBytes(full)}) would take ${formatEstimate(projected)}.${took < SHORT_SAMPLE_MS ? ' A sample this small overestimates the time.' : ''}`,
       );
   }
   if (isStreamed)
     terminal.line(
-      `  The files were read as a stream and not restored. To time a restore, add --full-size and the size of the backup.`,
+      `  The files were read, not extracted. To measure the restore time, add --full-size with the size of the backup.`,
     );
   if (factsOf(proof.evidence).server_isolated === false)
     terminal.line(terminal.paint('amber', `  ${NOT_ISOLATED.restoreTest}`));
-  terminal.line(`  Recorded as proof ${proof.id}.${took === undefined ? '' : ' The restored data is removed.'}`);
+  terminal.line(`  Recorded as restore test ${proof.id}.${took === undefined ? '' : ' The restored data has been deleted.'}`);
 }
 
 /**
@@ -127,7 +127,7 @@ export function printProof(terminal: Terminal, proof: BackupProof): void {
  */
 export function printAmended(terminal: Terminal, { proof, nodes }: AmendedProof): void {
   terminal.line(
-    `${terminal.paint(...VERDICTS[proof.outcome])}: ${proof.copy.name}, judged together with the other backups.`,
+    `${terminal.paint(...VERDICTS[proof.outcome])}: ${proof.copy.name}, evaluated together with the other backups.`,
   );
   for (const node of nodes) printNode(terminal, node, 0);
   terminal.line();
@@ -148,7 +148,7 @@ function printTables(terminal: Terminal, group: TableGroup): void {
   const { tables } = group;
   const { item } = group.units;
   const lines = [
-    [titleOfGroup(group), capitalize(`${item}s`), item === 'file' ? 'Newest file' : 'Newest entry'],
+    [titleOfGroup(group), capitalize(`${item}s`), item === 'file' ? 'Latest file' : 'Latest record'],
     ...tables
       .slice(0, TABLES_SHOWN)
       .map(({ name, rows, newest }) => [
@@ -164,7 +164,7 @@ function printTables(terminal: Terminal, group: TableGroup): void {
   const rest = tables.slice(TABLES_SHOWN);
   if (rest.length > 0)
     terminal.line(
-      `  and ${rest.length} more, ${rest.filter(({ rows }) => rows === 0).length} of them empty (--json lists all)`,
+      `  and ${rest.length} more, ${rest.filter(({ rows }) => rows === 0).length} of them empty (use --json to list all)`,
     );
 }
 
@@ -190,7 +190,7 @@ function printComparison(terminal: Terminal, comparison: Comparison): void {
 }
 
 export function printProofList(terminal: Terminal, proofs: readonly BackupProof[]): void {
-  if (proofs.length === 0) terminal.line('There is no proof yet. To make one, run: blackstart prove PATH');
+  if (proofs.length === 0) terminal.line('No restore tests yet. To test a backup, run: blackstart prove PATH');
   for (const { id, ended_at: at, outcome, backup, copy } of proofs)
     terminal.line(
       `${id}  ${formatUtcDateTime(at)}  ${terminal.paint(...VERDICTS[outcome])}: ${backup.name}, ${copy.name}`,

@@ -11,7 +11,7 @@ import type { Session } from '../session.ts';
 
 /** Requires an .html extension, so `--page backups/*` cannot overwrite a backup. */
 export function parsePageFile(text: string): string {
-  if (!/\.html$/iu.test(text)) throw new InvalidArgumentError('Give a file name that ends in .html.');
+  if (!/\.html$/iu.test(text)) throw new InvalidArgumentError('The file name must end in .html.');
   return text;
 }
 
@@ -23,9 +23,9 @@ export function writePage(session: Session, folder: DataFolder, proof: BackupPro
   const pages = join(session.dataDir, 'pages');
   const name = `${proof.backup.name.replace(/[^\w-]+/gu, '-').slice(0, 40)}-${proof.ended_at.slice(0, 10)}-${proof.id}.html`;
   const path = file === undefined ? join(pages, name) : session.path(file);
-  if (file === undefined) withDiskErrors('writing the page', () => createPrivateFolder(pages));
+  if (file === undefined) withDiskErrors('writing the test report', () => createPrivateFolder(pages));
   writeReport(path, signProofPage(folder, proof));
-  session.terminal.line(`Signed page: ${path}`);
+  session.terminal.line(`Test report: ${path}`);
   return path;
 }
 
@@ -49,7 +49,7 @@ export async function writePages(
       );
     } catch (thrown) {
       if (!(thrown instanceof EngineError)) throw thrown;
-      const hint = `The proof is recorded. To write its page, run: ${session.command(['report', 'proof', proof.id])}`;
+      const hint = `The restore test was recorded. To export its report, run: ${session.command(['report', 'proof', proof.id])}`;
       if (file !== undefined) throw new EngineError(thrown.code, thrown.message, { hint, cause: thrown });
       session.terminal.progress(`${thrown.message} ${hint}`);
       return [];

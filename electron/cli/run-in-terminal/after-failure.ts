@@ -25,11 +25,11 @@ export async function askAfterFailure(at: TerminalPrompt, view: RunView, step: S
     );
   if (step.missing.length > 0)
     questions.say(
-      `  ${step.missing.join(' and ')} ${step.missing.length === 1 ? 'is' : 'are'} missing on this laptop. Install the missing program or put it into the kit's toolbox, then try again. Or do the step by hand.`,
+      `  ${step.missing.join(' and ')} ${step.missing.length === 1 ? 'was' : 'were'} not found on this laptop. Install the missing program or add it to the kit's toolbox, then retry. You can also perform the step manually.`,
     );
   if (step.state === 'unknown')
     questions.say(
-      `  ${step.looked?.words ?? 'Check on the target system whether the step has finished, then answer.'}`,
+      `  ${step.looked?.words ?? 'Check on the target system whether the step completed, then select an action.'}`,
     );
   for (const { cause, fix } of step.suspects
     .filter(({ evidence }) => evidence.some(({ stance }) => stance === 'for'))
@@ -38,7 +38,7 @@ export async function askAfterFailure(at: TerminalPrompt, view: RunView, step: S
   if (step.state === 'failed' && step.prose.trim() !== '') questions.say(indent(step.prose.trim()));
   const fallback = view.steps.find(({ id }) => id === step.fallback);
   if (fallback !== undefined)
-    questions.say(`  The runbook has a fallback. Type g, then ${fallback.number}, to continue at: ${fallback.title}`);
+    questions.say(`  The runbook has a fallback step. To use it, type g, then ${fallback.number}: ${fallback.title}`);
   return chooseStepAction(at, view, step);
 }
 
@@ -49,12 +49,12 @@ export async function chooseStepAction(at: TerminalPrompt, view: RunView, step: 
   const hasQuestion = step.state === 'waiting' && step.waiting_for !== 'answer' && step.waiting_for !== 'third-party';
   for (;;) {
     for (const { key, words } of ways) questions.say(`    ${terminal.paint('bold', key)}  ${words}`);
-    const prompt = `What now? Type a letter${hasQuestion ? ' (Enter to go back to the question)' : ''}: `;
+    const prompt = `Select an action${hasQuestion ? ' (Enter to go back)' : ''}: `;
     const said = (await questions.line(prompt, signal)).trim().toLowerCase();
     if (said === '' && hasQuestion) return 'again';
     const chosen = ways.find(({ key }) => key === said);
     if (chosen !== undefined) return take(at, view, step, chosen);
-    if (said !== '') questions.say('  Type one of these letters.');
+    if (said !== '') questions.say('  Type one of the letters listed.');
   }
 }
 
@@ -98,7 +98,7 @@ async function take(at: TerminalPrompt, view: RunView, step: StepView, { way }: 
     case 'abort':
       return abort(at);
     case 'done':
-      if (step.looked?.holds === true) return { command: { do: way, step: id, reason: 'Its checks pass' } };
+      if (step.looked?.holds === true) return { command: { do: way, step: id, reason: 'Step checks passed' } };
       return askReason(at, (reason) => ({ do: way, step: id, reason }));
     case 'skip':
     case 'defer':
@@ -123,7 +123,7 @@ function unblock({ folder }: TerminalPrompt, view: RunView, { id }: StepView): P
 
 function showOutput({ folder, questions }: TerminalPrompt, view: RunView, { id, output }: StepView): PromptResult {
   const size = output?.size ?? 0;
-  if (size > SHOWN_BYTES) questions.say(`    The last ${SHOWN_BYTES} of ${size} bytes:`);
+  if (size > SHOWN_BYTES) questions.say(`    Last ${SHOWN_BYTES} of ${size} bytes:`);
   const { bytes } = folder.runs.readOutput(view.id, id, Math.max(0, size - SHOWN_BYTES), SHOWN_BYTES);
   questions.print(indent(plainText(bytes), '    '));
   return 'again';
@@ -132,7 +132,7 @@ function showOutput({ folder, questions }: TerminalPrompt, view: RunView, { id, 
 /** Requires the full word "abort", as in the window, so a stray keystroke cannot end a recovery. */
 async function abort(at: TerminalPrompt): Promise<PromptResult> {
   const said = await at.questions.line(
-    'This ends the run. You cannot resume it. Type abort to confirm (Enter to go back): ',
+    'An aborted run cannot be resumed. Type abort to confirm (Enter to go back): ',
     at.signal,
   );
   return said.trim().toLowerCase() === 'abort' ? askReason(at, (reason) => ({ do: 'abort', reason })) : 'again';
@@ -142,6 +142,6 @@ async function goTo(at: TerminalPrompt, view: RunView, step: StepView): Promise<
   const targets = view.steps
     .filter(({ id }) => step.gotos.includes(id))
     .map(({ id, number, title }) => ({ id, number, name: title }));
-  const target = await chooseFrom({ ...at, empty: null }, targets, 'Continue at step number (Enter to go back): ');
+  const target = await chooseFrom({ ...at, empty: null }, targets, 'Go to step number (Enter to go back): ');
   return target === null ? 'again' : askReason(at, (reason) => ({ do: 'goto', step: step.id, to: target.id, reason }));
 }

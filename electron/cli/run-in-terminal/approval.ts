@@ -13,7 +13,7 @@ export async function askApproval(at: TerminalPrompt, view: RunView, step: StepV
   const ids = countedApprovers(step.approvals);
   const names = step.approvals.filter(({ by: id }) => ids.includes(id)).map(({ name }) => name);
   at.questions.say(
-    `  This step needs ${missing === 1 ? 'one approval' : `${missing} approvals`} from people enrolled as ${by.join(' or ')}.`,
+    `  This step requires ${missing === 1 ? 'one approval' : `${missing} approvals`} from people with the role ${by.join(' or ')}.`,
   );
   if (names.length > 0) at.questions.say(`  Already approved by ${[...new Set(names)].join(', ')}.`);
   showWhatIsApproved(at, view, step);
@@ -25,8 +25,8 @@ function showWhatIsApproved(at: TerminalPrompt, view: RunView, step: StepView): 
   const { questions, terminal } = at;
   const { chosen, next, more } = approvalScope(view, step);
   if (cannotBeUndone(step)) questions.say(`  ${terminal.paint('amber', 'This cannot be undone.')}`);
-  for (const { question, answer } of chosen) questions.say(`  Already decided: ${question} ${answer}`);
-  if (next.length > 0) questions.say('  After the approval, these steps run:');
+  for (const { question, answer } of chosen) questions.say(`  Earlier decision: ${question} ${answer}`);
+  if (next.length > 0) questions.say('  Steps that will run after approval:');
   for (const one of next) {
     const { number, title } = one;
     const warning = cannotBeUndone(one) ? terminal.paint('amber', ' (cannot be undone)') : '';
@@ -34,7 +34,7 @@ function showWhatIsApproved(at: TerminalPrompt, view: RunView, step: StepView): 
     showCommands(at, one, '       ');
   }
   if (more > 0)
-    questions.say(`    and ${pluralize(more, 'more step', 'more steps')}, none of them marked as "cannot be undone"`);
+    questions.say(`    and ${pluralize(more, 'more step', 'more steps')}, none marked as "cannot be undone"`);
 }
 
 export async function askApprover(
@@ -48,12 +48,12 @@ export async function askApprover(
   if (able.length === 0) {
     const roles = step.approvals_needed?.by.join(' or ') ?? 'approver';
     questions.say(`  No other person is enrolled as ${roles}.`);
-    questions.say('  Enrol one in the window or with "blackstart people enroll", or do something else with this step.');
-    await questions.line('Press Enter to see what else you can do: ', signal);
+    questions.say('  Enroll an approver in the window or with "blackstart people enroll", or select another action for this step.');
+    await questions.line('Press Enter for more options: ', signal);
     return 'other-ways';
   }
   const [only] = able.length === 1 ? able : [];
-  const who = `Who ${what === 'approve' ? 'approves' : 'refuses'}? Number or name (? for more options): `;
+  const who = `${what === 'approve' ? 'Approved' : 'Rejected'} by (number or name; ? for more options): `;
   const person = await chooseFrom({ questions, signal, empty: only }, able, who);
   if (person === null) return 'other-ways';
   const passphrase = await askPassphrase(at, person);

@@ -72,14 +72,14 @@ async function askSince(
   const { outage } = await prepare(request);
   if (outage?.is_own === true) {
     questions.say(
-      `This is another attempt in the outage that began at ${formatUtcDateTime(outage.outage_at)}. Its time stays.`,
+      `This is another attempt for the incident that started at ${formatUtcDateTime(outage.outage_at)}. The start time is unchanged.`,
     );
     return outage.outage_at;
   }
   if (request.outage_at !== undefined) return request.outage_at;
   if (!isScripted) return askOutageTime(questions);
   questions.say(
-    'No --outage-at was given, so the time before the declaration is not counted. You can add it later with the command "outage correct".',
+    'Without --outage-at, the time before the disaster was declared is not counted. You can set the incident start later with "outage correct".',
   );
   return undefined;
 }
@@ -97,11 +97,11 @@ async function askCopies(
     const { copies } = await prepare({ ...request, params });
     const slot = copies.find((one) => !(one.name in params) && one.chosen !== null);
     if (slot?.chosen == null) {
-      for (const { title, problem } of copies) if (problem !== null) questions.say(`Copies of ${title}: ${problem}`);
+      for (const { title, problem } of copies) if (problem !== null) questions.say(`Restore points for ${title}: ${problem}`);
       return params;
     }
     const prove = async ({ name: copy }: OfferedCopy): Promise<void> => {
-      questions.say(`Proving ${copy} …`);
+      questions.say(`Testing ${copy}…`);
       const asked = { id: slot.called ?? request.id, check: slot.check, copy, by: request.operator ?? '' };
       questions.say(await proveOfferedCopy(folder, asked).then(({ summary }) => summary, describeError));
     };
@@ -111,8 +111,8 @@ async function askCopies(
     params[slot.name] = copy.value;
     const lost = secondsLostWith(copy, outage);
     const loss =
-      lost === null ? whyLossUnknown(copy, outage).warning : `About ${roundedDuration(lost)} of data will be lost.`;
-    questions.say(`The copy of ${slot.title} is ${copy.name}. ${STANDING_WORDS[copy.standing]}. ${loss}`);
+      lost === null ? whyLossUnknown(copy, outage).warning : `Estimated data loss: ${roundedDuration(lost)}.`;
+    questions.say(`Restore point for ${slot.title}: ${copy.name}. ${STANDING_WORDS[copy.standing]}. ${loss}`);
   }
 }
 
@@ -132,16 +132,16 @@ async function askPlaces(
     const chosen = await chooseFrom(
       { questions, empty: null },
       listed,
-      'Change a value? Number or name (Enter to go on as it is): ',
+      'Parameter to change (number or name; Enter to continue): ',
     );
     if (chosen === null) return params;
-    const value = (await questions.line(`New value of ${chosen.id}: `)).trim();
+    const value = (await questions.line(`New value for ${chosen.id}: `)).trim();
     const { problem } =
       (await prepare({ ...request, params: { ...params, [chosen.id]: value } })).questions.find(
         ({ name }) => name === chosen.id,
       ) ?? {};
     if (problem == null) params[chosen.id] = value;
-    else questions.say(`That is invalid: ${problem}.`);
+    else questions.say(`Invalid value: ${problem}.`);
   }
 }
 
@@ -162,7 +162,7 @@ async function orNothing<T>(ask: () => Promise<T>): Promise<T> {
     return await ask();
   } catch (thrown) {
     if (thrown instanceof QuestionCancelled)
-      throw new EngineError('waiting', 'Nothing was started.', { hint: 'To start the run, run the command again.' });
+      throw new EngineError('waiting', 'The run was not started.', { hint: 'To start it, run the command again.' });
     throw thrown;
   }
 }
@@ -177,7 +177,7 @@ async function askParams(
     const open = (await prepare({ ...request, params })).questions.find(({ problem }) => problem !== null);
     if (open === undefined) return params;
     questions.say(`${open.name}: ${open.problem ?? ''}`);
-    const value = (await questions.line(`Value of ${open.name}: `)).trim();
+    const value = (await questions.line(`Value for ${open.name}: `)).trim();
     if (value !== '') params[open.name] = open.type === 'file' || open.type === 'directory' ? typedPath(value) : value;
   }
 }
@@ -188,16 +188,16 @@ async function askReasons({ questions, prepare }: Start, request: StartRequest):
   if (needs.includes('unsigned') && known.acknowledge_unsigned === undefined) {
     known.acknowledge_unsigned = await askWhy(
       questions,
-      `No trusted person has signed this runbook (${signature.state}).`,
+      `This runbook has no trusted signature (${signature.state}).`,
     );
   }
   if (needs.includes('not-ready') && known.proceed_not_ready === undefined) {
     const few = short_of.map(
-      ({ role, wanted, enrolled }) => `${enrolled} of ${wanted} people needed as ${role} are enrolled`,
+      ({ role, wanted, enrolled }) => `${role}: ${wanted} required, ${enrolled} enrolled`,
     );
     known.proceed_not_ready = await askWhy(
       questions,
-      [WHY_NOT_READY[readiness], doubt ?? '', ...few.map((one) => `Only ${one}.`)]
+      [WHY_NOT_READY[readiness], doubt ?? '', ...few.map((one) => `Not enough people with the role ${one}.`)]
         .filter((words) => words !== '')
         .join(' '),
     );
@@ -207,16 +207,16 @@ async function askReasons({ questions, prepare }: Start, request: StartRequest):
 
 /** There is no default, because defaulting to "now" would make the recovery look faster than it was. */
 async function askOutageTime(questions: Questions): Promise<string> {
-  questions.say(`The recovery time counts from the start of the outage. A guess is enough. ${TIME_EXAMPLES}`);
+  questions.say(`Recovery time is measured from the incident start. An estimate is fine. ${TIME_EXAMPLES}`);
   for (;;) {
-    const typed = (await questions.line('Since when is the system down? (UTC) ')).trim();
+    const typed = (await questions.line('Incident start (UTC): ')).trim();
     const now = Date.now();
     try {
-      const at = parseIncidentTime('Outage time', typed === '' ? undefined : typed, now);
+      const at = parseIncidentTime('Incident start', typed === '' ? undefined : typed, now);
       if (at === null) continue;
       const ago = formatDuration(Math.max(0, Math.round((now - Date.parse(at)) / 1000)));
       questions.say(
-        `Down since ${formatUtcDateTime(at)}, ${ago} ago. You can change this later with the command "outage correct".`,
+        `Incident started at ${formatUtcDateTime(at)}, ${ago} ago. You can change this later with "outage correct".`,
       );
       return at;
     } catch (thrown) {
@@ -229,7 +229,7 @@ async function askOutageTime(questions: Questions): Promise<string> {
 async function askWhy(questions: Questions, what: string): Promise<string> {
   questions.say(what);
   for (;;) {
-    const reason = (await questions.line('Reason for starting anyway, for the record (Ctrl-C to cancel): ')).trim();
+    const reason = (await questions.line('Reason for starting anyway (recorded in the audit log; Ctrl-C to cancel): ')).trim();
     if (reason !== '') return reason;
   }
 }
@@ -237,11 +237,11 @@ async function askWhy(questions: Questions, what: string): Promise<string> {
 async function askOperatorName(questions: Questions, folder: DataFolder): Promise<string> {
   const people = folder.people.list().filter(({ revoked_at }) => revoked_at === null);
   if (people.length === 0)
-    throw new EngineError('usage', 'A live run needs an enrolled operator, and nobody is enrolled on this laptop.', {
-      hint: 'To enrol yourself, run: blackstart people enroll "YOUR NAME" --role operator',
+    throw new EngineError('usage', 'A live run requires an enrolled operator, but no people are enrolled on this laptop.', {
+      hint: 'To enroll yourself, run: blackstart people enroll "YOUR NAME" --role operator',
     });
   for (;;) {
-    const person = await chooseFrom({ questions }, people, 'Who is the operator? Number or name: ');
+    const person = await chooseFrom({ questions }, people, 'Operator (number or name): ');
     if (person !== null) return person.id;
   }
 }
@@ -251,12 +251,12 @@ async function passphraseOf(questions: Questions, folder: DataFolder, named: str
   const person = folder.people.findNamed(named);
   if (person === null)
     throw new EngineError('refused', `${named} is not enrolled on this laptop.`, {
-      hint: '"blackstart people list" shows who is enrolled. Name one of them with --operator.',
+      hint: 'Specify an enrolled person with --operator. To list them, run: blackstart people list',
     });
   const passphrase = await askPassphrase({ folder, questions }, person);
   if (passphrase === null)
-    throw new EngineError('waiting', `Nothing was started: the passphrase of ${person.name} is needed.`, {
-      hint: 'Run the command again and type it.',
+    throw new EngineError('waiting', `The run was not started because the passphrase for ${person.name} is required.`, {
+      hint: 'Run the command again and enter the passphrase.',
     });
   return passphrase;
 }

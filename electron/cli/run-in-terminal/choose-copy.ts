@@ -26,8 +26,8 @@ export async function chooseCopy(
 ): Promise<OfferedCopy | null> {
   const best = recommendCopy(slot);
   if (best === undefined) return null;
-  const only = slot.before === undefined ? '' : ` Only those from before ${formatUtcDateTime(slot.before)} are listed.`;
-  questions.say(`\nFrom which copy of ${slot.title}?${only}`);
+  const only = slot.before === undefined ? '' : ` Only restore points before ${formatUtcDateTime(slot.before)} are listed.`;
+  questions.say(`\nSelect a restore point for ${slot.title}.${only}`);
   for (const [index, copy] of slot.copies.entries()) {
     if (index >= SHOWN && copy !== best) continue;
     const doubt = copy.standing === 'proven' || copy.note === '' ? '' : `. ${copy.note}`;
@@ -35,13 +35,13 @@ export async function chooseCopy(
     const facts = [
       formatUtcDateTime(copy.made_at),
       formatBytes(copy.size),
-      lost === null ? whyLossUnknown(copy, outage).short : `${roundedDuration(lost)} lost`,
+      lost === null ? whyLossUnknown(copy, outage).short : `data loss ${roundedDuration(lost)}`,
     ];
     questions.say(
       `  ${String(index + 1).padStart(3)}  ${joinLines(`${copy.name}: ${facts.join(', ')}. ${STANDING_WORDS[copy.standing]}${doubt}`)}`,
     );
   }
-  const proving = prove === undefined ? '' : '; p and a number to prove one first';
+  const proving = prove === undefined ? '' : '; p and a number to test one first';
   for (;;) {
     const said = (
       await questions.line(`Number or name (Enter for ${slot.copies.indexOf(best) + 1}${proving}): `)
@@ -49,7 +49,7 @@ export async function chooseCopy(
     const [, isProof, number] = /^(p)? *(\d+)$/iu.exec(said) ?? [];
     const copy =
       said === '' ? best : (slot.copies.find(({ name }) => name === said) ?? slot.copies[Number(number) - 1]);
-    if (copy === undefined) questions.say(`  There are ${slot.copies.length} copies, and "${said}" is none of them.`);
+    if (copy === undefined) questions.say(`  "${said}" does not match any of the ${slot.copies.length} restore points.`);
     else if (isProof === undefined || prove === undefined) return copy;
     else return prove(copy).then(() => null);
   }

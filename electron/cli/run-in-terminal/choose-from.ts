@@ -30,7 +30,7 @@ export async function chooseFrom<T extends Listed>(
     const wanted = said.toLowerCase();
     const chosen = list.find((one) => [numberOf(one), one.id, one.name.toLowerCase()].includes(wanted));
     if (chosen !== undefined) return chosen;
-    if (said !== '') questions.say(`  "${said}" is not in the list. Type one of the numbers.`);
+    if (said !== '') questions.say(`  "${said}" is not in the list. Type one of the numbers shown.`);
     else if (empty !== undefined) return empty;
   }
 }

@@ -33,7 +33,7 @@ export async function askToClose(session: Session, folder: DataFolder, id: strin
     if (thrown instanceof EngineError) questions.say(describeError(thrown));
     else if (!(thrown instanceof QuestionCancelled)) throw thrown;
   }
-  questions.say('The outage stays open. To close it later:');
+  questions.say('The incident remains open. To close it later, run:');
   questions.print(`  ${session.command(['incident', 'close', id, '--by', by])}`);
   return false;
 }
@@ -47,7 +47,7 @@ async function ask(questions: Questions, folder: DataFolder, id: string, by: str
       ANSWERS[
         (
           await questions.line(
-            `\nDoes ${systemName(system)} work again? yes, partly or no (Enter to leave the outage open): `,
+            `\nIs ${systemName(system)} working again? (yes/partly/no; Enter to leave the incident open): `,
           )
         )
           .trim()
@@ -56,10 +56,10 @@ async function ask(questions: Questions, folder: DataFolder, id: string, by: str
     if (said === undefined) return false;
     answers.works[system] = said;
   }
-  answers.note = (await questions.line('How did you see that? (Enter to leave it out): ')).trim().slice(0, 300);
-  for (const role of listRolesToMend(runs)) questions.say(`Still open: ${describeCreatedRole(role)}`);
+  answers.note = (await questions.line('How did you verify this? (Enter to skip): ')).trim().slice(0, 300);
+  for (const role of listRolesToMend(runs)) questions.say(`Remaining work: ${describeCreatedRole(role)}`);
   while (answers.open.length < 12) {
-    const title = (await questions.line('What is still open? One thing a line (Enter when that is all): '))
+    const title = (await questions.line('Remaining work (one item per line; empty line to finish): '))
       .trim()
       .slice(0, 300);
     if (title === '') break;
@@ -67,10 +67,10 @@ async function ask(questions: Questions, folder: DataFolder, id: string, by: str
   }
   const keep: string[] = [];
   for (const offer of listKeepOffers(runs))
-    if (await askYesOrNo({ questions }, [offer.words, ...offer.cautions, 'Should the runbook keep this?'].join('\n')))
+    if (await askYesOrNo({ questions }, [offer.words, ...offer.cautions, 'Save this change to the runbook?'].join('\n')))
       keep.push(offer.id);
   const person = folder.people.findNamed(by);
-  if (person !== null) questions.say('Your passphrase signs the report. Enter closes the outage without a signature.');
+  if (person !== null) questions.say('Enter your passphrase to sign the report, or leave it empty to close the incident unsigned.');
   const passphrase = person === null ? null : await askPassphrase({ folder, questions }, person);
   await closeOutage(folder, { id, by, answers, keep, passphrase: passphrase ?? undefined });
   return true;
@@ -79,10 +79,10 @@ async function ask(questions: Questions, folder: DataFolder, id: string, by: str
 function printFirstPage({ terminal, command }: Session, folder: DataFolder, id: string): void {
   const runs = folder.incidents.runs(id);
   const last = runs.at(-1);
-  if (last === undefined) return terminal.line('The outage is closed.');
+  if (last === undefined) return terminal.line('Incident closed.');
   const { headline, figures, sections } = describeOutage(summariseOutage(runs, last.closing ?? null));
   terminal.line(`\n${terminal.paint('bold', headline)}`);
   for (const { label, value, judgement } of figures) terminal.line(`${label}: ${value}, ${judgement}`);
   for (const { title, paragraphs } of sections) terminal.line(`\n${terminal.paint('bold', title)}`, ...paragraphs);
-  terminal.line('\nThe whole report:', `  ${command(['incident', 'report', id, '-o', 'outage.html'])}`);
+  terminal.line('\nTo export the full report, run:', `  ${command(['incident', 'report', id, '-o', 'outage.html'])}`);
 }

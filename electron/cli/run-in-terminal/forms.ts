@@ -72,7 +72,7 @@ function yes(said: string, then: PromptResult): PromptResult {
 async function noReturn(at: TerminalPrompt, step: StepView): Promise<PromptResult> {
   showInShort(at, step);
   at.questions.say(`  ${at.terminal.paint('amber', 'This cannot be undone.')}`);
-  const said = (await at.questions.line(`Type ${step.id} to start it (${OTHERS}): `, at.signal)).trim();
+  const said = (await at.questions.line(`Type ${step.id} to start this step (${OTHERS}): `, at.signal)).trim();
   return said === '?' ? 'other-ways' : { command: { do: 'start', step: step.id, typed_id: said } };
 }
 
@@ -91,7 +91,7 @@ async function confirm(
 ): Promise<PromptResult> {
   const { questions, signal } = at;
   for (const item of checklist) questions.say(`    [ ] ${item}`);
-  questions.say(`  ${toSentence(text)}${checklist.length === 0 ? '' : ' Every item of the list is done.'}`);
+  questions.say(`  ${toSentence(text)}${checklist.length === 0 ? '' : ' All checklist items are complete.'}`);
   const said = (await questions.line(`Type yes to confirm (${OTHERS}): `, signal)).trim();
   if (!/^y(?:es)?$/iu.test(said)) return said === '?' ? 'other-ways' : 'again';
   const proof =
@@ -99,7 +99,7 @@ async function confirm(
       ? ''
       : (
           await questions.line(
-            evidence === 'note' ? 'What did you see? ' : `Path of the ${evidence} to keep as evidence: `,
+            evidence === 'note' ? 'What did you observe? ' : `Path of the ${evidence} to attach as evidence: `,
             signal,
           )
         ).trim();
@@ -121,7 +121,7 @@ async function decide(
 ): Promise<PromptResult> {
   at.questions.say(`  ${question}`);
   const listed = options.map(({ id, label }) => ({ id, name: label }));
-  const option = await chooseFrom(at, listed, `Number of your choice (${OTHERS}): `);
+  const option = await chooseFrom(at, listed, `Select an option by number (${OTHERS}): `);
   return option === null ? 'other-ways' : { command: { do: 'decide', step: step.id, option: option.id } };
 }
 
@@ -129,10 +129,10 @@ async function secret(at: TerminalPrompt, step: StepView): Promise<PromptResult>
   const { prompt = step.title, sources = [] } = step.asks?.kind === 'secret' ? step.asks : {};
   const tried = sources.filter((source) => source !== 'prompt');
   if (tried.length > 0)
-    at.questions.say(`  Blackstart looked for this secret, without success, in: ${tried.join(', ')}.`);
+    at.questions.say(`  The secret was not found in: ${tried.join(', ')}.`);
   const isEscrowed = tried.some((source) => source.startsWith('escrow '));
   const value = await at.questions.hidden(
-    `${prompt}${isEscrowed ? ' (hidden while you type; press Enter to give share files instead)' : ' (hidden while you type; Enter for more options)'}: `,
+    `${prompt}${isEscrowed ? ' (input hidden; Enter to use share files instead)' : ' (input hidden; Enter for more options)'}: `,
     at.signal,
   );
   if (value !== '') return { command: { do: 'secret', step: step.id, value } };
@@ -143,8 +143,8 @@ async function secret(at: TerminalPrompt, step: StepView): Promise<PromptResult>
 async function askShares({ questions, signal, path }: TerminalPrompt): Promise<string[]> {
   const shares: string[] = [];
   for (;;) {
-    const end = shares.length === 0 ? 'Enter for more options' : `Enter if these ${shares.length} are all`;
-    const typed = await questions.line(`Path of a share file (${end}): `, signal);
+    const end = shares.length === 0 ? 'Enter for more options' : `${shares.length} provided; Enter to finish`;
+    const typed = await questions.line(`Share file (${end}): `, signal);
     if (typed.trim() === '') return shares;
     shares.push(path(typed));
   }
@@ -159,11 +159,11 @@ async function notify(
   const { questions, signal } = at;
   const channel = of.find(({ next }) => next) ?? of[0];
   questions.say(
-    `  Notify ${audience}${channel === undefined ? '' : ` by ${channel.name}${channel.address === null ? '' : `: ${channel.address}`}`}. Your message:`,
+    `  Notify ${audience}${channel === undefined ? '' : ` via ${channel.name}${channel.address === null ? '' : `: ${channel.address}`}`}. Message:`,
   );
   questions.say(indent(draft, '    '));
   const said = (
-    await questions.line(`Who was contacted? (${of.length > 1 ? 'Enter if nobody answered; ' : ''}${OTHERS}): `, signal)
+    await questions.line(`Person contacted (${of.length > 1 ? 'Enter if there was no answer; ' : ''}${OTHERS}): `, signal)
   ).trim();
   if (said === '?') return 'other-ways';
   const name = channel?.name ?? channels[0] ?? 'phone';
@@ -175,11 +175,11 @@ async function notify(
 async function attest(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const { folder, questions, signal } = at;
   questions.say(
-    `  Somebody has to confirm: ${toSentence(step.asks?.kind === 'attest' ? step.asks.statement : step.title)}`,
+    `  Confirmation required: ${toSentence(step.asks?.kind === 'attest' ? step.asks.statement : step.title)}`,
   );
   const who = (
     await questions.line(
-      `Who confirms it? Name (Enter for ${view.operator?.name ?? 'the operator'}; ${OTHERS}): `,
+      `Confirmed by (name; Enter for ${view.operator?.name ?? 'the operator'}; ${OTHERS}): `,
       signal,
     )
   ).trim();
@@ -190,7 +190,7 @@ async function attest(at: TerminalPrompt, view: RunView, step: StepView): Promis
     return 'again';
   }
   if (person !== null && person.id !== view.operator?.id && (await askPassphrase(at, person)) === null) return 'again';
-  const note = (await questions.line('What did you see? ', signal)).trim();
+  const note = (await questions.line('What did you observe? ', signal)).trim();
   return {
     command: { do: 'attest', step: step.id, note },
     ...(person === null ? {} : { actor: { id: person.id, name: person.name } }),

@@ -124,7 +124,7 @@ export class Questions {
       lines.once('SIGINT', leave);
       lines.once('close', () => {
         signal?.removeEventListener('abort', leave);
-        reject(new QuestionCancelled('the input ended')); // This is a no-op if the prompt was already answered.
+        reject(new QuestionCancelled('end of input')); // This is a no-op if the prompt was already answered.
       });
       const typed: string[] = [];
       let isAnswered = false;
@@ -163,8 +163,8 @@ export async function requireAnswer<T>(asked: Promise<T>): Promise<T> {
     return await asked;
   } catch (thrown) {
     if (!(thrown instanceof QuestionCancelled)) throw thrown;
-    throw new EngineError('waiting', 'You left the question without an answer.', {
-      hint: 'To answer it, run the command again.',
+    throw new EngineError('waiting', 'The prompt was cancelled.', {
+      hint: 'Run the command again to continue.',
     });
   }
 }

@@ -12,14 +12,14 @@ export async function askToStart(at: TerminalPrompt, view: RunView, step: StepVi
   questions.say(terminal.paint('bold', isWhole ? `Stage ${line.number}: ${line.title}` : stepHeading(view, step)));
   if (isWhole)
     for (const one of openSteps(line))
-      questions.say(`    ${one.title}${needsPerson(one) ? terminal.paint('amber', ' (stops for you)') : ''}`);
-  else if (step.simulated) questions.say('  Simulated: nothing runs.');
+      questions.say(`    ${one.title}${needsPerson(one) ? terminal.paint('amber', ' (needs input)') : ''}`);
+  else if (step.simulated) questions.say('  Simulated: no commands will run.');
   else showInShort(at, step);
   const what = isWhole ? `${line.status === 'ready' ? 'start' : 'continue'} stage ${line.number}` : 'run this step';
-  const other = view.pace === 'lines' ? 'step by step' : 'stage by stage';
+  const other = view.pace === 'lines' ? 'step mode' : 'stage mode';
   await questions.discardTypedLines();
   const said = (
-    await questions.line(`Press Enter to ${what} (l to go ${other}; ? for more options): `, at.signal)
+    await questions.line(`Press Enter to ${what} (l for ${other}; ? for more options): `, at.signal)
   ).trim();
   if (said === '') return { command: { do: 'start', step: step.id } };
   if (said.toLowerCase() === 'l') return switchPace(view);

@@ -64,7 +64,7 @@ export function showInShort(
     ...step,
     rows: step.rows?.map((row) => (row.name === first.name ? row : { ...row, commands: [] })),
   });
-  at.questions.say('    To read all its commands, type ? and then i.');
+  at.questions.say('    To see all commands, type ? and then i.');
 }
 
 /** Enter selects `byDefault`. */
@@ -73,7 +73,7 @@ export async function askYesOrNo(
   question: string,
   byDefault: 'yes' | 'no' = 'no',
 ): Promise<boolean> {
-  const answer = await questions.line(`${question} y or n (Enter for ${byDefault}): `, signal);
+  const answer = await questions.line(`${question} ${byDefault === 'yes' ? '[Y/n]' : '[y/N]'} `, signal);
   return /^y/iu.test(answer.trim() || byDefault);
 }
 
@@ -84,7 +84,7 @@ export async function askReason(
   { questions, signal }: TerminalPrompt,
   command: (reason: string) => RunCommand,
 ): Promise<PromptResult> {
-  const reason = (await questions.line('Reason, for the record (Enter to go back): ', signal)).trim();
+  const reason = (await questions.line('Reason (recorded in the audit log; Enter to go back): ', signal)).trim();
   return reason === '' ? 'again' : { command: command(reason) };
 }
 
@@ -97,7 +97,7 @@ export async function askPassphrase(
   { id, name }: { id: string; name: string },
 ): Promise<string | null> {
   for (;;) {
-    const passphrase = await questions.hidden(`Passphrase of ${name}: `, signal);
+    const passphrase = await questions.hidden(`Passphrase for ${name}: `, signal);
     if (passphrase === '') return null;
     try {
       await folder.people.unlock(id, passphrase);

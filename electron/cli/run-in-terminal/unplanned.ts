@@ -29,12 +29,12 @@ export async function askToChange(at: TerminalPrompt, view: RunView, step: StepV
     .filter(({ is_copy }) => !is_copy || view.mode !== 'live')
     .map((value) => ({ id: value.name, name: `${value.name} = ${value.value || '(not set)'}: ${value.label}`, value }));
   const { value } =
-    (await chooseFrom({ ...at, empty: null }, listed, 'Which value? Number or name (Enter to go back): ')) ?? {};
+    (await chooseFrom({ ...at, empty: null }, listed, 'Parameter to change (number or name; Enter to go back): ')) ?? {};
   if (value === undefined) return 'again';
   if (value.refusal !== null) return say(at, value.refusal);
   const now = (
     await at.questions.line(
-      `New value of ${value.name}${value.choices === null ? '' : ` (${value.choices.join(', ')})`}: `,
+      `New value for ${value.name}${value.choices === null ? '' : ` (${value.choices.join(', ')})`}: `,
       at.signal,
     )
   ).trim();
@@ -53,7 +53,7 @@ export async function askOtherCopy(at: TerminalPrompt, view: RunView, step: Step
   );
   const offered = (ofStep.length > 0 ? ofStep : slots).map((slot) => ({ id: slot.name, name: slot.title, slot }));
   const { slot } =
-    (offered.length > 1 ? await chooseFrom({ ...at, empty: null }, offered, 'Of which backup? ') : offered[0]) ?? {};
+    (offered.length > 1 ? await chooseFrom({ ...at, empty: null }, offered, 'Backup (number or name): ') : offered[0]) ?? {};
   const value = view.values.find(({ name }) => name === slot?.name);
   if (slot === undefined || value === undefined) return 'again';
   const copy = await chooseCopy(at.questions, slot, Date.parse(view.outage_at ?? ''));
@@ -70,7 +70,7 @@ async function finishChange(
   const repeat: string[] = [];
   const byDefault = changed.is_copy ? 'yes' : 'no';
   for (const done of stepsDoneWith(view, changed))
-    if (await askYesOrNo(at, `Step ${done.number}, ${done.title}, has used the old value. Do it again?`, byDefault))
+    if (await askYesOrNo(at, `Step ${done.number} (${done.title}) used the old value. Run it again?`, byDefault))
       repeat.push(done.id);
   const { name } = changed;
   const isStopped = step.state === 'failed' || step.state === 'unknown';
@@ -89,14 +89,14 @@ async function chooseTarget(at: TerminalPrompt, view: RunView): Promise<CommandT
     target,
   }));
   if (listed.length <= 1) return view.targets[0];
-  return (await chooseFrom({ ...at, empty: null }, listed, 'Where? Number (Enter to go back): '))?.target;
+  return (await chooseFrom({ ...at, empty: null }, listed, 'Target (number; Enter to go back): '))?.target;
 }
 
 export async function askCommands(at: TerminalPrompt, view: RunView, step: StepView): Promise<PromptResult> {
   const target = await chooseTarget(at, view);
   if (target === undefined) return 'again';
   at.questions.say(
-    '  This acts for real. Each command goes into the record. For a password, write $PASSWORD: you type it hidden.',
+    '  Commands are executed, not simulated, and are recorded in the audit log. Use $PASSWORD to enter a password at a hidden prompt.',
   );
   while (await runOne(at, view, step, target));
   return 'again';
@@ -104,15 +104,15 @@ export async function askCommands(at: TerminalPrompt, view: RunView, step: StepV
 
 async function runOne(at: TerminalPrompt, { id }: RunView, step: StepView, target: CommandTarget): Promise<boolean> {
   const { questions, folder, signal } = at;
-  const text = (await questions.line(`On ${target.title} (Enter to go back): `, signal)).trim();
+  const text = (await questions.line(`Command to run on ${target.title} (Enter to go back): `, signal)).trim();
   if (text === '') return false;
   const password = text.includes('$PASSWORD') ? await questions.hidden('Password: ', signal) : undefined;
   await runToEnd(at, id, { do: 'command', target: target.id, text, step: step.id, password });
   const { output, end } = folder.runs.view(id).commands.at(-1) ?? {};
   const printed = output?.trimEnd() ?? '';
   if (printed !== '') questions.print(indent(printed, '    '));
-  questions.say(`  ${toSentence(end?.problem ?? 'It ended without error')}`);
-  await offerToKeep(at, id, 'Keep this output in the record?');
+  questions.say(`  ${toSentence(end?.problem ?? 'The command succeeded')}`);
+  await offerToKeep(at, id, 'Save this output to the audit log?');
   return true;
 }
 
@@ -121,13 +121,13 @@ export async function askTerminal(at: TerminalPrompt, view: RunView, step: StepV
   if (target === undefined) return 'again';
   const { questions, folder } = at;
   questions.say(
-    `  Terminal on ${target.title}. This acts for real. The record says that you opened it, and not what you type. Ctrl-] closes it.`,
+    `  Opening a terminal on ${target.title}. Commands are executed, not simulated. The audit log records the session, but not your input. Press Ctrl-] to close it.`,
   );
   await attachTerminal(at, view.id, () =>
     runToEnd(at, view.id, { do: 'command', target: target.id, text: '', step: step.id, terminal: questions.size }),
   );
-  questions.say(`  ${toSentence(folder.runs.view(view.id).commands.at(-1)?.end?.problem ?? 'The terminal is closed')}`);
-  await offerToKeep(at, view.id, 'Keep its output in the record, with all that it showed of your typing?');
+  questions.say(`  ${toSentence(folder.runs.view(view.id).commands.at(-1)?.end?.problem ?? 'Terminal closed')}`);
+  await offerToKeep(at, view.id, 'Save the session output to the audit log, including any echoed input?');
   return 'again';
 }
 
@@ -148,21 +148,21 @@ async function offerToKeep(at: TerminalPrompt, id: string, question: string): Pr
 export async function askStatus(at: TerminalPrompt, view: RunView): Promise<PromptResult> {
   const askTime = async (question: string): Promise<string | null> => {
     for (;;) {
-      const typed = (await at.questions.line(`${question} Such as 30 min (Enter to leave it out): `, at.signal)).trim();
+      const typed = (await at.questions.line(`${question} (for example 30 min; Enter to skip): `, at.signal)).trim();
       const duration = parseTypedDuration(/^\d+$/u.test(typed) ? `${typed}m` : typed);
       if (typed === '' || duration !== null)
         return duration === null ? null : iso(Date.now() + durationSeconds(duration) * 1000);
     }
   };
   const times = {
-    expected_at: await askTime('How long until it is back?'),
-    next_at: await askTime('How long until the next update?'),
+    expected_at: await askTime('Estimated time to recovery'),
+    next_at: await askTime('Time until the next update'),
   };
   const text = draftStatus(view, times);
   at.questions.say(`\n${text}\n`);
   const due = describeDueAudiences(view);
   if (due !== null) at.questions.say(due);
-  const whom = (await at.questions.line('Whom have you told? (Enter to record nothing): ', at.signal)).trim();
+  const whom = (await at.questions.line('Update sent to (Enter to skip recording it): ', at.signal)).trim();
   return whom === '' ? 'again' : { command: { do: 'status', whom, text, ...times } };
 }
 
