@@ -1,4 +1,4 @@
-# How the practice sample is sealed: what the key of the First drill has to open.
+# Describes how the sample canary is encrypted. The demo key must decrypt it.
 kind: aead
 alg: aes-256-gcm
 prefix: 'enc:v1:'

@@ -1,4 +1,4 @@
-# A tabletop of the scenario "ransomware" that was held on paper: what the facilitator would have typed.
+# The facilitator's input for a "ransomware" tabletop exercise that was held on paper.
 exercise:
   participants: [{ name: Kim Lee, role: IT }, { name: Helena Brandt, role: management }]
   scores:
@@ -11,9 +11,9 @@ exercise:
   ratings:
     objective-1: { rating: P }
     objective-2: { rating: S, reason: One custodian was hard to reach }
-    objective-3: { rating: S, reason: Nobody had the number of the insurer }
+    objective-3: { rating: S, reason: Nobody had the insurer's phone number }
     objective-4: { rating: S, reason: Nobody knew whether NIS2 applies }
   notes:
     - { kind: decision, text: Do not pay, who: Helena Brandt }
-    - { kind: lesson, text: Put the number of the insurer on the printed contact list, owner: Kim Lee }
+    - { kind: lesson, text: Add the insurer's phone number to the printed contact list, owner: Kim Lee }
   end: 'H+1:00'

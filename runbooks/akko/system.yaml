@@ -9,10 +9,10 @@ compliance: [DORA Art. 11 (financial workloads)]
 source: { document: AKKO's Disaster Recovery playbook, system_version: AKKO 2026.04 }
 targets:
   classes:
-    - { id: critical-data, title: PostgreSQL Data or the Iceberg warehouse is corrupt, rto: 2h, rpo: 1h }
-    - { id: control-plane, title: 'Keycloak, OPA or the catalog manager is out', rto: 4h, rpo: 4h }
-    - { id: observability, title: A pod of VictoriaMetrics or of the logs layer crashed, rto: 12h, rpo: 24h }
-    - { id: full-rebuild, title: The whole cluster is lost, rto: 24h, rpo: 4h }
+    - { id: critical-data, title: PostgreSQL Data or Iceberg warehouse corruption, rto: 2h, rpo: 1h }
+    - { id: control-plane, title: 'Keycloak, OPA or catalog-manager outage', rto: 4h, rpo: 4h }
+    - { id: observability, title: VictoriaMetrics or logs layer pod crash, rto: 12h, rpo: 24h }
+    - { id: full-rebuild, title: Entire Kubernetes cluster lost, rto: 24h, rpo: 4h }
 roles:
   operator: { min: 1 }
   dba: { approves: true }
@@ -23,10 +23,10 @@ roles:
 env_pass: [GOOGLE_APPLICATION_CREDENTIALS, AWS_CONFIG_FILE, AZURE_CONFIG_DIR, XDG_RUNTIME_DIR]
 
 values:
-  last_good: { type: datetime, required: true, prompt: Trust backups up to this time }
-  suspect: '' # after a compromise: the identity that must stay suspended
+  last_good: { type: datetime, required: true, prompt: Last known good time (later backups are ignored) }
+  suspect: '' # After a compromise, the identity that must stay suspended
   announce: true
-  # The kit
+  # Recovery kit
   kit: /media/kit/akko
   kubeconfig: /media/kit/akko/kubeconfig
   s3_credentials: /media/kit/akko/s3-credentials
@@ -40,7 +40,7 @@ values:
   version: '2026.04'
   domain: { type: host, default: akko.customer.example }
   k8s_namespace: akko
-  release: akko # of Helm; the pods and services below begin with it
+  release: akko # Helm release name, and the prefix of the pods and services below
   pod: akko-postgresql-0
   pg_service: svc/akko-postgresql
   pg_user: postgres
@@ -48,9 +48,9 @@ values:
   audit_bucket: akko-audit-cold
   velero_schedule: akko-velero-ns-akko
   database: superset_metadata
-  prefix: pg/ # pg-data/ for PostgreSQL Data and ADEN
+  prefix: pg/ # Use pg-data/ for PostgreSQL Data and ADEN
   consumer: deployment/akko-superset
-  # Not in the playbook: compare all that follows with your chart
+  # The remaining parameters are not in the playbook. Check them against your chart.
   lost_table: public.dashboards
   rows_min: 1
   newest_query: SELECT max(dttm) FROM public.logs
@@ -59,9 +59,9 @@ values:
   s3_endpoint: { type: url, default: https://s3.amazonaws.com }
   s3_region: us-east-1
   replica_bucket: akko-warehouse-replica
-  mirror_source: cold/akko-warehouse-replica # the same bucket, as mc names it
+  mirror_source: cold/akko-warehouse-replica # The replica bucket as an mc path
   mirror_target: akko/akko-warehouse
-  store_service: svc/akko-minio # empty: use the address in the mc alias
+  store_service: svc/akko-minio # Leave empty to use the URL in the mc alias
   store_port: 17490
   data_pod: akko-postgresql-data-0
   data_service: svc/akko-postgresql-data
@@ -85,7 +85,7 @@ values:
   receipts_path: /receipts
   evidence: /media/evidence/akko
   evidence_copy: /media/evidence-copy/akko
-  # The new cluster
+  # New cluster
   new_kubeconfig: '{{data_dir}}/akko-new-kubeconfig'
   cluster_name: akko
   cloud_region: eu-north-1
@@ -93,7 +93,7 @@ values:
   harbor_url: { type: url, default: https://harbor.customer.example }
   spare_registry: spare-registry.customer.example/akko
   velero_plugin: velero/velero-plugin-for-aws:v1.10.1
-  volume_snapshots: false # true only in the region that holds them
+  volume_snapshots: false # Set to true only in the region that stores the snapshots
   ingress: ingress-nginx-controller
   ingress_namespace: ingress-nginx
   front_url: { type: url, default: https://akko.customer.example }
@@ -143,7 +143,7 @@ places:
 
 rehearsal:
   places:
-    # For drills 1 and 3, add your scratch cluster, and give its Keycloak and logs layer below:
+    # For Drills 1 and 3, add your sandbox cluster here and set its Keycloak and logs layer URLs below:
     # cluster: { kubernetes: staging, namespace: akko }
     new-cluster: { kubernetes: k3d-akko-drill, kubeconfig: '{{new_kubeconfig}}', namespace: '{{k8s_namespace}}', new: true }
   values:

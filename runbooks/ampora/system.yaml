@@ -34,11 +34,11 @@ values:
   overlay: acme-prod
   hostname: { type: host, default: ampora.acme.io }
   health_url: { type: url, default: 'https://ampora.acme.io' }
-  # A drill refuses these.
+  # A drill fails if it is configured with any of these production values.
   production_hostname: { type: host, default: ampora.acme.io }
   production_pg_host: { type: host, default: newdb.acme.io }
   production_overlay: acme-prod
-  # Optional SQL for the time of the newest row, one encrypted value, and the agents' CA.
+  # These optional queries return the latest row's timestamp, a sample encrypted value and the agent CA certificate.
   newest_query: ''
   sample_query: ''
   agent_ca_query: ''

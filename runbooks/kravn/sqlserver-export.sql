@@ -1,4 +1,4 @@
--- The rows of export.sql, with the separators that sqlcmd cannot add.
+-- Returns the same rows as export.sql, and adds the separators because sqlcmd cannot.
 SET NOCOUNT ON;
 DECLARE @f nchar = NCHAR(31), @end nchar = NCHAR(30);
 SELECT CONCAT(kind, @f, n, @end) FROM (SELECT 'users', count(*) FROM users UNION ALL SELECT 'admins', count(*) FROM users WHERE [role] = 'admin'

@@ -12,13 +12,13 @@ roles: { operator: { min: 1 }, dba: {}, service-owner: { approves: true }, compl
 env_pass: [KUBECONFIG]
 
 values:
-  backup: { type: file, confirm: true, prompt: Backup file (none for a managed database) }
-  written_by: { type: string, required: true, prompt: Version of Kravn that wrote the backup }
-  deploy_version: { type: string, required: true, prompt: 'Version to deploy: the same or a newer one' }
-  users_min: { type: int, min: 1, required: true, prompt: Fewest users that must be there }
-  audit_min: { type: int, min: 1, required: true, prompt: Your last count of audit entries before the backup }
-  helper_image: { type: string, pattern: '@sha256:', prompt: 'For SQLite: Kravn''s image, by digest' }
-  database: kravn_restored # a new name; of a managed database, the name that it had
+  backup: { type: file, confirm: true, prompt: Backup file (leave empty for a managed database) }
+  written_by: { type: string, required: true, prompt: Kravn version that wrote the backup }
+  deploy_version: { type: string, required: true, prompt: Version to deploy (same or newer) }
+  users_min: { type: int, min: 1, required: true, prompt: Minimum expected number of users }
+  audit_min: { type: int, min: 1, required: true, prompt: Last known audit entry count before the backup }
+  helper_image: { type: string, pattern: '@sha256:', prompt: Kravn image pinned by digest (SQLite only) }
+  database: kravn_restored # Use a new name, or the original name for a managed database
   kit: /media/kit/kravn
   chart: /media/kit/kravn/chart/kravn.tgz
   release: kravn
@@ -37,11 +37,11 @@ values:
   store_port: 6379
 
 secrets:
-  kravn_secret: { sources: [{ file: '{{kit}}/kravn-secret' }, { escrow: kravn-secret }, prompt], prompt: KRAVN_SECRET of the backup }
+  kravn_secret: { sources: [{ file: '{{kit}}/kravn-secret' }, { escrow: kravn-secret }, prompt], prompt: KRAVN_SECRET the backup was written with }
   database_url: { sources: [{ file: '{{kit}}/database-url' }, prompt], prompt: DATABASE_URL of the restored database }
   pg_password: { sources: [{ file: '{{kit}}/pg-password' }, { keychain: blackstart/kravn-pg }, prompt] }
   mysql_password: { sources: [{ file: '{{kit}}/mysql-password' }, { keychain: blackstart/kravn-mysql }, prompt] }
-  present_key: { sources: [prompt] } # the run reads it from the cluster
+  present_key: { sources: [prompt] } # Read from the cluster during the run
 
 backups:
   sqlite: { at: '{{backup}}' }
@@ -54,5 +54,5 @@ places:
   volume: { sqlite: /data/kravn.sqlite, on: helper }
 
 rehearsal:
-  places: { volume: none } # to start Kravn in a rehearsal, name sandboxes for cluster and your database instead
+  places: { volume: none } # To start Kravn in a rehearsal, define sandboxes for the cluster and your database instead
   values: { database: kravn_rehearsal, kravn_url: http://kravn.localhost, sqlserver_host: 127.0.0.1, sqlite_copy: '{{run_dir}}/kravn.sqlite' }

@@ -6,7 +6,7 @@ reviewed: 2026-11-20
 review_every: 90d
 pace: lines
 source: { document: Kredete Disaster Recovery }
-targets: { rto: 4h, rpo: 1h, rpo_from: newest_row, availability: 99.99 % (at present 99.995 %) }
+targets: { rto: 4h, rpo: 1h, rpo_from: newest_row, availability: 99.99 % (currently 99.995 %) }
 roles: { operator: { min: 1 }, dba: { min: 1 }, incident-lead: {}, vp-engineering: { approves: true }, compliance: { signs: true } }
 env_pass: [KUBECONFIG, AWS_CONFIG_FILE, AWS_SHARED_CREDENTIALS_FILE, AWS_CA_BUNDLE]
 secrets:
@@ -14,7 +14,7 @@ secrets:
   redis_password: { sources: [{ file: '{{kit}}/redis-password' }, { keychain: blackstart/kredete-redis }, prompt] }
   dr_cluster_password: { sources: [{ file: '{{kit}}/dr-cluster-password.json' }, prompt], prompt: 'db_password as {"MasterUserPassword": "…"}' }
 values:
-  # From the document.
+  # These values come from the source document.
   primary_region: af-south-1
   standby_region: eu-west-1
   cluster: kredete-cluster
@@ -27,10 +27,10 @@ values:
   tf_dir: /media/kit/kredete/repository/terraform/environments/dr
   smoke_test: /media/kit/kredete/repository/scripts/dr-smoke-test.sh
   change_batch: /media/kit/kredete/dns-failover.json
-  # The rest are examples. Put in your own.
+  # The remaining values are examples. Replace them with your own.
   kit: /media/kit/kredete
   aws_profile: kredete-break-glass
-  # Empty: the usual address of that service.
+  # Leave a URL empty to use the default AWS endpoint.
   primary_rds_url: { type: url, default: '' }
   primary_ssm_url: { type: url, default: '' }
   standby_rds_url: { type: url, default: '' }
@@ -39,8 +39,8 @@ values:
   dynamodb_url: { type: url, default: '' }
   eks_url: { type: url, default: '' }
   route53_url: { type: url, default: '' }
-  primary_host: { type: host, required: true, prompt: Address of the primary }
-  standby_host: { type: host, required: true, prompt: Address of the standby (…eu-west-1.rds.amazonaws.com) }
+  primary_host: { type: host, required: true, prompt: Primary endpoint }
+  standby_host: { type: host, required: true, prompt: Standby endpoint (…eu-west-1.rds.amazonaws.com) }
   primary_port: 5432
   standby_port: 5432
   db_port: 5432
@@ -55,14 +55,14 @@ values:
   table: credit_applications
   newest_query: SELECT max(created_at) FROM credit_applications
   cluster_lag_query: SELECT json_build_object('below_100_ms', max(replica_lag_in_msec) < 100) FROM aurora_replica_status()
-  round_trip_ms: 0 # Added to the 100 ms that are allowed between regions.
-  primary_context: kredete-af-south-1 # Empty if one cluster serves all clients.
+  round_trip_ms: 0 # This is added to the 100 ms lag limit for cross-region replication.
+  primary_context: kredete-af-south-1 # Leave empty if one cluster serves all clients.
   standby_context: kredete-eu-west-1
   dr_context: kredete-dr
   eks_cluster: kredete-dr
   k8s_namespace: kredete
-  platform_namespaces: vault,mongodb,redis,kafka,cert-manager,ingress-nginx # No GitOps, external-dns or applications.
-  start_list: api-platform credit-origination partner-integrations customer-portal admin-dashboard # No worker that pays.
+  platform_namespaces: vault,mongodb,redis,kafka,cert-manager,ingress-nginx # Do not list GitOps, external-dns or application namespaces.
+  start_list: api-platform credit-origination partner-integrations customer-portal admin-dashboard # Do not list payment workers.
   replicas: { type: int, min: 1, default: 3 }
   velero_schedule: daily
   velero_plugin: velero/velero-plugin-for-aws:v1.10.1
@@ -76,7 +76,7 @@ values:
   vault_bucket: kredete-vault-snapshots
   tfstate_bucket: kredete-terraform-state
   tfstate_table: kredete-terraform-locks
-  health_word: Failure # What Route 53's checkers report of the lost region.
+  health_word: Failure # Route 53 health checkers report this status for the failed region.
   smoke_says: All smoke tests passed
   zone_name: { type: host, default: kredete.com }
   public_name: { type: host, default: api.kredete.com }
@@ -101,10 +101,10 @@ places:
   standby-db: { postgres: '{{db_name}}', host: '{{standby_host}}', port: '{{standby_port}}', user: '{{db_user}}', password: db_password }
   dr-db: { postgres: '{{db_name}}', host: '{{db_host}}', port: '{{db_port}}', user: '{{db_user}}', password: db_password, new: true }
 rehearsal:
-  # Name a sandbox for each place, and its addresses. Without one, the steps there are not proven.
+  # Define a sandbox and its endpoints for each target. Steps on a target without a sandbox are not verified.
   places: { primary-db: none, standby-db: none, dr-db: none }
   values:
     aws_profile: drill
-    velero_schedule: drill # Backups of test applications: production's hold its secrets.
+    velero_schedule: drill # Use backups of test applications, because production backups contain production secrets.
     tf_dir: '{{data_dir}}/rehearsal/kredete/terraform/environments/dr'
     smoke_test: '{{data_dir}}/rehearsal/kredete/scripts/dr-smoke-test.sh'

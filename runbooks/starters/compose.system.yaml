@@ -6,8 +6,8 @@ reviewed: 2026-12-26
 values:
   backup: { type: file, glob: '/var/backups/stack/*.tar*', pick: newest, confirm: true, prompt: Archive of the project folder }
   folder: { type: string, default: /srv/stack, pattern: '^/.*[^/.]$', confirm: true, prompt: Project folder }
-  project: { type: string, default: stack, pattern: '^[a-z0-9][a-z0-9_-]*$', confirm: true, prompt: Project name as docker compose ls shows it }
-  image: { type: string, default: 'debian:12-slim', prompt: An image with tar and find }
+  project: { type: string, default: stack, pattern: '^[a-z0-9][a-z0-9_-]*$', confirm: true, prompt: Project name shown by docker compose ls }
+  image: { type: string, default: 'debian:12-slim', prompt: Helper image with tar and find }
 backups:
   files: { at: '{{backup}}', holds: ['*compose.y*ml'], max_age: 26h }
 places:

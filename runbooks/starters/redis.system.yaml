@@ -6,9 +6,9 @@ reviewed: 2026-12-26
 values:
   backup: { type: file, glob: '/var/backups/redis/*.rdb', pick: newest, confirm: true, prompt: Snapshot to restore }
   folder: { type: string, default: /var/lib/redis, pattern: '^/.*[^/.]$', confirm: true, prompt: Data folder }
-  service: { type: string, default: redis-server, prompt: Name of the systemd service }
-  account: { type: string, default: redis, rehearsal: '', pattern: '^[\w.-]*$', prompt: Account of the service }
-  port: { type: int, default: 6379, prompt: Port of the service }
+  service: { type: string, default: redis-server, prompt: systemd service name }
+  account: { type: string, default: redis, rehearsal: '', pattern: '^[\w.-]*$', prompt: Service account }
+  port: { type: int, default: 6379, prompt: Service port }
 backups:
   snapshot: { at: '{{backup}}', max_age: 26h }
 places:

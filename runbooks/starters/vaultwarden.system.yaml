@@ -6,9 +6,9 @@ reviewed: 2026-12-26
 values:
   backup: { type: file, glob: '/var/backups/vaultwarden/*.tar*', pick: newest, confirm: true, prompt: Archive of the data folder }
   folder: { type: string, default: /var/lib/vaultwarden/data, pattern: '^/.*[^/.]$', confirm: true, prompt: Data folder }
-  service: { type: string, default: vaultwarden, prompt: Name of the systemd service }
-  account: { type: string, default: vaultwarden, rehearsal: '', pattern: '^[\w.-]*$', prompt: Account of the service }
-  url: { type: url, default: 'http://127.0.0.1:8000/alive', prompt: Address that answers when the service is back }
+  service: { type: string, default: vaultwarden, prompt: systemd service name }
+  account: { type: string, default: vaultwarden, rehearsal: '', pattern: '^[\w.-]*$', prompt: Service account }
+  url: { type: url, default: 'http://127.0.0.1:8000/alive', prompt: Health check URL }
 backups:
   files: { at: '{{backup}}', holds: [db.sqlite3], max_age: 26h }
 places:

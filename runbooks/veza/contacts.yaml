@@ -1,4 +1,4 @@
-# The document masks two numbers and gives no others. The check phone-list blocks until you put in your own.
+# The source document masks two phone numbers and gives no others. The phone-list check is a blocker until you add your own.
 on-call: [{ name: See the rota in PagerDuty, role: On-call engineer }]
 leaders: [{ name: DevOps lead, phone: +1-XXX-XXX-XXXX }, { name: CTO, phone: +1-XXX-XXX-XXXX }]
 managers: [{ name: Engineering manager }, { name: Product manager }]

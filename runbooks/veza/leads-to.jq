@@ -1,2 +1,2 @@
-# Whether a connection string names the database $db at the service $host of the namespace $ns.
+# Returns true if the connection string points to database $db on service $host in namespace $ns.
 test("(@|host=)\($host)([.]\($ns)([.]svc([.]cluster[.]local)?)?)?([:/&\\s]|$)") and test("(/|dbname=)\($db)([?&\\s]|$)")

@@ -18,7 +18,7 @@ targets:
   classes:
     - { id: critical-services, title: 'Backend API, frontend, authentication', rto: 1h }
     - { id: database, title: 'PostgreSQL with a standby; hourly incremental and daily full backups', rto: 2h, rpo: 1h }
-    - { id: platform, title: The complete platform in the DR region, rto: 4h }
+    - { id: platform, title: Complete platform in the DR region, rto: 4h }
     - { id: non-critical-services, title: 'Chat server, monitoring and others', rto: 8h }
     - { id: application-state, title: 'Application state, replicated in real time', rpo: 15m }
     - { id: uploads, title: 'User uploads, synced to S3 every hour', rpo: 1h }
@@ -29,7 +29,7 @@ secrets:
   pg_password: { sources: [{ file: '{{kit}}/pg-password' }, { keychain: blackstart/veza-pg }, prompt] }
 
 values:
-  # From the document
+  # These values come from the source document.
   k8s_namespace: veza-production
   backend: veza-backend-api
   replicas: 3
@@ -41,17 +41,17 @@ values:
   backup_claim: postgres-backup-storage
   app_secret: veza-secrets
   incident_level: { type: enum, values: [P0, P1, P2], default: P0 }
-  # Assumed: compare these with your installation
-  impact: Veza does not work as usual
+  # These values are assumptions. Check them against your environment.
+  impact: Veza is experiencing a service disruption
   frontend: veza-frontend
   selector: app=veza-backend-api
   config_map: veza-config
-  account: default # service account of the backend
-  binding: veza-backend-api # its role binding
+  account: default # Backend service account.
+  binding: veza-backend-api # Role binding of that service account.
   image: registry.veza.example/veza-backend-api
   registry_tls: { type: enum, values: ['true', 'false'], default: 'true' }
-  pg_admin: postgres # superuser
-  other_logins: postgres # your other database accounts, with commas
+  pg_admin: postgres # Must be a superuser.
+  other_logins: postgres # Comma-separated list of your other database roles.
   primary_owner: statefulset/postgres
   standby_pod: postgres-standby
   standby_service: postgres-standby-service
@@ -59,14 +59,14 @@ values:
   newest_query: SELECT max(created_at) FROM users
   uploads_copy: s3://veza-uploads-backup/uploads
   vault_path: secret/veza/production
-  workspace: dr # of Terraform
+  workspace: dr # Terraform workspace.
   var_file: dr.tfvars
   zone: veza.com
   dns_port: 53
   dns_cached: true
   public_scheme: { type: enum, values: [https, http], default: https }
   public_port: 443
-  # On this laptop
+  # These values apply to this laptop.
   kit: /media/kit/veza
   kubeconfig: /media/kit/veza/kubeconfig
   dr_kubeconfig: /media/kit/veza/kubeconfig-dr
@@ -80,26 +80,26 @@ values:
   stanza: veza
   base_backup: /media/kit/veza/base/base.tar.gz
   wal_archive: /media/kit/veza/wal
-  repository_source: '' # where rsync finds the newest repository, such as backup@host:/var/lib/pgbackrest
-  wal_source: '' # the same for wal_archive
+  repository_source: '' # rsync source for the latest repository, such as backup@host:/var/lib/pgbackrest
+  wal_source: '' # rsync source for wal_archive
   pg_bin: /usr/lib/postgresql/15/bin
   work_folder: '{{run_dir}}/pgdata'
   work_port: 55440
-  # Asked at the start, unless you give them a default
-  api_server: { type: url, required: true, prompt: Address of the cluster's API }
-  health_url: { type: url, required: true, prompt: Health endpoint of the backend }
-  web_url: { type: url, required: true, prompt: Frontend in the DR region }
-  auth_url: { type: url, required: true, prompt: Authentication in the DR region }
-  users_min: { type: int, min: 1, required: true, prompt: Lowest expected number of users }
+  # You are prompted for these at the start of a run unless you set a default.
+  api_server: { type: url, required: true, prompt: Kubernetes API server URL }
+  health_url: { type: url, required: true, prompt: Backend health check URL }
+  web_url: { type: url, required: true, prompt: Frontend URL in the DR region }
+  auth_url: { type: url, required: true, prompt: Authentication URL in the DR region }
+  users_min: { type: int, min: 1, required: true, prompt: Minimum expected user count }
   dns_server: { type: host, required: true }
-  public_name: { type: string, required: true, prompt: Name under which users reach Veza }
+  public_name: { type: string, required: true, prompt: Public hostname of Veza }
   dr_address: { type: string, required: true, prompt: Public IPv4 address of the DR region }
-  damaged_since: { type: datetime, format: postgres, required: true, prompt: Last time at which the data was right }
-  named_backup: { type: string, default: '', prompt: 'Dump to restore, if not the newest' }
-  fix_commit: { type: string, default: FETCH_HEAD, prompt: 'Commit to deploy (FETCH_HEAD: the newest of main)' }
+  damaged_since: { type: datetime, format: postgres, required: true, prompt: Last known good time }
+  named_backup: { type: string, default: '', prompt: 'Dump to restore, if not the latest' }
+  fix_commit: { type: string, default: FETCH_HEAD, prompt: Commit to deploy (FETCH_HEAD is the latest commit on main) }
 
 places:
-  cluster: { kubernetes: current, kubeconfig: '{{kubeconfig}}', namespace: '{{k8s_namespace}}', new: true } # a failover builds it
+  cluster: { kubernetes: current, kubeconfig: '{{kubeconfig}}', namespace: '{{k8s_namespace}}', new: true } # A failover provisions this cluster.
   old-cluster: { kubernetes: current, kubeconfig: '{{kit}}/kubeconfig', namespace: '{{k8s_namespace}}' }
   primary: { pod: '{{primary_pod}}', on: cluster }
   standby: { pod: '{{standby_pod}}', on: cluster }
@@ -107,10 +107,10 @@ places:
   db: { postgres: '{{pg_database}}', user: '{{pg_user}}', on: primary }
   db-admin: { postgres: '{{pg_database}}', user: '{{pg_admin}}', on: primary }
   standby-db: { postgres: '{{pg_database}}', user: '{{pg_admin}}', on: standby }
-  clone: { folder: '{{repo}}' } # Terraform, builds and DNS updates run here
+  clone: { folder: '{{repo}}' } # Terraform, builds and DNS updates run in this directory.
 
-# To rehearse every step, replace these places by a test `cluster` and a second `clone`.
-# Then add their values here: api_server, the three URLs, and for DNS dns_server, dns_port, zone, public_name and dr_address.
+# To rehearse every step, replace these targets with a test `cluster` and a second `clone`.
+# Then set their parameters here: api_server, the three URLs, and for DNS dns_server, dns_port, zone, public_name and dr_address.
 rehearsal:
   places: { db: none, db-admin: none, standby-db: none, clone: none }
   values:

@@ -1,4 +1,4 @@
-# What a person would answer, for a run with nobody at the keyboard.
+# Operator answers for an unattended run.
 point_of_no_return: { unpack: unpack }
 confirmations:
   look: { note: The page opens. }

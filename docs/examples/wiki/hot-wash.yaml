@@ -1,5 +1,5 @@
 planned: Restore the wiki within an hour.
-happened: It was back after some seconds.
-went_well: The backup restored at once.
-went_badly: Nobody knew where the phone list is.
-why: It is only in the wiki.
+happened: The wiki was restored in a few seconds.
+went_well: The backup restored without delay.
+went_badly: Nobody knew where to find the contact list.
+why: The contact list is stored only in the wiki.
