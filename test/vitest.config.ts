@@ -3,7 +3,9 @@ import { defineConfig } from 'vitest/config';
 import { testFiles } from '../scripts/test-files.mjs';
 import { bundledPrograms } from './support/bundled-programs.ts';
 
-/** For the workers: in large pages scrypt, which guards every passphrase in these tests, takes half the time. */
+/**
+ * Enables huge pages in the workers. This halves the run time of scrypt, which these tests use for every passphrase.
+ */
 process.env['GLIBC_TUNABLES'] = 'glibc.malloc.hugetlb=1';
 
 export default defineConfig({
@@ -14,12 +16,12 @@ export default defineConfig({
     include: testFiles().unit,
     isolate: false,
     setupFiles: ['test/support/each-file.ts'],
-    // These limits end a test that hangs. Beside the window tests, a sound one can take ten times as long as alone.
+    // These timeouts only catch hangs. A healthy test can take ten times longer when it runs alongside the e2e tests.
     expect: { poll: { timeout: 60_000 } },
     testTimeout: 240_000,
     hookTimeout: 240_000,
-    maxWorkers: 3, // on two cores: half of a file's time its processes work, not it
-    // Room for what the tests allocate: without it the garbage collector takes a quarter of a worker's time.
+    maxWorkers: 3, // Suits two cores: a test file waits for child processes half of the time.
+    // Use a larger heap, or garbage collection takes a quarter of a worker's time.
     execArgv: [
       '--min-semi-space-size=16',
       '--initial-old-space-size=768',

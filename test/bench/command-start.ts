@@ -1,4 +1,6 @@
-/** How long the command line takes to answer, beside a Node that does nothing. The bundle is started as the launcher starts it. */
+/**
+ * Measures CLI startup time against an empty Node process. The bundle is started the same way the launcher starts it.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

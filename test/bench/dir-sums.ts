@@ -1,6 +1,6 @@
 /**
- * The check `dir` with a file of sums over many small files, against `sha256sum --check` of the same file.
- * Run: node test/bench/dir-sums.ts [files, default 100,000]. Mark: at most 2 × sha256sum.
+ * Benchmarks the `dir` check with a checksum file over many small files, against `sha256sum --check` on the same file.
+ * Usage: node test/bench/dir-sums.ts [files, default 100,000]. Goal: at most 2 × sha256sum.
  */
 import { execFileSync } from 'node:child_process';
 import { hash, randomBytes } from 'node:crypto';

@@ -1,7 +1,10 @@
 /**
- * Verifying shares and keys. Aims: 1,000 Vault shares against their commitments in less than 1 s beyond the start of the child;
- * agreement of 10 shares, 5 of them needed (252 subsets), in less than 1 s; a known answer on 300 MB of age or openssl without
- * reading it whole. Run: node test/bench/escrow-shares.ts. Ends with status 1 when an aim is missed.
+ * Benchmarks share and key verification. Goals:
+ * - Check 1,000 Vault shares against their public hashes in under 1 s, excluding child process startup.
+ * - Check a 5-of-10 share set for consistency (252 subsets) in under 1 s.
+ * - Verify a canary in a 300 MB age or openssl file without reading the entire file.
+ *
+ * Usage: node test/bench/escrow-shares.ts. Exits with code 1 if a goal is missed.
  */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -22,7 +25,7 @@ const ROUNDS = 3;
 const folder = mkdtempSync(join(tmpdir(), 'escrow-bench-'));
 const missed: string[] = [];
 
-/** Best of a few rounds, in milliseconds: the machine has other work. */
+/** Returns the best time of several rounds in milliseconds, to filter out background load. */
 async function best(work: () => Promise<unknown> | void): Promise<number> {
   let least = Infinity;
   for (let round = 0; round < ROUNDS; round++) {
@@ -90,7 +93,7 @@ function expectBad(found: readonly number[], expected: readonly number[]): void 
   if (found.join() !== expected.join()) throw new Error(`found ${found.join()} instead of ${expected.join()}`);
 }
 
-/** Bytes that this process has read so far, or null where the system does not tell. */
+/** Returns the number of bytes this process has read so far, or null if the OS does not report it. */
 function bytesRead(): number | null {
   if (process.platform !== 'linux') return null;
   return Number(/^rchar: (\d+)$/mu.exec(readFileSync('/proc/self/io', 'utf8'))?.[1] ?? 0);

@@ -1,6 +1,6 @@
 /**
- * How soon `blackstart prove` says what a folder of 10,000 copies holds, against `ls -l`.
- * Run: node test/bench/first-answer.ts [copies]. Aim: under one second more.
+ * Measures how long `blackstart prove` takes to identify a folder of 10,000 backups, against `ls -l`.
+ * Usage: node test/bench/first-answer.ts [backups]. Goal: less than one second slower.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,13 +11,15 @@ import { fileURLToPath } from 'node:url';
 
 const ROUNDS = 5;
 const LAUNCHER = fileURLToPath(new URL('../../electron/cli/blackstart', import.meta.url));
-/** Without its last line, so that no server is started after the answer. */
+/** The last line is omitted so that no server is started after the first output. */
 const DUMP = '--\n-- PostgreSQL database dump\n--\n\n-- Dumped from database version 16.4\n';
 const count = Number(process.argv[2] ?? '10000');
 const folder = mkdtempSync(join(tmpdir(), 'first-answer-'));
 const copies = join(folder, 'copies');
 
-/** From the start of the process to its first output. Best of a few rounds: the machine has other work. */
+/**
+ * Measures the time from process start to first output. Takes the best of several rounds to filter out background load.
+ */
 async function measure(title: string, program: string, ...args: string[]): Promise<void> {
   let [best, said] = [Infinity, ''];
   for (let round = 0; round < ROUNDS; round++) {

@@ -1,6 +1,7 @@
 /**
- * How fast files are hashed, as ratios to `openssl dgst -sha256` and to one file alone.
- * Run: node test/bench/hash-file.ts [GiB, default 2]. Aims: one file ≥ 0.95 × openssl, two files on two cores ≥ 1.8 × one.
+ * Measures file hashing throughput, relative to `openssl dgst -sha256` and to hashing a single file.
+ * Usage: node test/bench/hash-file.ts [GiB, default 2].
+ * Goals: one file ≥ 0.95 × openssl; two files on two cores ≥ 1.8 × one file.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
@@ -20,7 +21,7 @@ function fill(path: string): void {
   for (let written = 0; written < bytes; written += block.length) writeSync(file, block);
 }
 
-/** Best of a few rounds, in seconds: the machine has other work. */
+/** Returns the best time of several rounds in seconds, to filter out background load. */
 async function best(work: () => Promise<unknown> | void): Promise<number> {
   let seconds = Infinity;
   for (let round = 0; round < ROUNDS; round++) {

@@ -1,6 +1,7 @@
 /**
- * How many single events a second become durable, as a ratio to the bare cost of durability: `write` and `fsync` of the
- * same number of bytes to one file. Run: node test/bench/journal-append.ts [events, default 2000].
+ * Measures durable single-event appends per second, relative to a plain `write` and `fsync` of the same number of bytes
+ * to one file.
+ * Usage: node test/bench/journal-append.ts [events, default 2000].
  */
 import { closeSync, fsyncSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';

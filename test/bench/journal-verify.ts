@@ -1,7 +1,8 @@
 /**
- * How fast the independent verifier reads a record, as a ratio to bare hashing: one `createHash` leaf hash for each entry
- * over the same bytes. The peer holds its bytes in memory; the verifier reads them from a copy of the database.
- * Run: node test/bench/journal-verify.ts [entries, default 1,000,000]. Mark: ≥ 0.5.
+ * Measures the throughput of the independent audit log verifier, relative to plain hashing (one `createHash` leaf hash
+ * per entry over the same bytes). The baseline keeps its input in memory; the verifier reads it from a copy of the
+ * database.
+ * Usage: node test/bench/journal-verify.ts [entries, default 1,000,000]. Goal: ≥ 0.5.
  */
 import Database from 'better-sqlite3';
 import { createHash } from 'node:crypto';
@@ -21,12 +22,12 @@ import {
 } from '../support/bench-figures.ts';
 
 const BATCH = 1000;
-/** The peer takes so many entries, and takes them several times: all would not fit in memory. */
+/** The baseline hashes a sample of this many entries several times, because the full set would not fit in memory. */
 const HASHED = 50_000;
 const entries = Math.round(benchSize(1_000_000));
 const dir = makeBenchFolder('verify');
 
-/** Events as long as those of a real step's result. */
+/** Appends events of the same size as a real step result. */
 function write(first: number, end: number): void {
   const journal = openJournal({ dataDir: dir, clock: systemClock() });
   for (let from = first; from < end; from += BATCH) {
@@ -57,7 +58,7 @@ function write(first: number, end: number): void {
   journal.close();
 }
 
-/** The peer: seconds for one entry. */
+/** Returns the baseline hashing time per entry, in seconds. */
 async function timeHash(): Promise<number> {
   const db = new Database(join(dir, 'journal.sqlite'), { readonly: true });
   const rows = db.prepare<[number], Buffer>('SELECT bytes FROM entry ORDER BY seq LIMIT ?').pluck().all(HASHED);

@@ -1,8 +1,9 @@
 /**
- * A laptop with a long history: each figure at several sizes, with its growth and its mark.
- * `node test/bench/many-runs.ts [RUNS…]`, after `npm run build`; by default 10, 2,000 and 10,000 runs of a hundred events.
- * Commands are the built command line in a process of its own, with its start. Those that read everything by their nature
- * are measured up to 2,000 runs, unless sizes are named.
+ * Benchmarks a data folder with a long history. Reports each metric at several sizes, with its scaling and its goal.
+ * Usage: `node test/bench/many-runs.ts [RUNS…]`, after `npm run build`. The default sizes are 10, 2,000 and 10,000 runs
+ * of 100 events each.
+ * Commands run the built CLI in a separate process, so their times include startup. Commands that must read every entry
+ * are only measured up to 2,000 runs, unless sizes are given explicitly.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -28,12 +29,12 @@ mkdirSync(build, { recursive: true });
 const folder = mkdtempSync(join(build, 'many-runs-'));
 const books = join(folder, 'books');
 
-/** Milliseconds by what was measured and by the number of runs. */
+/** Times in milliseconds, keyed by metric and then by number of runs. */
 const figures = new Map<string, Map<number, number>>();
 
 interface Mark {
   text: string;
-  /** Undefined when a size that it needs was not measured. */
+  /** Returns undefined if a required size was not measured. */
   isReached(at: (runs: number) => number): boolean | undefined;
 }
 
@@ -50,7 +51,7 @@ const MARKS: Readonly<Record<string, Mark>> = {
   [OPENING]: below(300),
   runs: below(1000),
   'runs --json': below(1000),
-  // A bundle has a line for every entry of the record, so it cannot cost less than a pass over all.
+  // A bundle has one line per audit log entry, so an export costs at least one full scan.
   [EXPORT]: {
     text: `≤ 2 × record verify at ${USUAL}`,
     isReached: (at) => judge(at(USUAL), 2 * (figures.get(VERIFY)?.get(USUAL) ?? NaN)),
@@ -70,7 +71,7 @@ function optionsOf(runs: number): DataFolderOptions {
 
 function writeBook(): void {
   mkdirSync(books, { recursive: true });
-  // a start, a process and a result for each step, and what stands around them
+  // Each step produces three events (start, process, result), on top of the run-level events.
   const steps = Array.from(
     { length: Math.floor((EVENTS - 7) / 3) },
     (_, i) => `### Step ${i}\n\n\`\`\`yaml step\nid: s${i}\nkind: run\nbudget: 1m\nrun: ["true"]\n\`\`\`\n`,
@@ -83,7 +84,10 @@ function writeBook(): void {
   );
 }
 
-/** One real run, and its events again under other ids; from a copy of the next smaller record, if there is one. */
+/**
+ * Executes one real run and duplicates its events under new IDs. Starts from a copy of the next smaller audit log, if
+ * any.
+ */
 async function makeRecord(runs: number, smaller: number | undefined): Promise<void> {
   const options = optionsOf(runs);
   if (smaller !== undefined) cpSync(optionsOf(smaller).dataDir, options.dataDir, { recursive: true });
@@ -92,7 +96,7 @@ async function makeRecord(runs: number, smaller: number | undefined): Promise<vo
   await runWithAnswers(live, { decisions: { choose: 'left' } }, { people: data.people, env: {}, folder });
   repeatRun(data.journal, live.id, runs - (smaller ?? 0) - 1);
   data.journal.checkpoint('as at the end of every run');
-  data.journal.close(); // not the whole folder, which would replay the new runs for the index
+  data.journal.close(); // Closing the data folder would replay the new runs to update the index.
   rmSync(join(options.dataDir, 'index'), { recursive: true, force: true });
 }
 
@@ -139,7 +143,7 @@ async function measureCommands(runs: number): Promise<void> {
   await measure(VERIFY, runs, 1, command('record', 'verify'));
 }
 
-/** All sizes take turns, so that a warm compiler or a busy moment favours none. */
+/** Interleaves the sizes so that JIT warm-up and load spikes affect them equally. */
 async function measureHome(): Promise<void> {
   const consoles: { runs: number; engine: ConsoleEngine; run: string; times: number[] }[] = [];
   for (const runs of sizes) {

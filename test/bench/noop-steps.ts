@@ -1,6 +1,6 @@
 /**
- * Steps that do nothing, each journaled and durable, against `ansible-playbook` with the same commands.
- * Run: node test/bench/noop-steps.ts [steps, default 100]. Mark: 60 × as fast.
+ * Benchmarks no-op steps, each durably journaled, against `ansible-playbook` running the same commands.
+ * Usage: node test/bench/noop-steps.ts [steps, default 100]. Goal: 60 × faster.
  */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -20,7 +20,7 @@ import { timeRehearsal } from '../support/bench-run.ts';
 
 const steps = Math.round(benchSize(100));
 const folder = makeBenchFolder('noop');
-// Ansible refuses other encodings, and would keep its files in the home folder.
+// Ansible requires a UTF-8 locale, and by default writes its files to the home folder.
 Object.assign(process.env, { LC_ALL: 'C.UTF-8', ANSIBLE_HOME: folder, ANSIBLE_REMOTE_TEMP: join(folder, 'remote') });
 
 async function timeOurs(size: number, rounds: number): Promise<number[]> {
@@ -37,7 +37,7 @@ function timeAnsible(): Promise<number> {
   return secondsOf(() => execFileSync('ansible-playbook', ['-i', 'localhost,', play], { stdio: 'ignore' }));
 }
 
-// Around the peer, which takes half a minute: what else the machine does then weighs on both.
+// Measure before and after the baseline, which takes about 30 seconds, so that background load affects both.
 const before = await timeOurs(steps, 2);
 const peer = hasPeer('ansible-playbook', 'ansible-core') ? await timeAnsible() : null;
 const times = [...before, ...(await timeOurs(steps, 3))];

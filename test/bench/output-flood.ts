@@ -1,7 +1,7 @@
 /**
- * How fast a step's flood of output is masked, hashed and stored, as a ratio to `tee FILE | sha256sum` on the same bytes.
- * Ours is on the disk when it ends; the peer's copy is not.
- * Run: node test/bench/output-flood.ts [GiB, default 1; twice as much is measured too]. Mark: ≥ 1 × at both sizes.
+ * Measures how fast high-volume step output is masked, hashed and stored, relative to `tee FILE | sha256sum` on the
+ * same data. Blackstart syncs its copy to disk before it finishes; the baseline does not.
+ * Usage: node test/bench/output-flood.ts [GiB, default 1; twice that size is also measured]. Goal: ≥ 1 × at both sizes.
  */
 import { execFileSync } from 'node:child_process';
 import { openSync, closeSync, rmSync, writeSync } from 'node:fs';
@@ -51,7 +51,7 @@ async function measure(count: number, rounds: number): Promise<TimeAtSize & { ra
   return { size, seconds, ratio: peer / seconds };
 }
 
-/** The step is given the secrets, so the run masks them. */
+/** Passes the secrets to the step so that the run has to mask them. */
 function writeFloodRunbook(files: readonly string[]): string {
   const env = SECRETS.map((_, index) => `S${index}: {secret: s${index}}`);
   const secrets = SECRETS.map((_, index) => `s${index}: {sources: [{env: BENCH_SECRET_${index}}]}`);
@@ -67,7 +67,7 @@ async function timeTee(files: readonly string[]): Promise<number> {
   return seconds;
 }
 
-/** Lines like those of a restore, none like another, with a secret in one of ten thousand. */
+/** Writes unique lines that resemble restore output. One line in 10,000 contains a secret. */
 function writeMaterial(path: string): void {
   const file = openSync(path, 'w');
   let state = 1;

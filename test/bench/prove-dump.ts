@@ -1,7 +1,10 @@
 /**
- * The whole of `blackstart prove`, against `createdb` and `pg_restore --jobs=2` into a running server with PostgreSQL's defaults.
- * Run: BENCH_MB=1000 BENCH_ROUNDS=3 npm run bench prove-dump. The size is that of the compressed dump; a fifth of it is measured too.
- * Mark: ≤ 1.1 × at 1 GB. That takes many minutes, so the default is 50 MB, where making the server weighs much more.
+ * Benchmarks `blackstart prove` end to end, against `createdb` and `pg_restore --jobs=2` into a running server with
+ * default PostgreSQL settings.
+ * Usage: BENCH_MB=1000 BENCH_ROUNDS=3 npm run bench prove-dump. BENCH_MB is the compressed dump size; a fifth of that
+ * size is also measured.
+ * Goal: ≤ 1.1 × at 1 GB. That takes many minutes, so the default is 50 MB, where server setup is a much larger part of
+ * the total.
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +15,7 @@ import { compareWithPeer, measureProof } from '../support/bench-proof.ts';
 const MEGABYTES = Number(process.env['BENCH_MB'] ?? '50');
 const CUSTOMERS_A_MEGABYTE = 1_180;
 
-/** No table is most of it, so that both jobs of pg_restore have work. */
+/** No single table dominates, so both pg_restore jobs stay busy. */
 function shopSql(customers: number): string {
   const rows = (each: number): string =>
     `now() - n * interval '1 s' AS created_at FROM generate_series(1, ${each * customers}) n`;

@@ -1,4 +1,4 @@
-/** The proof of a dump with one INSERT of 200 MB, against that of one of 20 MB. Mark: linear. */
+/** Compares the restore test of a dump with a single 200 MB INSERT to one with a 20 MB INSERT. Goal: linear scaling. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { benchSize, makeBenchFolder, say, sayGrowth, sayMark, type TimeAtSize } from '../support/bench-figures.ts';

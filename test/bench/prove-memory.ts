@@ -1,4 +1,7 @@
-/** Blackstart's own memory in the proof of a tar.gz, at ten times the files and at ten times the bytes. Mark: under 500 MB. */
+/**
+ * Measures Blackstart's own memory use while testing a tar.gz, at 10 × the files and at 10 × the bytes. Goal: under 500
+ * MB.
+ */
 import { join } from 'node:path';
 import { benchSize, makeBenchFolder, say, sayMark } from '../support/bench-figures.ts';
 import { measureProof, writeManyFiles } from '../support/bench-proof.ts';

@@ -1,4 +1,6 @@
-/** The proof of a dump inside a tar inside restic, against the stock commands in turn. Mark: ≤ 1 ×. */
+/**
+ * Benchmarks the restore test of a dump in a tar in restic, against the standard tools run in sequence. Goal: ≤ 1 ×.
+ */
 import { benchSize, hasPeer, makeBenchFolder } from '../support/bench-figures.ts';
 import { dumpSixTables, withPeerServer } from '../support/bench-postgres.ts';
 import { compareWithPeer, measureProof, sayAtMost } from '../support/bench-proof.ts';

@@ -1,4 +1,4 @@
-/** The proof of a restic snapshot of 40,000 files, against `restic restore --verify`. Mark: ≤ 1.1 ×. */
+/** Benchmarks the restore test of a 40,000-file restic snapshot, against `restic restore --verify`. Goal: ≤ 1.1 ×. */
 import { join } from 'node:path';
 import { benchSize, hasPeer, makeBenchFolder } from '../support/bench-figures.ts';
 import { compareWithPeer, measureProof, runShell, sayAtMost, writeManyFiles } from '../support/bench-proof.ts';

@@ -1,4 +1,4 @@
-/** The proof of a tar.gz of 40,000 files, against `tar -xzf` and `rm -r`. Mark: ≤ 1 ×. */
+/** Benchmarks the restore test of a 40,000-file tar.gz, against `tar -xzf` and `rm -r`. Goal: ≤ 1 ×. */
 import { join } from 'node:path';
 import { benchSize, makeBenchFolder } from '../support/bench-figures.ts';
 import { compareWithPeer, measureProof, runShell, sayAtMost, writeManyFiles } from '../support/bench-proof.ts';

@@ -1,7 +1,7 @@
 /**
- * The whole of `blackstart run` with many steps that do nothing, beside the same run with `--json-lines`, which draws nothing.
- * Run: node test/bench/terminal-run.ts [steps, default 500]. Mark: linear, and at most 10 ms a step.
- * A run of one step is taken off each time: it is what the program needs to start and to end.
+ * Benchmarks `blackstart run` end to end with many no-op steps, and the same run with `--json-lines`, which renders
+ * nothing. The time of a one-step run is subtracted to exclude startup and shutdown.
+ * Usage: node test/bench/terminal-run.ts [steps, default 500]. Goal: linear scaling, and at most 10 ms per step.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
@@ -20,7 +20,7 @@ import {
 } from '../support/bench-figures.ts';
 
 const ROUNDS = 3;
-/** What noise may add to a growth that is linear. */
+/** Highest growth ratio that still counts as linear, allowing for noise. */
 const LINEAR = 1.25;
 const steps = Math.round(benchSize(500));
 const folder = makeBenchFolder('terminal');

@@ -1,6 +1,7 @@
 /**
- * How soon the console's window is usable (Home stands there with the engine's answer and its primary action), against a window that says hello and does nothing else; and how long a call
- * takes from the page to the engine and back. Both windows open in turn, on the same runtime.
+ * Measures the time until the window is usable (Home shows the engine's data and its primary action), against a "hello
+ * world" window. Also measures the round-trip time of a call from the renderer to the engine. The two windows are
+ * opened alternately on the same runtime.
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -29,11 +30,14 @@ function makeHello(folder: string): void {
   writeFileSync(join(folder, 'index.html'), '<!doctype html><title>hello</title><h1>Hello</h1>');
 }
 
-/** What a person waits for: before the engine has answered, Home has a heading and nothing to press. */
+/** What the user waits for. Until the engine responds, Home shows only a heading and no enabled button. */
 const USABLE = { selector: '[data-primary][aria-disabled="false"]', text: 'Prove a backup' };
 const GREETED = { selector: 'h1', text: 'Hello' };
 
-/** As text, since it runs in the page: resolves with the frame in which it is to be seen. Told by the page itself; asking again and again would round the times up to the next question. */
+/**
+ * Returns a script that runs in the renderer and resolves on the frame in which the element becomes visible. Polling
+ * from outside would round the times up to the polling interval.
+ */
 const seen = ({ selector, text }: typeof USABLE): string => `new Promise((resolve) => {
   const look = () => {
     const found = [...document.querySelectorAll(${JSON.stringify(selector)})].some((element) => element.textContent.includes(${JSON.stringify(text)}) && element.getBoundingClientRect().height > 0);
@@ -47,7 +51,7 @@ const seen = ({ selector, text }: typeof USABLE): string => `new Promise((resolv
   setTimeout(() => resolve(false), 30000);
 })`;
 
-/** Milliseconds from the launch until what the person waits for is seen; rejects when it does not come. */
+/** Returns the milliseconds from launch until the expected element is visible. Rejects if it never appears. */
 async function open(
   app: string | undefined,
   dataDir: string,
@@ -65,7 +69,7 @@ async function open(
   return taken;
 }
 
-/** As text, since it runs in the page: one call after the other over the bridge, each timed. */
+/** Script that runs in the renderer and times sequential calls over the bridge. */
 const IN_THE_PAGE = `(async () => {
   const waiting = new Map();
   window.blackstart.onFrame((frame) => waiting.get(frame.id)?.());

@@ -1,4 +1,4 @@
-/** What a tabletop leaves behind: its report, its result wherever it is shown, and its action items. */
+/** Tests the outputs of a tabletop exercise: the report, the result in every view, and the action items. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -59,7 +59,7 @@ async function hold(changes: object = {}) {
     ...answers({ ...TABLE, ...changes }),
   );
 }
-/** The text of page one, and that of the pages after it. */
+/** Returns the text of the first page and the text of the remaining pages. */
 async function pages(): Promise<[string, string]> {
   await good('report', 'last', '-o', 'report.html');
   const body = readFileSync(join(here.folder, 'report.html'), 'utf8').split('<body>')[1] ?? '';

@@ -1,4 +1,4 @@
-/** What comes after a run, on the command line: hot wash, findings, a copy of the record; with exit statuses. */
+/** Tests the post-run commands and their exit codes: debrief, action items and audit log replication. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { ActionItem, RecordedHotWash } from '../../electron/contract/after-action.ts';
@@ -116,13 +116,13 @@ describe('findings on the command line', { timeout: 180_000 }, () => {
         .safeParse((await here.run('ready', 'wiki.runbook.md', '--json')).json()).success,
     ).toBe(true);
     const close = ['finding', 'change', 'the-key-came-late', '--status', 'done', '--by', 'Ruth Adeyemi'];
-    expect((await here.run(...close)).status).toBe(2); // no reason
+    expect((await here.run(...close)).status).toBe(2); // Missing --reason.
     const refused = await here.run(...close, '--reason', 'it is there', '--json');
     expect([refused.status, errorOf(refused).message]).toEqual([
       4,
       'An action item of severity high needs a retest before it is closed.',
     ]);
-    expect((await here.run(...close, '--reason', 'it is there', '--retest', 'last')).status).toBe(4); // the run that found it
+    expect((await here.run(...close, '--reason', 'it is there', '--retest', 'last')).status).toBe(4); // Same run that raised it.
     await drill();
     expect(
       finding((await here.run(...close, '--reason', 'it is there', '--retest', 'last', '--json')).json()),

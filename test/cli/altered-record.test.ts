@@ -1,4 +1,7 @@
-/** A record that the command line wrote and another program changed: every kind of change is found and named, here and by python3 alone. */
+/**
+ * Tampers with an audit log written by the CLI. Every kind of change must be detected and identified, both by
+ * Blackstart and by the standalone Python verifier.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -50,7 +53,7 @@ async function judged(
   };
 }
 
-/** A copy of the data folder, changed by a line of Python with `db` open on its journal and `d` its folder. */
+/** Copies the data folder and runs a line of Python on the copy, with `db` bound to its journal and `d` to its path. */
 function changed(name: string, python: string): string {
   const dir = join(root, name);
   cpSync(data, dir, { recursive: true });
@@ -150,7 +153,7 @@ describe('a journal that another program changed', () => {
 });
 
 describe('a bundle that another program packed anew', () => {
-  /** Both verifiers on the same file. */
+  /** Runs both verifiers on the same file. */
   async function both(
     file: string,
   ): Promise<{ ours: { status: number | null; kinds: string[] }; python: { status: number | null; said: string } }> {

@@ -1,4 +1,4 @@
-/** A rehearsal starts the application in isolation. A small server stands in for the application. */
+/** Tests that a rehearsal starts the application in isolation. A small stub server acts as the application. */
 import { execFileSync, spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +16,10 @@ import {
 import type { CommandFolder } from '../support/command-folder.ts';
 import { isLongRun } from '../support/property-seed.ts';
 
-/** It tries the listeners of the test, changes its file, and then serves what the file said and what it reached. */
+/**
+ * The stub tries to connect to the test's listeners and modifies its file. It then serves the file's original content
+ * and the connection results.
+ */
 const STAND_IN = `
 const { readFileSync, writeFileSync } = require('fs');
 const [file, ...listeners] = process.argv.slice(2);
@@ -34,7 +37,7 @@ const STEPS = [
   WORKS_STEP,
 ];
 
-/** The live folder is on this laptop, so that a write to it would show. */
+/** The live folder is local, so the test can detect any write to it. */
 function shop(cli: CommandFolder, works: object, ...listeners: string[]) {
   const live = join(cli.folder, 'live');
   for (const folder of ['live', 'code']) mkdirSync(join(cli.folder, folder), { recursive: true });
@@ -95,7 +98,7 @@ it.runIf(isLongRun)('counts a change of the Compose file as a change of the sign
 it.runIf(isLongRun)('starts nothing where the laptop gives no network of its own', async () => {
   const cli = folderOfTest();
   const system = shop(cli, { http: 'http://shop.invalid/' });
-  // One stand-in for unshare refuses. The other claims to have worked.
+  // The first unshare stub fails. The second reports success without isolating anything.
   for (const script of ['echo not permitted >&2; exit 1', 'while [ "$1" != -- ]; do shift; done; shift; exec "$@"']) {
     execFileSync('chmod', ['+x', cli.write('code/unshare', `#!/bin/sh\n${script}\n`)]);
     const laptop = folderOfTest({ PATH: `${join(cli.folder, 'code')}:${process.env['PATH'] ?? ''}` });

@@ -1,4 +1,6 @@
-/** The signatures of approvals, as the record, a bundle, its script, an import and a report judge them. */
+/**
+ * Tests how approval signatures are verified in the audit log, a bundle, the bundle's script, an import and a report.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -42,7 +44,7 @@ beforeEach(async () => {
 });
 afterEach(() => [here, other].forEach((laptop) => laptop.remove()));
 
-/** What each verifier says of the last run. */
+/** Returns each verifier's result for the last run. */
 async function verifyEverywhere() {
   const kindsOf = async (...argv: string[]): Promise<string[]> =>
     RecordVerification.parse((await here.run('record', ...argv, '--json')).json()).problems.map(({ kind }) => kind);
@@ -75,7 +77,7 @@ interface Forgery {
   twice?: boolean;
 }
 
-/** Writes an approval as somebody could who has the laptop. Without a change it is a genuine one. */
+/** Appends an approval the way anyone with access to the laptop could. An empty `forgery` produces a valid approval. */
 async function appendApproval(journal: Journal, forgery: Forgery): Promise<void> {
   const store = (text: string): EventData => {
     const { sha256, size } = journal.blobs.put(Buffer.from(text));

@@ -1,4 +1,4 @@
-/** What goes wrong around the command line: each is said in plain words, with the exit status of its kind, and nothing is lost. */
+/** Tests CLI error handling: each failure gives a clear message and the right exit code, and no data is lost. */
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -233,7 +233,7 @@ describe('a file that is something else', () => {
 });
 
 describe('a reader of the output', () => {
-  /** The command with its standard output closed after the first bytes. */
+  /** Runs the command and closes its stdout after the first bytes. */
   async function abandoned(...argv: string[]): Promise<{ status: number | null; stderr: string }> {
     const child = spawn(BLACKSTART, [...argv, '--data-dir', data], {
       cwd: folder,

@@ -360,7 +360,7 @@ describe('the record and the report', () => {
     expect(RecordVerification.parse(good.json())).toMatchObject({ ok: true, problems: [] });
     const path = join(data, 'journal.sqlite');
     const bytes = readFileSync(path);
-    // every copy, since a page that was split leaves an old one behind that belongs to no entry
+    // Replace every occurrence, because a page split leaves a stale copy that belongs to no entry.
     const changed = Buffer.from(
       bytes.toString('latin1').replaceAll('"type":"run.created"', '"type":"run.creaTed"'),
       'latin1',

@@ -24,7 +24,7 @@ it.each(listExamples().map(({ name }) => name))(
     const all = files
       .map(({ parentPath, name }) => `${name}\n${readFileSync(join(parentPath, name), 'utf8')}`)
       .join('\n');
-    // Variables in capitals and the labels of a chart belong to the application, so they keep their names.
+    // Upper-case variables and chart labels belong to the application, so they are not renamed.
     const own = all.replace(/\b[A-Z]+(?:_[A-Z\d]+)+\b|kubernetes\.io\/name=\w+/gu, '');
     expect(own.match(new RegExp(`.*(?<![a-z])${example}(?![a-z]).*|verified: \\d.*|^history:`, 'gimu'))).toBeNull();
     const entries = listRunbooks([folder]);

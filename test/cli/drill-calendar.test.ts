@@ -1,4 +1,4 @@
-/** Drills that are due and to come, on the command line. */
+/** Tests the CLI listing of due and upcoming exercises. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';

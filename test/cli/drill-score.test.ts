@@ -1,4 +1,7 @@
-/** `run --mode tabletop` with answers, and `drill score`: what a tabletop was worth, with the exit statuses of the table. */
+/**
+ * Tests tabletop scoring with `run --mode tabletop`, an answers file and `drill score`, including the documented exit
+ * codes.
+ */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { commandFolder, errorOf, wikiRunbook, wikiStep, type CommandFolder } from '../support/command-folder.ts';

@@ -1,4 +1,4 @@
-/** Does the key in the safe open last night's backup? With backups that the real programs made. */
+/** Tests whether an escrowed key decrypts the latest backup, using backups created by the real tools. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
@@ -63,7 +63,7 @@ async function sealWithAge(name: string, passphrase: string, plain: Uint8Array =
   writeFileSync(at(name), await encrypter.encrypt(plain));
 }
 
-/** Each place becomes a set of the right and of a wrong key. */
+/** Registers each location as a backup set for both the correct key and a wrong key. */
 async function tryBothKeys(places: readonly string[]): Promise<void> {
   for (const [key, verdict] of Object.entries({ right: 'opens', wrong: 'refused' })) {
     await enrol(key);

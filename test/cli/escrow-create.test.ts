@@ -1,4 +1,4 @@
-/** Making an escrow in the terminal, by flags and by questions, and what its sheets are good for afterwards. */
+/** Tests creating a key escrow from the CLI, with flags and interactively, and then using its share sheets. */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -43,7 +43,7 @@ async function keyOf(here: CommandFolder) {
   };
 }
 
-/** Runs the last block of commands on the sheet, with the key in its file. */
+/** Writes the key to its file and runs the last command block on the share sheet. */
 function restoreAsPrinted({ folder }: CommandFolder, page: string, key: string, newest = ''): string {
   const commands = [...page.matchAll(/<pre>([^]*?)<\/pre>/gu)].at(-1)?.[1] ?? '';
   const cwd = join(folder, 'clean');
@@ -57,7 +57,7 @@ function restoreAsPrinted({ folder }: CommandFolder, page: string, key: string, 
   return readFileSync(join(cwd, 'restored', 'orders.txt'), 'utf8');
 }
 
-/** Keeps each job as a file, where the real one would print it. */
+/** Installs an `lp` stub that saves each print job to a file. */
 function standInForLp({ folder, write }: CommandFolder): void {
   chmodSync(
     write(
@@ -173,7 +173,7 @@ describe('escrow create', () => {
         photograph(readFileSync(join(bin.folder, `job-${job}.pdf`)), 1, join(here.folder, `${job}.jpg`)),
       );
       const [first = '', second = '', third = ''] = photos;
-      // The laptop's copy of the key says nothing of the paper.
+      // Verifying the laptop's copy of the key must not count as verifying the printed shares.
       await here.run(
         'escrow',
         'verify',

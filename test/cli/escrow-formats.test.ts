@@ -1,4 +1,4 @@
-/** blackstart escrow on the other formats: shares of SLIP-39 and horcrux, and keys that are held whole. */
+/** Tests `blackstart escrow` with the other formats: SLIP-39 shares, horcrux shares and unsplit keys. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -62,7 +62,7 @@ describe('shares', { timeout: LONG }, () => {
       [...words.slice(0, 5), words[5] === 'academic' ? 'acid' : 'academic', ...words.slice(6)].join(' '),
     );
     const slip = await escrow('verify-share', '--key', 'words', '--share', at('slip'));
-    expect(slip.status).toBe(4); // its own checksum says so, before any commitment
+    expect(slip.status).toBe(4); // The share's checksum fails before any public hash is compared.
     expect(slip.stdout + slip.stderr).not.toContain(words.slice(7, 11).join(' '));
   });
 

@@ -1,4 +1,4 @@
-/** Keys that lie in a safe already, as the real programs wrote them and as people type them. */
+/** Tests enrolling existing paper keys, both as the real tools print them and as users type them. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,14 +24,14 @@ const sh = (command: string): void =>
     env: { PATH: process.env['PATH'], HOME: here.folder, BORG_PASSPHRASE: LOCK },
   });
 
-/** The material as text, or why there is none. */
+/** Returns the key material as text, or the reason it was rejected. */
 async function open(format: KeyFormat, given: string | Buffer, publicKey?: Buffer): Promise<string> {
   const programs = process.env['PATH'] ?? '';
   const opened = await openKey(format, { bytes: Buffer.from(given), passphrase: null, programs, publicKey });
   return typeof opened === 'string' ? `refused: ${opened}` : opened.material.toString('latin1');
 }
 
-/** Changes the first digit after a mark. */
+/** Changes the first digit after `mark`. */
 const mistype = (text: string, mark: string): string =>
   text.replace(new RegExp(`(?<=${mark}).`, 'mu'), (digit) => (digit === '7' ? '3' : '7'));
 
@@ -101,13 +101,13 @@ describe('a whole key on paper', { timeout: LONG }, () => {
   it.runIf(isLongRun).each(['keyfile', 'repokey'])('is the paper key of a Borg repository with %s', async (mode) => {
     sh(`echo orders > orders; borg init -e ${mode} repo; borg create repo::monday orders
       borg key export --paper repo paper.txt; borg key export repo exported; tail -n +4 paper.txt > typed.txt
-      BORG_NEW_PASSPHRASE=other borg key change-passphrase repo`); // so only the paper opens with the first passphrase
+      BORG_NEW_PASSPHRASE=other borg key change-passphrase repo`); // Now only the paper key has the old passphrase.
     const paper = read('paper.txt').toString();
     expect(await open('borg', paper)).toBe(await open('borg', read('exported')));
     expect(enrolledSpellings('raw', read('typed.txt'))[0]?.material.toString()).toBe(paper);
     expect(await open('borg', mistype(paper, '^id: '))).toMatch(/^refused/u);
     const typos = await Promise.all([4, 5].map((line) => open('borg', mistype(paper, `^ ${line}: `))));
-    expect(typos.join()).toMatch(/line [45] of the Borg paper key does not fit/u); // one typo in 256 passes its line
+    expect(typos.join()).toMatch(/line [45] of the Borg paper key does not fit/u); // 1 typo in 256 passes the line checksum.
     expect((await escrow('enroll --key b --scheme raw --secret-file paper.txt --json')).json()).toMatchObject({
       scheme: 'borg',
     });
@@ -212,7 +212,10 @@ describe('exactly as many shares as the key needs', { timeout: LONG }, () => {
 });
 
 describe.runIf(isLongRun)('enrolment at a terminal', { timeout: LONG }, () => {
-  /** Answers each question as it comes. @returns all that the terminal showed */
+  /**
+   * Answers each prompt as it appears.
+   * @returns the full terminal output
+   */
   function typeAt(words: string, answers: readonly (readonly [question: string, answer: string])[]): Promise<string> {
     const terminal = spawn(
       join(ROOT, 'electron/cli/blackstart'),

@@ -1,4 +1,4 @@
-/** blackstart escrow on shares and keys that the real programs made. */
+/** Tests `blackstart escrow` with shares and keys created by the real tools. */
 import { execFileSync, spawn } from 'node:child_process';
 import { createCipheriv, createHash, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -16,8 +16,8 @@ import { TEXTS } from '../support/texts.ts';
 import { isLongRun } from '../support/property-seed.ts';
 
 const SECRET = 'the lamp oil is under the third stair';
-const LONG = 600_000; // many processes, each with scrypt, on machines that do other things as well
-/** Generated, so that commitments may be fast. */
+const LONG = 600_000; // Many processes run scrypt, possibly on a loaded machine.
+/** The key is random, so its public hashes can use the fast algorithm. */
 const KEY = randomBytes(32);
 
 let here: CommandFolder;
@@ -713,7 +713,7 @@ describe('traces', { timeout: LONG }, () => {
   });
 });
 
-/** Argument lists and environments of all processes that hold one of the texts. */
+/** Returns the argument lists and environments of all processes that contain one of the secrets. */
 function processTexts(secrets: readonly string[]): string[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/u.test(name))
@@ -723,7 +723,7 @@ function processTexts(secrets: readonly string[]): string[] {
           const text = readFileSync(`/proc/${pid}/${file}`);
           return secrets.some((secret) => text.includes(secret)) ? [`${pid} ${file}`] : [];
         } catch {
-          return []; // it ended meanwhile
+          return []; // The process has already exited.
         }
       }),
     );

@@ -1,4 +1,4 @@
-/** The First drill in a terminal, done by a person. */
+/** Runs the demo interactively in a terminal. */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';

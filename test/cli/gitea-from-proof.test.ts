@@ -1,4 +1,4 @@
-/** From two backups to a live recovery on another host, with nothing but answers to the terminal's questions. */
+/** Goes from two backups to a live recovery on another host, using only the interactive prompts. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -64,7 +64,7 @@ it.runIf(isLongRun && CAN_RUN_SSHD)(
     const { jump, host } = hosts;
     const gitea = new GiteaHost(lab, host);
     const address = await gitea.install(PREFIX, ATTACHMENT);
-    // It takes long enough to unpack that the connection can be cut meanwhile.
+    // The large file makes extraction slow enough to drop the connection partway through.
     await gitea.sh('head -c 40M /dev/urandom > /srv/gitea/large; chown www-data: /srv/gitea/large');
     mkdirSync(join(cli.folder, 'nas'));
     await gitea.backUp(join(cli.folder, 'nas'), new Date().toISOString().slice(0, 10));

@@ -1,4 +1,4 @@
-/** Commands that a page runs on another machine never become steps of this laptop. */
+/** Tests that commands an imported page runs on a remote host never become local steps. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';

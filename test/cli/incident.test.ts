@@ -1,4 +1,4 @@
-/** Incidents and runs that are taken over, on the command line. */
+/** Tests incidents and run takeover from the CLI. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -88,7 +88,7 @@ describe('blackstart incident', () => {
       'Kim Lee',
       '--json',
     );
-    expect(early.status, early.stderr).toBe(5); // it waits for a person
+    expect(early.status, early.stderr).toBe(5); // Waiting for input.
     expect(runOf(early)).toMatchObject({
       outage_at: OUTAGE,
       incident: { id, despite: { by: 'Kim Lee', reason: 'The lamps need no wiki', lacking: ['wiki-restore'] } },
@@ -97,7 +97,7 @@ describe('blackstart incident', () => {
     const unfinished = await run('incident', 'close', '--by', 'Kim Lee', '--json');
     expect([unfinished.status, errorOf(unfinished).code]).toEqual([5, 'waiting']);
     const wiki = await run('run', 'wiki-restore', '--mode', 'rehearsal', '--json');
-    expect(wiki.stderr).toContain(`--incident ${id}`); // it stands beside the incident, and is told so
+    expect(wiki.stderr).toContain(`--incident ${id}`); // The run is not part of the incident, so a hint is shown.
     expect(runOf(wiki).incident).toBeUndefined();
     expect((await run('run', 'wiki-restore', '--mode', 'rehearsal', '--incident', id, '--json')).status).toBe(0);
     expect((await run('resume', runOf(early).id, '--answers', 'answers.yaml', '--json')).status).toBe(0);
@@ -122,7 +122,7 @@ describe('blackstart incident', () => {
 
   it('has a status for each refusal', async () => {
     expect((await run('incident', 'show')).status).toBe(3);
-    expect((await run('incident', 'open', 'Lost', '--by', 'Kim Lee')).status).toBe(2); // live, without its outage
+    expect((await run('incident', 'open', 'Lost', '--by', 'Kim Lee')).status).toBe(2); // Live, but no start time.
     expect((await run('incident', 'open', 'Lost', '--mode', 'tabletop', '--by', 'Kim Lee')).status).toBe(2);
     expect(
       (await run('incident', 'open', 'Lost', '--mode', 'rehearsal', '--runbook', 'moon', '--by', 'Kim Lee')).status,
@@ -132,7 +132,7 @@ describe('blackstart incident', () => {
       (await run('incident', 'add', 'last', 'wiki-restore', '--after', 'wiki-restore', '--by', 'Kim Lee')).status,
     ).toBe(2);
     expect((await run('incident', 'add', 'last', 'wiki-restore', '--after', 'moon', '--by', 'Kim Lee')).status).toBe(3);
-    expect((await run('run', 'wiki-restore', '--mode', 'rehearsal', '--incident', 'last')).status).toBe(4); // not in it
+    expect((await run('run', 'wiki-restore', '--mode', 'rehearsal', '--incident', 'last')).status).toBe(4); // Not in the incident.
     expect((await run('incident', 'add', 'last', 'wiki-restore', '--by', 'Kim Lee')).status).toBe(0);
     expect((await run('incident', 'add', 'last', 'lamps-relight', '--place', '1', '--by', 'Kim Lee')).stdout).toMatch(
       /lamps[^]*wiki/u,
@@ -140,7 +140,7 @@ describe('blackstart incident', () => {
     expect(
       (await run('incident', 'remove', 'last', 'lamps-relight', '--by', 'Kim Lee', '--reason', 'They burn')).stdout,
     ).not.toContain('lamps');
-    expect((await run('incident', 'report')).status).toBe(2); // where to?
+    expect((await run('incident', 'report')).status).toBe(2); // Missing output path.
     expect((await run('incident', 'close', '--by', 'Kim Lee', '--reason', 'A mistake')).status).toBe(0);
     expect((await run('incident', 'close', '--by', 'Kim Lee')).status).toBe(4);
   });

@@ -1,4 +1,4 @@
-/** Real SQLite copies, a stand-in for sendmail, and a webhook of this test on loopback. */
+/** Uses real SQLite backups, a sendmail stub and a test webhook on loopback. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
@@ -317,7 +317,7 @@ it('leaves neither a program nor restored data when the night is killed', async 
     for (const pid of programs()) process.kill(pid);
   });
   const restored = (): string[] => globSync(join(cli.data, 'scratch', '*', '*'));
-  // Only the endless query works for a whole second, which is 100 ticks.
+  // Only the endless query uses a full second of CPU time (100 ticks).
   const ticksOf = (pid: number): number => Number(readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ')[13]);
   await expect.poll(() => Math.max(...programs().map(ticksOf))).toBeGreaterThan(100);
   expect(restored()).not.toEqual([]);

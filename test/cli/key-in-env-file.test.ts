@@ -1,4 +1,4 @@
-/** The key of an application may stand among other variables in a `.env`. */
+/** Tests application keys that are stored among other variables in a `.env` file. */
 import { execFileSync } from 'node:child_process';
 import { createCipheriv } from 'node:crypto';
 import { readFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** SIGKILL to the process that the user started. */
+/** Tests what happens when the process that the user started receives SIGKILL. */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -50,7 +50,7 @@ it.each([
 it.each([['status'], ['prove', '--list']])('removes the data of a killed process in %s', async (...command) => {
   const cli = commandFolder();
   onTestFinished(cli.remove);
-  // No process has this start time.
+  // No running process has this start time.
   const left = join(cli.data, 'scratch', `bs-pg-${process.pid}-1-abcdef`);
   mkdirSync(left, { recursive: true });
   writeFileSync(join(left, 'rows'), 'decrypted');

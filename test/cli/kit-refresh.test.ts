@@ -1,4 +1,4 @@
-/** Kits on the command line: signed, checked, imported, and what they lack. */
+/** Tests signing, verifying and importing kits from the CLI, and the list of missing items. */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
@@ -36,7 +36,7 @@ async function imported(...words: string[]): Promise<z.infer<typeof Imported>> {
   expect(result.status, result.stderr).toBe(0);
   return Imported.parse(result.json());
 }
-/** What the wiki's own runbook misses; the shipped ones miss a lot on a bare machine. */
+/** Keeps only the items missing for the wiki runbook. The built-in runbooks lack many more on a bare machine. */
 const ofWiki = (lacks: readonly MissingItem[]): [string, string][] =>
   lacks
     .filter(({ needed_by }) => needed_by.some(({ runbook }) => runbook === 'wiki-restore'))

@@ -1,4 +1,7 @@
-/** From one laptop to another by `kit pack` and `kit setup`. A checkout cannot pack itself; test/install does that. */
+/**
+ * Tests setting up a second laptop with `kit pack` and `kit setup`. A source checkout cannot pack itself; test/install
+ * covers that.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';

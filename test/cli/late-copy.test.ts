@@ -1,4 +1,4 @@
-/** A copy from after the outage began may hold the damage, so no figure of data loss may pass with it. */
+/** A backup taken after the incident start may contain the damage, so it must never count as meeting the RPO. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

@@ -18,7 +18,7 @@ const LOOK = wikiStep('look', 'kind: manual\nconfirm: It runs.');
 const check = (fields: string): string =>
   `\`\`\`yaml check\n{ id: c, title: C, severity: blocker, expires: 1d, ${fields} }\n\`\`\`\n`;
 
-/** Everything that a command says, and its exit status. */
+/** Returns the command's stdout, stderr and exit code as one string. */
 async function say(...argv: string[]): Promise<string> {
   const { status, stdout, stderr } = await here.run(...argv);
   return `${stdout}${stderr}status ${status}`;
@@ -26,7 +26,7 @@ async function say(...argv: string[]): Promise<string> {
 
 describe('a file of 3 GB that is named by mistake', () => {
   beforeEach(() => {
-    // It takes no room, and Node would refuse to read it whole.
+    // The file is sparse, so it uses no disk space, but it is too large for Node to read into memory.
     truncateSync(here.write('huge', ''), 3 * 1024 ** 3);
     here.write('w.runbook.md', wikiRunbook(LOOK));
   });

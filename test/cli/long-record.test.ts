@@ -1,4 +1,7 @@
-/** A record that is long enough to get an index: commands say the same with it, without it, and with what a power cut left of it. */
+/**
+ * Tests an audit log that is large enough to be indexed. Commands must give the same results with the index, without
+ * it, and with an index corrupted by a power loss.
+ */
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
@@ -53,7 +56,7 @@ function withJournal(use: (journal: Journal) => void): void {
   journal.close();
 }
 
-/** The forecast of an open run moves with the clock. */
+/** Masks the forecast of an unfinished run, which depends on the current time. */
 const steady = (value: unknown): string =>
   JSON.stringify(value).replace(/"forecast_finish":"[^"]*"/gu, '"forecast_finish":"soon"');
 
@@ -217,7 +220,7 @@ describe.skipIf(!hasStrace)('after a power cut while the index was written', () 
     const isTorn = (name: string): boolean =>
       !name.endsWith('.tmp') && !readFileSync(join(index, name)).equals(readFileSync(join(made, 'index', name)));
     let torn = 0;
-    // The control: images are drawn until some hold a file that a reader without the checksum would take.
+    // As a control, keep generating images until some contain a torn file that only the checksum would catch.
     for (let image = 0; image < IMAGES || (torn < 3 && image < 40 * IMAGES); image += 1) {
       rmSync(index, { recursive: true });
       writeImage(operations, random.below(operations.length + 1), random, index);

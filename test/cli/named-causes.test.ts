@@ -1,4 +1,4 @@
-/** A refusal names its real cause, and a result shows real values. */
+/** Tests that errors name the actual cause and that results show the actual values. */
 import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { chmodSync, mkdirSync, rmSync } from 'node:fs';
@@ -98,7 +98,7 @@ it.runIf(mayMount)('restore names the target whose disk is full', async () => {
 });
 
 describe.runIf(process.platform === 'linux')('a data folder without permission', () => {
-  /** Without its capabilities, root is bound by file modes too. */
+  /** Drops root's capabilities so that file permissions apply to it too. */
   function runWithMode(mode: number, data: string, ...argv: string[]) {
     const locked = join(here.folder, 'locked');
     mkdirSync(locked);

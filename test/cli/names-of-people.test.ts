@@ -1,4 +1,4 @@
-/** People are named in any script, and two spellings of a name are one person. */
+/** Tests that names can use any writing system and that two spellings of a name resolve to the same person. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** A live recovery in a terminal that does not follow its runbook. */
+/** Tests a live recovery in the terminal that deviates from its runbook. */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -35,7 +35,7 @@ it(
     await first.at('Enter for 2', 'p 1');
     await first.at('Failed its proof');
     await first.at('Enter for 2', '');
-    await first.at('Change a value?', ''); // the test of the place has failed, and the operator goes on all the same
+    await first.at('Change a value?', ''); // The target check failed, but the operator continues anyway.
     await first.at('What now?', 'v');
     await first.at('Which value?', 'db_port');
     await first.at('New value of db_port', night.port);
@@ -45,7 +45,7 @@ it(
     await first.at('Warning: The restore created the role reporting without login');
     await night.slowStepBegun();
     first.kill();
-    expect((await first.end()).shown).not.toContain('Warning: it drops'); // its restore replaces nothing
+    expect((await first.end()).shown).not.toContain('Warning: it drops'); // This restore overwrites nothing.
     expect((await cli.run('status')).stdout).toMatch(/^Shop is down since .* UTC/u);
     await night.finishSlowStep();
 

@@ -1,4 +1,4 @@
-/** The lines and the gaps of a real rehearsal, as its report says them. */
+/** Tests how the report of a real rehearsal lists its stages and gaps. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Report } from '../../electron/contract/report.ts';
 import { renderReport } from '../../electron/engine/reports/run-report/render-report.ts';

@@ -1,4 +1,7 @@
-/** Names of files, folders and tables cannot control a terminal or a page, and do not keep a system from being saved. */
+/**
+ * Tests that file, folder and table names cannot inject into terminal or HTML output, and do not prevent saving a
+ * system.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The outage switchboard and the kit board on the command line. */
+/** Tests the CLI views of service status and kit status. */
 import { chmodSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** With this laptop and the paper alone, what comes back? */
+/** Tests which systems can be recovered with only this laptop and the printed shares. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Encrypter } from 'age-encryption';

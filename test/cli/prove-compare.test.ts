@@ -1,4 +1,7 @@
-/** Each proven copy is held against the one before, by `prove`, by a runbook's check and at night. */
+/**
+ * Tests that each verified backup is compared with the previous one by `prove`, by a runbook check and by the nightly
+ * run.
+ */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -22,7 +25,7 @@ const rows = (table: string, count: number): string =>
 const kindsOf = ({ comparison }: BackupProof): string[] | undefined =>
   comparison?.changes.map(({ kind, path }) => [...path, kind].join(' '));
 
-/** Changes the site, and packs it as the copy of that night. */
+/** Modifies the site and archives it as that night's backup. */
 function pack(site: string, age: number, change = ':'): string {
   shell(`if [ ! -d ${site} ]; then
       mkdir -p ${site}/{uploads,cache} nas-${site}; echo ${KEY} > ${site}/.env

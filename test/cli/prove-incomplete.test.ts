@@ -1,4 +1,4 @@
-/** A backup that can be read to its end may still show that it is not whole. */
+/** Tests backups that can be read to the end but still show signs of being incomplete. */
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { commandFolder } from '../support/command-folder.ts';
@@ -9,7 +9,7 @@ const shell = (script: string): void =>
   void execFileSync('bash', ['-ec', script], { cwd: place.folder, stdio: 'pipe' });
 const day = (age: number): string => new Date(Date.now() - age * 86_400_000).toISOString().slice(0, 10);
 
-/** @param script runs beside a copy of the site, and fills `nas` */
+/** @param script runs next to a copy of the site and populates `nas` */
 async function prove(name: string, script: string) {
   shell(`mkdir -p ${name}/nas; cp -a site ${name}; cd ${name}; ${script}`);
   return (await proveIn(place, `${name}/nas`)).proof;

@@ -1,4 +1,4 @@
-/** A proof speaks of the data inside an archive, and of the newest copy that should be there. */
+/** Tests that a restore test covers the data inside an archive and the latest expected backup. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -16,7 +16,7 @@ const shell = (script: string): void => void execFileSync('sh', ['-ec', script],
 const nodesOf = ({ tree }: BackupProof): string[] =>
   (tree === undefined ? [] : flattenTree(tree)).map(({ depth, name, outcome }) => `${depth} ${name} ${outcome}`);
 
-/** Packs a folder with a page, and with what `script` puts there. */
+/** Archives a folder that contains one page plus whatever `script` creates. */
 function pack(name: string, script: string): string {
   shell(`mkdir ${name}; cd ${name}; echo text > home.txt; ${script}; tar -czf ../${name}.tar.gz *`);
   return `${name}.tar.gz`;
@@ -185,7 +185,7 @@ describe('the parts of a backup', () => {
 });
 
 describe('the copies in a place', () => {
-  /** Each name becomes a sound archive of that many days ago. */
+  /** Creates a valid archive for each name, backdated by the given number of days. */
   function lay(folder: string, copies: Readonly<Record<string, number>>): string {
     for (const [name, days] of Object.entries(copies))
       shell(`install -D files.tgz ${folder}/${name}; touch -d '${days} days ago' ${folder}/${name}`);

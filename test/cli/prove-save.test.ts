@@ -80,7 +80,7 @@ it('fails a fresh copy of stale data, and restores live only into a new folder',
   const answers = cli.write('answers.yaml', 'notes: { check-file: Written for an earlier version. }');
   const chosen = ['--param', `backup=${older}`, '--param', `folder=${cli.folder}/other`, '--answers', answers];
   await cli.run('ready', 'shop-restore', ...chosen.slice(0, 4));
-  // The checks have looked at the newest copy, which says nothing of this one.
+  // The checks only tested the latest backup, so this one is still not verified.
   expect(await live(...chosen)).toMatchObject({ status: 5, stderr: expect.stringContaining('is not proven') });
   await cli.run('prove', older);
   expect(await live(...chosen)).toMatchObject({ status: 0 });

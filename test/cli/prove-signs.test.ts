@@ -1,4 +1,4 @@
-/** Backups that restore, and show by a side sign that something is wrong with them or with their job. */
+/** Tests backups that restore successfully but show indirect signs of a problem with the backup or its job. */
 import { execFileSync } from 'node:child_process';
 import { afterAll, describe, expect, it } from 'vitest';
 import { DAY_MS } from '../../electron/contract/wording.ts';

@@ -1,4 +1,7 @@
-/** The rows, files and keys of one system are judged together, in one backup and across those of a folder. */
+/**
+ * Tests that a system's rows, files and keys are checked against each other, within one backup and across the backups
+ * in a folder.
+ */
 import { execFileSync } from 'node:child_process';
 import { createCipheriv, createHmac, randomBytes } from 'node:crypto';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

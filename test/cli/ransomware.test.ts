@@ -1,4 +1,4 @@
-/** Signs of ransomware fail every command that reports on a backup, until a person accepts the change. */
+/** Tests that signs of ransomware fail every command that reports on the backup, until a user accepts the change. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Results belong to what a check looked at, and a runbook is ready by the checks of those that it calls. */
+/**
+ * Tests that check results are keyed by what was checked, and that a runbook's readiness includes the runbooks it
+ * calls.
+ */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,7 +27,7 @@ const call = (...argv: string[]) => cli.run(...argv, '--runbooks', shop, '--json
 const ready = async (id: string, ...argv: string[]) => ReadinessReport.parse((await call('ready', id, ...argv)).json());
 const outcomes = ({ checks }: ReadinessReport) =>
   Object.fromEntries(checks.flatMap(({ id, outcome }) => (/idle|tool-/u.test(id) ? [] : [[id, outcome]])));
-/** What is known, without running any check of interest. */
+/** Returns the stored outcomes without running any of the checks under test. */
 const known = async (id: string, ...argv: string[]) => outcomes(await ready(id, '--only', 'idle', ...argv));
 
 describe('a result', () => {

@@ -1,4 +1,4 @@
-/** A dump is untrusted input, also when the stock clients of a rehearsal load it. */
+/** A dump is untrusted input, even when a rehearsal loads it with the standard clients. */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
@@ -25,7 +25,7 @@ const PSQL = "psql, -X, '--host={{scratch.pg.host}}', '--username={{scratch.pg.u
 const ignoringErrors = (sql: string): string => `DO $$ BEGIN ${sql}; EXCEPTION WHEN OTHERS THEN NULL; END $$;\n`;
 const DUMP = `--\n-- PostgreSQL database dump\n--\n\nCREATE TABLE public.t (id integer);\nINSERT INTO public.t VALUES (1);\n\n--\n-- PostgreSQL database dump complete\n--\n\n`;
 
-/** Every account can read `secret` and write to `marks`, so only the isolation keeps a dump from doing it. */
+/** Any account can read `secret` and write to `marks`, so only the isolation stops a dump from doing so. */
 function laptop({ hasSandbox }: { hasSandbox: boolean }) {
   const tools = commandFolder();
   onTestFinished(tools.remove);
@@ -92,7 +92,7 @@ it("does not run psql's commands of a dump, but those of the runbook's own scrip
     stdin: `run: [${PSQL}]\nstdin: { file: '{{dump}}' }\n${failing}`,
     flags: `run: [${PSQL}, -qf, '{{dump}}']\n${failing}`,
     second: `pipe: [[printf, '%s\\n', '\\echo x ${touch}'], [${PSQL}]]\n${failing}`,
-    // After the failed COPY, psql reads the rows as commands.
+    // After the failed COPY, psql interprets the rows as commands.
     rows: `pipe: [[printf, '%s\\n', 'COPY missing FROM stdin;', '${touch}', '\\.'], [${PSQL}]]\n${failing}`,
     last: `pipe: [[cat, '{{dump}}'], [${PSQL}]]`,
   };

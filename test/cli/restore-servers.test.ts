@@ -1,4 +1,4 @@
-/** `restore` into a real PostgreSQL and a real MariaDB that stay. */
+/** Tests `restore` into real, persistent PostgreSQL and MariaDB servers. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

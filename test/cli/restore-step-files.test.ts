@@ -1,4 +1,4 @@
-/** The step `restore` onto a folder and an SQLite file, and the checks that follow from `backups`. */
+/** Tests the `restore` step with a folder and an SQLite file as targets, and the checks derived from `backups`. */
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { isLongRun } from '../support/property-seed.ts';
 import { RestoreBench } from '../support/restore-step.ts';

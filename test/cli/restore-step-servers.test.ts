@@ -1,4 +1,4 @@
-/** The step `restore` onto a real PostgreSQL and a real MariaDB. */
+/** Tests the `restore` step against real PostgreSQL and MariaDB servers. */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -24,7 +24,7 @@ const ROW = 'keeper.private@example.org';
 const NEWEST = '2026-03-01T10:00:00.000Z';
 const standIns = mkdtempSync(join(tmpdir(), 'stand-ins-'));
 
-/** As `kubectl exec` does, it passes its input on only with --stdin. */
+/** Like `kubectl exec`, the stub forwards stdin only with --stdin. */
 const KUBECTL_STAND_IN = `#!/bin/sh
 case "$*" in *"config view"*) printf 'test\\nhttps://cluster.invalid'; exit;; esac
 while [ "$1" != -- ]; do [ "$1" = --stdin ] && input=yes; shift; done; shift

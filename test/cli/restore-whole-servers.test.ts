@@ -1,4 +1,4 @@
-/** `prove --save` and a live run for backups of whole servers: dumps of all databases, physical backups, and MongoDB. */
+/** Tests `prove --save` and a live run with server-wide backups: all-database dumps, physical backups and MongoDB. */
 import { execFileSync, spawn } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -162,7 +162,7 @@ describeWithConda('MongoDB', () => {
       });
       expect(filesWith(cli.data, ROW)).toEqual([]);
 
-      // Without mongod, this laptop only reads the dump.
+      // Without mongod on the PATH, the dump is read but not restored.
       mkdirSync(join(cli.folder, 'tools'));
       shell('ln -s "$(command -v mongorestore)" "$(command -v mongoexport)" tools');
       const bench = new RestoreBench({ PATH: `${process.env['PATH'] ?? ''}:${join(cli.folder, 'tools')}` });

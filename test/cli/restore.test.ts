@@ -1,4 +1,4 @@
-/** `restore` of files and of SQLite: what comes out, what it refuses, and that the printed commands do the same. */
+/** Tests `restore` for files and SQLite: the output, the error cases, and that the printed commands are equivalent. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

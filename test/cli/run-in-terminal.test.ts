@@ -46,10 +46,10 @@ describe('a live recovery in a terminal', () => {
     write('wiki.dump', 'pages');
     write('known', 'right-secret');
     await first.at('What now?', 'a');
-    await first.at('Type abort', 'a'); // not the whole word, so the run goes on
+    await first.at('Type abort', 'a'); // Anything but the full word lets the run continue.
     await first.at('What now?', 'r');
     await first.at('Number of your choice', '?');
-    await first.at('What now?', ''); // back to the question
+    await first.at('What now?', ''); // Return to the prompt.
     await first.at('Number of your choice', '7');
     await first.at('is not in the list');
     await first.at('Number of your choice', '2');
@@ -69,7 +69,7 @@ describe('a live recovery in a terminal', () => {
     await second.at('Does Wiki work again?', '');
     const done = await second.end();
     expect(done.status, done.shown).toBe(0);
-    expect(`${left.shown}${done.shown}`).not.toMatch(/(?:right|wrong)-secret|opens the/u); // what is secret is never shown
+    expect(`${left.shown}${done.shown}`).not.toMatch(/(?:right|wrong)-secret|opens the/u); // Secrets are never echoed.
     const { steps, outage_at } = RunAnswer.parse((await run('status', 'last', '--json')).json()).run;
     expect(outage_at).toBe('2020-04-25T14:30:00.000Z');
     expect(steps.map(({ state }) => state)).toEqual(['succeeded', 'succeeded', 'succeeded', 'succeeded']);
@@ -114,7 +114,7 @@ describe('a runbook with lines in a terminal', () => {
       cwd: folder,
     });
     await typist.at('Press Enter to start stage 1', '');
-    await typist.at('│ two pages', ''); // an impatient Enter starts no line
+    await typist.at('│ two pages', ''); // An early Enter must not start a stage.
     write('go', '');
     await typist.at('Press Enter to start stage 2', 'l');
     await typist.at('Press Enter to run this step', '');

@@ -1,4 +1,4 @@
-/** A record may hold a run that this version cannot read. Everything else goes on working beside it. */
+/** The audit log may contain a run that this version cannot read. Everything else must keep working. */
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';

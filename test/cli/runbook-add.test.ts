@@ -1,4 +1,4 @@
-/** A person's own runbooks: added, signed, changed, updated and removed. */
+/** Tests adding, signing, changing, updating and removing the user's own runbooks. */
 import {
   appendFileSync,
   chmodSync,

@@ -1,4 +1,4 @@
-/** `runbook new` and `runbook import`, and what a run makes of their drafts. */
+/** Tests `runbook new` and `runbook import`, and running the drafts they create. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Includes, parts and former ids, as an author meets them on the command line. */
+/** Tests includes, parts and former IDs from the CLI, as a runbook author uses them. */
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** Tabletops of a scenario, from the command line and through the calls of the window. */
+/** Tests scenario-based tabletop exercises through both the CLI and the window's API. */
 import { existsSync, mkdirSync, readFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
@@ -166,7 +166,7 @@ it('records nothing while it is prepared, and keeps the story of a run whose fil
       people: [...participants, { name: 'Jonas Reuter' }],
       preparation: { participants: [] },
     });
-    expect(company.last_tabletop_at).toBeNull(); // nobody rated its objectives
+    expect(company.last_tabletop_at).toBeNull(); // Its objectives were never rated.
   } finally {
     await second.close();
   }

@@ -1,4 +1,7 @@
-/** Reports that people sign, papers that come back, and runs of another laptop: by the command line, with its exit statuses. */
+/**
+ * Tests the CLI commands and exit codes for signing reports, matching printed checkpoints and importing runs from
+ * another laptop.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Live runs and checks at a place by SSH, against real OpenSSH servers. */
+/** Tests live runs and checks on SSH targets, against real OpenSSH servers. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';

@@ -1,4 +1,4 @@
-/** What the start of a live run says of its copies and of its places. */
+/** Tests what a live run reports about its backups and targets when it starts. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';

@@ -29,7 +29,7 @@ async function lint(path: string): Promise<unknown> {
 it.each(listStarters())('the copy of $name is short, passes the linter and says what is untried', async (starter) => {
   const path = await copy(starter.name, '--backup', "/nas/Kim's $& {a,b}/*.gz");
   const runbook = read(path);
-  // Nextcloud's occ is a script that the linter cannot see into.
+  // Nextcloud's occ is a script that the linter cannot analyse.
   const clean = { errors: 0, warnings: starter.name === 'nextcloud' ? 2 : 0 };
   expect(await lint(path)).toMatchObject(clean);
   expect(runbook.front).toMatchObject({ pace: 'lines', params: { backup: { glob: "/nas/Kim's $& {a,b}/*.gz" } } });
@@ -80,7 +80,7 @@ it.runIf(process.getuid?.() === 0)('gives the files of a lost folder to the acco
   execFileSync('tar', ['-cf', 'vault.tar', 'db.sqlite3'], { cwd: here.folder });
   const path = await copy('vaultwarden', '--backup', 'vault.tar');
   await here.run('people', 'enroll', 'Kim', '--role', 'operator', '--passphrase-env', 'PASS');
-  // Without an answer, the run waits before it stops the service.
+  // Without an answer, the run pauses before it stops the service.
   const { stderr } = await here.run(
     ...['run', path, '--mode', 'live', '--operator', 'Kim', '--answers', here.write('answers.yaml', '{}')],
     ...['--acknowledge-unsigned', 'a test', '--proceed-not-ready', 'a test', '--param', 'service=none-of-a-test'],

@@ -1,4 +1,4 @@
-/** A system of one's own: what `status` says of it, and what the forms of its page change in its files. */
+/** Tests a user-defined system: what `status` reports, and how the forms on its page edit its files. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

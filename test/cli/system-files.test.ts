@@ -1,4 +1,4 @@
-/** The files of a system: former ids of checks, adding and signing, and what a kit has to bring. */
+/** Tests a system's files: former check IDs, adding and signing, and what a kit must contain. */
 import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** Runs of a system's runbooks, with the real clients. */
+/** Runs a system's runbooks with the real clients. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** `for_each`, with real programs. */
+/** Tests `for_each` with real programs. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -8,7 +8,7 @@ import { type CommandFolder, commandFolder, wikiRunbook, wikiStep } from '../sup
 let here: CommandFolder;
 beforeEach(() => {
   here = commandFolder();
-  // The row "users" fails once.
+  // The "users" row fails on the first attempt.
   here.write(
     'load.sh',
     'echo "$1" >> log\n[ "$1" != users ] || [ -e again ] || { touch again; exit 3; }\ntouch "$1"; echo "loaded $1"\n',

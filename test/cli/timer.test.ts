@@ -1,6 +1,6 @@
 /**
- * With a home of its own, and stand-ins for launchctl and for a crontab that fails: no timer is really set.
- * The real cron and systemd are in `test/platforms/schedulers.test.ts`.
+ * Uses a temporary home folder, a launchctl stub and a failing crontab stub, so no real schedule is installed.
+ * `test/platforms/schedulers.test.ts` covers real cron and systemd.
  */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';

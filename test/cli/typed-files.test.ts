@@ -1,4 +1,4 @@
-/** Runbooks and answers as editors, chats and other shells leave them. */
+/** Tests runbooks and answers files as they are saved by editors, chat tools and other shells. */
 import { afterAll, expect, it } from 'vitest';
 import { lintRunbook } from '../../electron/engine/runbooks/format/lint.ts';
 import { commandFolder, wikiRunbook, wikiStep } from '../support/command-folder.ts';

@@ -1,4 +1,4 @@
-/** A terminal at a place of a live run, from the command line: a real shell, psql, sqlite3 and OpenSSH. */
+/** Tests opening a terminal on a live run's target from the CLI, with a real shell, psql, sqlite3 and OpenSSH. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,7 +18,7 @@ const LIVE = ['--mode', 'live', '--outage-at', '5 min ago'];
 const ANYWAY = ['--acknowledge-unsigned', 'A test', '--proceed-not-ready', 'A test'];
 const CLOSE_KEY = '\u001d';
 
-/** A live run whose first step has failed, and which nobody works on. */
+/** Creates a live run whose first step has failed and that no process is attached to. */
 async function prepare(places: (folder: string) => object, home?: string, laterSteps: object[] = []) {
   const cli = commandFolder({ PASSPHRASE, ...(home === undefined ? {} : { HOME: home }) });
   onTestFinished(() => cli.remove());

@@ -1,4 +1,4 @@
-/** These also notice when commander changes the words that ours are made from. */
+/** These tests also catch changes to the commander messages that our messages are derived from. */
 import { expect, it, onTestFinished } from 'vitest';
 import { commandFolder } from '../support/command-folder.ts';
 

@@ -16,7 +16,7 @@ const MARKER = 'wJalrXUtnFEMI-marker-value';
 
 let here: CommandFolder;
 beforeEach(() => {
-  // No keyring can be asked, whatever the machine has.
+  // Make the keyring unreachable, regardless of what the machine provides.
   here = commandFolder({ DBUS_SESSION_BUS_ADDRESS: 'unix:path=/nowhere', PLACE_OF_VALUE: MARKER });
   here.write('vault-passphrase', `${VAULT}\n`);
   here.write('device-passphrase', `${DEVICE}\n`);

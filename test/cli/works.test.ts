@@ -1,4 +1,4 @@
-/** The step that asks whether a system works, against servers of the test. */
+/** Tests the health check step against local test servers. */
 import { createServer, type Server } from 'node:http';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
@@ -19,7 +19,7 @@ afterEach(() => {
   return cli.remove();
 });
 
-/** @param statuses of the first answers; after them 200 */
+/** @param statuses status codes of the first responses; later responses are 200 */
 async function listen(page: string, ...statuses: number[]) {
   const asked: unknown[] = [];
   const server = createServer((request, response) => {

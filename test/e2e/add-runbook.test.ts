@@ -1,4 +1,4 @@
-/** One's own runbook gets in through the window, is corrected, signed, printed and removed; the window never closes. */
+/** Adds, corrects, signs, prints and removes a user's runbook in a single window session. */
 import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

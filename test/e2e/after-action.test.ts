@@ -1,4 +1,7 @@
-/** The report of a tabletop in the real console: found in the lists, signed by a new facilitator, and page one on one sheet. */
+/**
+ * Tests the tabletop report in the real window: it is listed, a new facilitator can sign it, and its first page fits on
+ * one sheet.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Signs of ransomware and a system that was left down lead the start page, until a person clears them in the window. */
+/**
+ * Tests that ransomware alerts and systems that are still down stay at the top of the start page until the user clears
+ * them.
+ */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -68,7 +71,7 @@ it.runIf(isLongRun)(
   async () => {
     const cli = commandFolder();
     onTestFinished(() => cli.remove());
-    // No step logs in to the server, so the form connects to nothing.
+    // No step logs in to the server, so the form opens no connection.
     const system = { values: { host: 'old.invalid' }, places: { server: { ssh: 'root@{{host}}' } } };
     const steps = [
       { id: 'look', kind: 'manual', confirm: 'Is {{host}} up?', budget: '1m' },

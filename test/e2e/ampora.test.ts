@@ -1,7 +1,7 @@
 /**
- * Ampora's rehearsal in the window, by keyboard, from readiness to the report: the shipped runbook, the real console under the lab's
- * account, a real PostgreSQL whose primary is gone and a real pgBackRest repository. The kit of this laptop lacks the master key, so
- * that it is typed. Afterwards the command line reads the same record.
+ * Runs Ampora's rehearsal in the window by keyboard, from the readiness checks to the report. Uses the built-in
+ * runbook, the real app under the lab account, a real PostgreSQL whose primary is lost, and a real pgBackRest
+ * repository. The master key is left out of the kit so that it has to be typed. The CLI then reads the same audit log.
  */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -31,7 +31,7 @@ if (missing.length > 0)
   process.stderr.write(`Ampora's rehearsal in the window is left out, this machine lacks ${missing.join(', ')}\n`);
 const pictures = join(ROOT, 'screenshots', 'ampora');
 
-// Each test goes on where the one before it ended, so none can be tried again.
+// Each test depends on the state left by the previous one, so retries are disabled.
 describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { retry: 0 }, () => {
   let lab: AmporaLab;
   let values: AmporaLab['values'];
@@ -58,13 +58,13 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     page = opened.page;
     await page.getByRole('heading', { name: TEXTS.nothingSetUp }).waitFor();
     await showExamples(page);
-  }, 480_000); // it may have to wait for the lab of the unit test
+  }, 480_000); // May have to wait for the unit test to release the lab.
   afterAll(async () => {
     await opened.close();
     await lab.remove();
   });
 
-  /** PostgreSQL refuses root, so the whole console runs under the account that owns the servers. */
+  /** PostgreSQL refuses to run as root, so the app runs under the account that owns the servers. */
   function startAsLabAccount(executable: string): string {
     const file = join(lab.folder, 'start-console');
     writeFileSync(file, `#!/bin/sh\nexec ${asLabAccount([executable]).join(' ')} "$@"\n`, { mode: 0o755 });
@@ -77,7 +77,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
 
   const fill = (field: Locator, text: string): Promise<void> => write(page, field, text);
 
-  /** A list is chosen from by typing the first words. */
+  /** Selects an option by typing the start of its label. */
   async function choose(field: Locator, words: string): Promise<void> {
     await field.locator('option', { hasText: words }).waitFor({ state: 'attached' });
     await tabTo(page, field);
@@ -85,7 +85,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     await expect.poll(() => field.locator('option:checked').textContent()).toContain(words);
   }
 
-  /** Writes the lab's values into the form that asks for them. */
+  /** Fills the parameter form with the lab's values. */
   async function fillValues(form: Locator): Promise<void> {
     for (const [name, value] of Object.entries(values)) {
       const field = form
@@ -190,7 +190,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora in the window', { r
     expect([...shown.values()].filter((text) => /\{\{|does not hold/u.test(text))).toEqual([]);
   });
 
-  /** What the window shows of every step, by its title. */
+  /** Returns the displayed text of every step, keyed by step title. */
   async function walkSteps(): Promise<Map<string, string>> {
     const shown = new Map<string, string>();
     for (let heading = await stepHeading(page), before = ''; heading !== before; heading = await stepHeading(page)) {

@@ -1,4 +1,4 @@
-/** When something breaks in the window: a damaged backup, an engine that is killed in the middle of a run. */
+/** Tests failure handling in the window: a corrupt backup, and an engine that is killed mid-run. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

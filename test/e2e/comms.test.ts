@@ -1,4 +1,7 @@
-/** Telling people and handing over, in the real console by keyboard alone: contact cards, cadence, drafts, files, numbers to scan, a handover, the report. */
+/**
+ * Tests communication and handover in the real window by keyboard: contact cards, update cadence, drafts, files,
+ * scannable phone numbers, the handover and the report.
+ */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -54,7 +57,7 @@ const file = (name: RegExp): string => {
   return readFileSync(path, 'utf8');
 };
 let shownStatus = '';
-/** What the form says of the last thing that was taken along. */
+/** Waits for the form's status message about the last exported item. */
 async function status(words: RegExp): Promise<void> {
   await expect
     .poll(async () => {

@@ -1,4 +1,4 @@
-/** The whole console: the real page, shell and engine, on an empty data folder. */
+/** Tests the full app (real renderer, shell and engine) with an empty data folder. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A runbook is written from five answers, edited, and imported from a page, all in the window. */
+/** Creates a runbook from five answers, edits it, and imports one from a page, all in the window. */
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

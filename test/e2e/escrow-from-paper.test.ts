@@ -1,4 +1,7 @@
-/** Enrolment by typing in the real window: shares with a token, one of them corrected, and a printout of paperkey. */
+/**
+ * Tests enrollment by typing in the real window: shares with a token, one of which is corrected, and a paperkey
+ * printout.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

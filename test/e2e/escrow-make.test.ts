@@ -1,4 +1,7 @@
-/** Making an escrow in the real window: print, read back by typing and from photos, finish after a restart, split again. */
+/**
+ * Tests creating a key escrow in the real window: printing, reading back by typing and from photos, finishing after a
+ * restart, and splitting again.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

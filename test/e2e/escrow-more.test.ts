@@ -1,6 +1,6 @@
 /**
- * Escrow in the real window, by keyboard: a set of backups, one custodian alone with a photo, words, a key that is held whole, what
- * people say for the record, and the papers. The other ceremonies: `escrow.test.ts`.
+ * Tests key escrow in the real window by keyboard: a backup set, a single custodian with a photo, mnemonic shares, an
+ * unsplit key, statements for the audit log, and the printed documents. `escrow.test.ts` covers the other ceremonies.
  */
 import { createCipheriv, createHash, randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
@@ -41,13 +41,13 @@ const WHITE_POINT = Buffer.from(
 const logKey = randomBytes(32);
 let folder: string;
 let data: string;
-let tide: string; // an age identity
+let tide: string; // An age identity.
 let logShares: Buffer[];
 let wordShares: Buffer[];
 let opened: LaunchedConsole;
 let page: Page;
 
-/** As the log's backups are sealed: AES-256-GCM under the SHA-256 of the key. */
+/** Encrypts a value like the log's backups: AES-256-GCM, keyed with the SHA-256 of the key. */
 function sealed(key: Buffer): string {
   const nonce = randomBytes(12);
   const cipher = createCipheriv('aes-256-gcm', createHash('sha256').update(key).digest(), nonce);
@@ -58,7 +58,10 @@ const ANSWER =
   'kind: aead\nalg: aes-256-gcm\nkey: { encoding: raw, kdf: sha256 }\nprefix: "enc:v1:"\nencoding: base64url\nlayout: "nonce:12,ct,tag:16"';
 const at = (...names: string[]): string => join(folder, ...names);
 
-/** Two sets of shares of the log key, the older superseded; words; an age identity; and a key that a key service keeps. */
+/**
+ * Enrolls two share sets for the log key (the older one superseded), mnemonic shares, an age identity and a KMS-managed
+ * key.
+ */
 async function enrol(): Promise<void> {
   const { node, launcher } = findInstallation(process.execPath);
   const open = openDataFolder({
@@ -151,7 +154,7 @@ async function seal(name: string, day: string): Promise<void> {
 beforeAll(async () => {
   mkdirSync(pictures, { recursive: true });
   folder = mkdtempSync(join(tmpdir(), 'blackstart-more-'));
-  data = mkdtempSync(join(tmpdir(), 'blackstart-data-')); // beside the files, and free of any trace of them
+  data = mkdtempSync(join(tmpdir(), 'blackstart-data-')); // Separate from the key files, which must leave no trace here.
   tide = await generateIdentity();
   for (const [name, key] of [
     ['log-old.enc', logKey],
@@ -172,7 +175,7 @@ beforeAll(async () => {
 afterEach(async ({ task }) => {
   if (task.result?.state === 'fail') await page.screenshot({ path: join(pictures, `failed-${Date.now()}.png`) });
 });
-/** An Enter too many, as a dialog closes, opens the menu that the focus goes back to. */
+/** An extra Enter while a dialog closes can open the menu that regains focus. */
 beforeEach(async () => {
   if (await page.getByRole('menu').isVisible()) await page.keyboard.press('Escape');
 });
@@ -182,7 +185,7 @@ afterAll(async () => {
   for (const made of [folder, data]) rmSync(made, { recursive: true, force: true });
 });
 
-/** axe looks at the few screens that no other test opens. */
+/** Runs axe only on the few screens that no other test opens. */
 async function look(name: string, judged = true): Promise<void> {
   await takePictures({ app: opened.app, page }, pictures, name);
   if (judged) await expectAccessible(page, name, { iframes: false });
@@ -206,7 +209,7 @@ async function menu(button: string, item: RegExp): Promise<void> {
   await page.getByRole('menuitem', { name: item }).press('Enter');
 }
 
-/** Every dialog of the system that opens a file answers with this one. */
+/** Stubs the native open dialog to always return this file. */
 async function systemChooses(path: string): Promise<void> {
   await opened.app.evaluate(({ dialog: system }, file) => {
     system.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [file] });
@@ -245,7 +248,7 @@ async function begin(goal: string, { signed = false } = {}): Promise<void> {
   if (await why.isVisible()) await fill(why, 'The test laptop cannot be cut off');
 }
 
-/** The seal of one bag, up to the field for what was in it. */
+/** Completes the seal check for one bag and stops at the input field for its contents. */
 async function openBag(bag: string, photo: string | null = null): Promise<void> {
   await fill(page.getByLabel(TEXTS.bagNumber), bag);
   await tabTo(page, page.getByRole('radio').first());
@@ -255,16 +258,16 @@ async function openBag(bag: string, photo: string | null = null): Promise<void> 
     await page.keyboard.press('Space');
   }
   if (photo !== null) {
-    const chooser = page.waitForEvent('filechooser'); // the system's dialog, as Chromium opens it for a field of files
+    const chooser = page.waitForEvent('filechooser'); // The native dialog that Chromium opens for a file input.
     await press(/^Add a photo/u);
     await (await chooser).setFiles(photo);
     await page.getByText('seal.png').waitFor();
-    await tabTo(page, page.locator('[data-primary]')); // Enter on the button of the photo is another photo
+    await tabTo(page, page.locator('[data-primary]')); // Enter on the photo button would add another photo.
   }
   await enterTo(/^(?:Type|Choose)/u);
 }
 
-/** The field has the focus once its step is drawn; what is typed before goes nowhere. */
+/** The field only gets focus once its step has rendered. Anything typed earlier is lost. */
 async function typeHidden(secret: string): Promise<void> {
   await tabTo(page, page.getByRole('textbox', { name: /, hidden, /u }));
   await page.keyboard.type(secret);
@@ -276,7 +279,7 @@ async function sealAgain(bag: string): Promise<void> {
   await enterTo(/is sealed in the new bag/u);
 }
 
-/** From the end of a ceremony back to the register. */
+/** Completes the last step of a ceremony and returns to the register. */
 async function recordIt(reason: RegExp | null, done: RegExp): Promise<void> {
   if (reason !== null) await fill(page.getByLabel(reason), 'Not needed today');
   await enterTo(done);
@@ -389,7 +392,7 @@ describe('escrow in the window, beyond the quorum of strangers', { retry: 0 }, (
     await enterUntil(page, () => dialog().getByText('Saved:').isVisible());
     const paper = readFileSync(at('cards-harbour-log-v1.pdf')).toString('latin1');
     expect(paper.slice(0, 5)).toBe('%PDF-');
-    expect(paper.match(/\/Type \/Page\b/gu)?.length).toBe(3); // a sheet a custodian
+    expect(paper.match(/\/Type \/Page\b/gu)?.length).toBe(3); // One page per custodian.
     await page.keyboard.press('Escape');
     await expect.poll(closed).toBe(true);
   });

@@ -1,4 +1,7 @@
-/** Escrow in the real window, by keyboard: enrolment, a ceremony of three of five with a wrong share, signatures, the record. */
+/**
+ * Tests key escrow in the real window by keyboard: enrollment, a 3-of-5 ceremony with one wrong share, signatures and
+ * the audit log.
+ */
 import { createCipheriv, createHash, randomBytes } from 'node:crypto';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,12 +35,12 @@ let shares: string[];
 let opened: LaunchedConsole;
 let page: Page;
 
-/** The last hex digit turned into another: what a slip of the eye does. */
+/** Changes the last hex digit to simulate a misread share. */
 function misread(share: string): string {
   return `${share.slice(0, -1)}${share.endsWith('7') ? '1' : '7'}`;
 }
 
-/** A value as the log's database seals it: `enc:v1:`, AES-256-GCM under the SHA-256 of the key. */
+/** Encrypts a value like the log's database: `enc:v1:` prefix and AES-256-GCM, keyed with the SHA-256 of the key. */
 function sealed(key: Buffer): string {
   const nonce = randomBytes(12);
   const cipher = createCipheriv('aes-256-gcm', createHash('sha256').update(key).digest(), nonce);
@@ -57,7 +60,10 @@ async function ok(...argv: string[]): Promise<void> {
   expect(status, stderr).toBe(0);
 }
 
-/** A key of two versions' worth of backups: one set opens, the newest of the other was sealed with a key that nobody holds. */
+/**
+ * Enrolls a key with two backup sets. It decrypts one set; the latest backup of the other was encrypted with an unknown
+ * key.
+ */
 async function enrolHarbourLog(): Promise<void> {
   const key = randomBytes(32);
   const dir = mkdtempSync(join(kit.folder, 'log-'));
@@ -114,7 +120,7 @@ async function enrolHarbourLog(): Promise<void> {
       '--by',
       'Jonas Weidmann',
     );
-  expect((await kit.run('escrow', 'verify', '--key', 'harbour-log', '--shares', dir, '--backups')).status).toBe(1); // the newest copy does not open
+  expect((await kit.run('escrow', 'verify', '--key', 'harbour-log', '--shares', dir, '--backups')).status).toBe(1); // The latest backup cannot be decrypted.
   rmSync(dir, { recursive: true });
 }
 
@@ -124,7 +130,7 @@ beforeAll(async () => {
   await ok('people', 'enroll', 'Jonas Weidmann', '--role', 'operator', '--passphrase-env', 'JONAS');
   await ok('people', 'enroll', 'Ruth Adeyemi', '--role', 'audit', '--passphrase-env', 'RUTH');
   await enrolHarbourLog();
-  stick = mkdtempSync(join(tmpdir(), 'blackstart-stick-')); // beside the data folder, which must hold no trace of it
+  stick = mkdtempSync(join(tmpdir(), 'blackstart-stick-')); // Outside the data folder, which must hold no trace of it.
   shares = ssssShares(secret.toString('hex'), 5, 3, ['-x', '-s', '256']).map((share) =>
     share.toString('latin1').trim(),
   );
@@ -141,7 +147,7 @@ beforeAll(async () => {
 afterEach(async ({ task }) => {
   if (task.result?.state === 'fail') await page.screenshot({ path: join(pictures, `failed-${Date.now()}.png`) });
 });
-/** An Enter too many, as a dialog closes, opens the menu that the focus goes back to. */
+/** An extra Enter while a dialog closes can open the menu that regains focus. */
 beforeEach(async () => {
   if (await page.getByRole('menu').isVisible()) await page.keyboard.press('Escape');
 });
@@ -173,7 +179,7 @@ async function menu(button: string | RegExp, item: RegExp): Promise<void> {
   await page.getByRole('menuitem', { name: item }).press('Enter');
 }
 
-/** The seal of one custodian's bag, up to the field for the share. */
+/** Completes the seal check for one custodian's bag and stops at the share input field. */
 async function openBag(number: number): Promise<void> {
   await heading(new RegExp(`${holders[number - 1] ?? ''}: check the seal`, 'u')).waitFor();
   await fill(page.getByLabel(TEXTS.bagNumber), `B-2041${number}`);
@@ -308,12 +314,12 @@ describe('escrow in the window', () => {
     await typeShare(share.slice(0, 26));
     expect(await primaryLabel(page)).toContain('Check this share');
     await page.getByText('40 characters to go').waitFor();
-    await page.keyboard.press('Enter'); // passes nobody over
+    await page.keyboard.press('Enter'); // Must not skip the custodian.
     await page.keyboard.press('Control+Backspace');
     await page.getByText('42 characters to go').waitFor();
     await look('ceremony-entry');
     await page.keyboard.press('Escape');
-    await enterTo(/^Type the share/u); // paused and gone on with: what was typed is wiped
+    await enterTo(/^Type the share/u); // Pausing and resuming clears the input.
     await page.getByText('Nothing is entered yet.').waitFor();
     await typeShare(share);
     await enterTo('Share 1 is unchanged');
@@ -383,7 +389,7 @@ describe('escrow in the window', () => {
     await enterUntil(page, () => page.getByLabel('Blackstart passphrase of Ruth Adeyemi').isVisible());
     await tabTo(page, page.getByLabel('Blackstart passphrase of Ruth Adeyemi'));
     await page.keyboard.type(passphrases.RUTH);
-    await enterTo(/^Not every check passed. Recorded and signed by Jonas Weidmann and Ruth Adeyemi/u); // share 2
+    await enterTo(/^Not every check passed. Recorded and signed by Jonas Weidmann and Ruth Adeyemi/u); // Because of share 2.
     await look('ceremony-finished');
   });
 
@@ -456,18 +462,21 @@ describe('escrow in the window', () => {
     expect(opened.complaints).toEqual([]);
   }, 180_000);
 
-  // a snapshot of the page's memory takes most of a minute
+  // A heap snapshot of the renderer takes almost a minute.
   if (process.env['BLACKSTART_LONG_TESTS'] === '1') {
     it('left no share and no key in the memory of the page', async () => {
       const memory = await heapOf(page);
-      expect(memory.includes('Bring the wiki back')).toBe(true); // so that it was the page’s memory
+      expect(memory.includes('Bring the wiki back')).toBe(true); // Confirms that this is the renderer's heap.
       for (const text of [...shares, secret.toString('hex'), secret.toString('base64')])
         expect(memory.includes(text)).toBe(false);
     }, 180_000);
   }
 });
 
-/** Every string of the page's memory, after a collection: what was typed, what came over the port, what was drawn. */
+/**
+ * Returns every string on the renderer's heap after garbage collection, including typed input, port messages and
+ * rendered text.
+ */
 async function heapOf(of: Page): Promise<string> {
   const session = await of.context().newCDPSession(of);
   const parts: string[] = [];

@@ -1,4 +1,7 @@
-/** After a run, in the real console, by keyboard: hot wash, a finding that lives on until it is retested, and a copy of the record. */
+/**
+ * Tests the post-run flow in the real window by keyboard: the debrief, an action item that stays open until it is
+ * retested, and audit log replication.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -82,7 +85,7 @@ const day = (from: number): string => new Date(Date.now() + from * DAY).toISOStr
 describe('the end of a run', () => {
   it('asks for the hot wash while it is fresh', async () => {
     await goTo(page, 'Reports');
-    await press(page, page.getByRole('button', { name: 'Bring the wiki back', exact: true }).last()); // the older of the two
+    await press(page, page.getByRole('button', { name: 'Bring the wiki back', exact: true }).last()); // The older of the two runs.
     await page.getByRole('button', { name: /^Record debrief/u }).waitFor();
     await look('run-end');
     await page.keyboard.press('w');

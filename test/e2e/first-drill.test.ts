@@ -1,4 +1,7 @@
-/** The First drill in the window, from Home to the report, by keyboard, with the real engine in a utility process, as it ships, and real tools. */
+/**
+ * Runs the demo in the window by keyboard, from Home to the report. Uses real tools and the real engine in a utility
+ * process, as in production.
+ */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** The key of the laptop and its credentials in the real window: set, locked and unlocked, and nothing typed is to be found again. */
+/**
+ * Tests setting, locking and unlocking the device key and credentials in the real window. No typed secret may be left
+ * behind.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,7 +25,7 @@ const pictures = join(ROOT, 'screenshots', 'screens');
 const DEVICE = 'four slow grey herons';
 const VAULT = 'under the harbour wall';
 const VALUE = 'AKIAMARKERMARKER:wJalrXUtnFEMImarker';
-/** No keyring can be asked: what stands there is the same on every machine. */
+/** Makes the keyring unreachable so that the screen is the same on every machine. */
 const env = { DBUS_SESSION_BUS_ADDRESS: 'unix:path=/nowhere', HOME: folder };
 
 let opened: LaunchedConsole;
@@ -48,7 +51,7 @@ async function look(name: string): Promise<void> {
   await expectAccessible(opened.page, name);
 }
 
-/** Pictures, axe in both themes and a restart: on a machine that is busy with something else, minutes. */
+/** Screenshots, axe in both themes and a restart can take minutes on a loaded machine. */
 describe('what is guarded on this laptop', { timeout: 240_000 }, () => {
   it('is said under This laptop, and the key is protected there', async () => {
     await goToRecord();
@@ -127,7 +130,7 @@ describe('what is guarded on this laptop', { timeout: 240_000 }, () => {
     expect(page.isClosed()).toBe(true);
     for (const secret of [DEVICE, VAULT, VALUE, 'wJalrXUtnFEMImarker'])
       expect(filesWith(folder, secret), secret).toEqual([]);
-    // The search finds what is there.
+    // Check that the search can find a planted value.
     writeFileSync(join(folder, 'planted'), Buffer.from(VALUE).toString('base64'));
     expect(filesWith(folder, VALUE)).toEqual([join(folder, 'planted')]);
     expect(existsSync(join(dataDir, 'keys', 'device.sealed'))).toBe(true);

@@ -1,4 +1,7 @@
-/** A secret that was given for checks serves one round after the other, and is gone when a person or the window says so. */
+/**
+ * Tests that a secret entered for checks is reused across rounds and is discarded when the user or the window clears
+ * it.
+ */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -40,7 +43,7 @@ async function open(): Promise<void> {
   await look();
 }
 
-/** At the check that needs the key. */
+/** Navigates to the check that needs the key. */
 async function look(): Promise<void> {
   await goToChecks(page, 'Bring the lock gates back');
   await page.getByRole('heading', { level: 1, name: 'Locks' }).waitFor();
@@ -56,7 +59,7 @@ async function give(): Promise<void> {
   await page.getByText(`${TEXTS.secretsInMemory} vault_key`).waitFor();
 }
 
-/** How many results of the check the record holds. */
+/** Returns the number of results for this check in the audit log. */
 function judgements(): number {
   return Number(
     execFileSync(

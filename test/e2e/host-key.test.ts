@@ -1,4 +1,4 @@
-/** A step at a host whose key has changed, in the window. */
+/** Tests how the window handles a step on a host whose SSH key has changed. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';

@@ -1,4 +1,7 @@
-/** Hostile text in a runbook, a parameter, a person's name and a tool's output stays text; a flood of output leaves the page alive. */
+/**
+ * Tests that malicious text in a runbook, a parameter, a person's name or tool output is rendered as plain text, and
+ * that an output flood does not freeze the renderer.
+ */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -82,7 +85,7 @@ afterAll(async () => {
   rmSync(dataDir, { recursive: true, force: true });
 });
 
-/** Nothing of it became an element, ran, or named the window. */
+/** Asserts that the payload created no element, ran no script and did not change the window title. */
 async function expectInert(): Promise<void> {
   expect(await page.title()).toBe('Blackstart');
   expect(
@@ -122,7 +125,7 @@ describe('hostile text', () => {
     }
     await enterUntil(page, async () => !(await dialog.isVisible()) || (await dialog.getByRole('alert').count()) > 0);
     await expectInert();
-    if (await dialog.isVisible()) await page.keyboard.press('Escape'); // a name may also be refused
+    if (await dialog.isVisible()) await page.keyboard.press('Escape'); // Rejecting the name is also acceptable.
   });
 
   it('is text in a run: title, value, command, prose and what the tool prints', async () => {
@@ -136,7 +139,7 @@ describe('hostile text', () => {
       async () =>
         (await primaryLabel(page))?.startsWith('Run step 1') !== true && (await page.locator('.clocks').isVisible()),
     );
-    // The screen follows the run when it moves on, so a step is chosen only once the run waits again.
+    // The selection follows the run as it advances, so wait until the run is idle before selecting a step.
     await expect.poll(() => primaryLabel(page)).toMatch(/^Run step 2/u);
     await page.locator('.steps .step', { hasText: 'Print' }).click();
     await expect.poll(() => page.locator('.xterm-rows').textContent()).toContain('the end');
@@ -161,7 +164,7 @@ describe('a flood of output', () => {
     );
     await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Run step 2') !== true);
     await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
-    // It may be over before anybody looks: then the run waits at the next step, where there is no terminal.
+    // The step may already have finished, in which case the run waits at the next step, which shows no terminal.
     await expect.poll(() => primaryLabel(page), { timeout: 90_000 }).toMatch(/^Confirm/u);
     await page.locator('.steps .step', { hasText: 'Flood' }).click();
     await expect.poll(() => page.locator('.xterm-rows').textContent()).toContain('2500000');

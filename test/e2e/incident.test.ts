@@ -1,4 +1,4 @@
-/** Three systems lost at once, rehearsed in the real console; then the run of a laptop that died, taken over in it. */
+/** Rehearses the simultaneous loss of three systems in the real window, then takes over a run from a failed laptop. */
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -51,7 +51,7 @@ const text = async (where: Locator): Promise<string> => (await where.innerText()
 async function sendDialog(): Promise<void> {
   await enterUntil(page, async () => !(await dialog.isVisible()));
 }
-/** From the menu at the top. */
+/** Selects an item from the More menu at the top. */
 async function more(item: string): Promise<void> {
   await page.getByRole('button', { name: 'More' }).click();
   await page.getByRole('menuitem', { name: item }).click();
@@ -62,12 +62,12 @@ async function tick(label: RegExp): Promise<void> {
   await page.keyboard.press('Space');
   expect(await box.isChecked()).toBe(true);
 }
-/** Does the one thing that the run asks for, and is at another step afterwards. */
+/** Performs the action that the run is waiting for, until it moves to another step. */
 async function confirmStep(heading: string): Promise<void> {
   await expect.poll(() => stepHeading(page)).toContain(heading);
   await enterUntil(page, async () => !(await stepHeading(page)).includes(heading));
 }
-/** The same where it is the last. */
+/** Same as `confirmStep`, but for the last step. */
 async function confirmLast(heading: string): Promise<void> {
   await expect.poll(() => stepHeading(page)).toContain(heading);
   await enterUntil(page, async () => (await primaryLabel(page))?.startsWith('Open the report') === true);
@@ -149,7 +149,7 @@ describe('an incident', () => {
       .poll(() => text(card('Booking Portal')))
       .toContain(MEMBER.startedEarly('Ledger', 'Jonas Weidmann', 'Bookings can wait on paper'));
     await look('side-by-side');
-    await page.keyboard.press('3'); // and by its number to its run
+    await page.keyboard.press('3'); // The number key opens that system's run.
     await expect.poll(() => stepHeading(page)).toContain('Install the portal');
     await backToIncident();
   }, 180_000);
@@ -206,7 +206,7 @@ describe('an incident', () => {
 });
 
 describe('the run of a laptop that died', () => {
-  /** Another laptop with the same runbooks, up to a program under way; its bundle is all that is left of it. */
+  /** Runs the same runbooks on a second laptop until a program is in progress. Only the run's bundle survives. */
   async function dyingLaptop(): Promise<{ run: string; bundle: string }> {
     const data = openDataFolder({
       dataDir: join(folder, 'other'),

@@ -1,4 +1,4 @@
-/** A recovery of seven lines in the window: what it shows, and every key that it takes. */
+/** Tests a seven-stage recovery in the window: what is displayed and every keystroke it requires. */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -85,7 +85,7 @@ it.runIf(isLongRun)(
       if (['running', 'tell', 'agree'].includes(name)) await expectAccessible(page, name);
     };
 
-    // The change of pace is the action that resumes the run.
+    // Changing the pace is what resumes the run.
     await page.getByRole('button', { name: 'Go step by step' }).waitFor();
     await page.keyboard.press('l');
     await typeHere(page, ENV.INES);
@@ -102,7 +102,7 @@ it.runIf(isLongRun)(
           expect.stringContaining('Step south'),
         ]);
         await page.keyboard.press('ArrowDown');
-        // The Enter that follows must start the line, and not open the menu again.
+        // The next Enter must start the stage instead of reopening the menu.
         await press(page, page.getByRole('button', { name: 'More', exact: true }));
         await page.getByRole('menu').waitFor();
         await page.keyboard.press('Escape');

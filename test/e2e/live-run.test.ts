@@ -1,4 +1,4 @@
-/** A live recovery in the window, by keyboard alone: everything that a run can ask of people, a crash in the middle, and the papers at the end. */
+/** Tests a live recovery in the window by keyboard: every kind of prompt, a crash mid-run, and the final documents. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -65,7 +65,7 @@ async function look(name: string): Promise<void> {
   await expectAccessible(page, name, { iframes: false });
 }
 
-/** Presses Enter until a dialog is there. */
+/** Presses Enter until the dialog is visible. */
 async function openDialog(box: Locator): Promise<void> {
   await enterUntil(page, () => box.isVisible());
 }
@@ -117,7 +117,7 @@ describe('before the day', () => {
     expect((await wholePage(page)).includes(VAULT_KEY)).toBe(false);
     await tabTo(page, page.locator('[data-primary]'));
     await page.getByText(`${TEXTS.secretsInMemory} vault_key`).waitFor();
-    // Once: a second round would begin while this one is watched.
+    // Stop pressing Enter once the checks start, or a second round would begin while the test watches this one.
     const judged = page.getByRole('row', { name: /The spare pump starts/u }).getByText('failed', { exact: true });
     await enterUntil(
       page,
@@ -354,7 +354,8 @@ describe('the run', () => {
     await tabTo(page, dialog.getByRole('button', { name: OUTCOME.endProcess }));
     await enterUntil(page, async () => !(await dialog.getByText('Still running:').isVisible()));
     await dialog.getByText('The program has ended').waitFor();
-    // The keeper opens the last valve by hand: the console looks for what must hold, whatever a person says.
+    // Simulate opening the last valve manually. The engine verifies the step's assertions regardless of what the
+    // operator claims.
     writeFileSync(join(runs, dirname(begun), 'full'), 'full\n');
     await choose(page, dialog, 'The step worked');
     await look('outcome');
@@ -452,7 +453,7 @@ describe('the papers', () => {
   });
 
   it('saves an evidence bundle that holds without Blackstart', async () => {
-    // The focus has gone back to the menu, where Enter would open it again.
+    // Focus has returned to the menu, where Enter would reopen it.
     await tabTo(page, page.getByRole('button', { name: 'Save evidence bundle' }));
     await enterUntil(page, () => page.getByText(/blackstart-.*\.zip/u).isVisible());
     const bundle = await written('.zip');

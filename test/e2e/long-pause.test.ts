@@ -1,4 +1,4 @@
-/** A laptop that was shut for a month. */
+/** Simulates a laptop that was closed for a month. */
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';

@@ -1,4 +1,4 @@
-/** The display goes away in the middle of a run: the window is gone with it, the run is not. */
+/** Kills the display mid-run. The window closes with it, but the run must survive. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -53,12 +53,12 @@ it.runIf(process.platform === 'linux')(
 
     const again = await startScreen();
     const second = await launchConsole({ dataDir, env: { DISPLAY: again.display } });
-    // A run that waits for a person is opened at once; one that was interrupted is offered on Home.
+    // A run that is waiting for input opens immediately. An interrupted run is offered on Home.
     await expect.poll(() => primaryLabel(second.page)).toMatch(/^(?:Back to the open run|Resume the run|Confirm)/u);
     await enterUntil(second.page, async () => (await primaryLabel(second.page)) !== 'Back to the open run');
     await expect.poll(() => primaryLabel(second.page)).toMatch(/^(?:Resume the run|Confirm)/u);
     expect(await stepHeading(second.page)).toBe(heading);
-    // The drill's wrong value needs a person; the rest is in its answers file.
+    // The demo's wrong parameter value must be fixed manually. Its answers file covers the rest.
     await driveRun(second.page, { ...FIRST_DRILL_MANNERS, stopAt: /^Decide/u }, 90_000);
     await second.close();
     await again.stop();
@@ -80,7 +80,7 @@ describe.runIf(process.platform === 'linux')('npm start, when its display goes a
   const folder = mkdtempSync(join(tmpdir(), 'blackstart-start-'));
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  /** Starts the window as a person would, takes its display away, and tells what the terminal said. */
+  /** Starts the window as a user would, kills its display, and returns the terminal output. */
   async function loseDisplay(data: string): Promise<{ status: unknown; said: string }> {
     await ensureBuilt(['engine', 'shell', 'renderer']);
     const screen = await startScreen();

@@ -1,4 +1,4 @@
-/** A live recovery in the window that does not follow its runbook, by keyboard. */
+/** Tests a live recovery in the window that deviates from its runbook, by keyboard. */
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -50,7 +50,7 @@ async function startFromProvenCopy(opened: LaunchedConsole): Promise<void> {
   const { page } = opened;
   await openStart(opened);
   await page.locator('.copies .radio.on', { hasText: /loses at least 5 h 5\d min\s*Proven/u }).waitFor();
-  await page.getByText(WARNINGS.noAnswer).waitFor(); // the operator goes on all the same
+  await page.getByText(WARNINGS.noAnswer).waitFor(); // The operator continues anyway.
   await look(opened, 'start');
   await press(page, page.getByRole('button', { name: COPIES.prove }));
   await page.locator('.copies .radio:not(.on)', { hasText: 'Failed its proof' }).waitFor({ timeout: 60_000 });
@@ -312,7 +312,7 @@ it.runIf(isLongRun)(
     await night.finishSlowStep();
     await enterUntilLabel(opened, NEXT_ACTION.closeOutage);
 
-    // What somebody else has changed in the folder meanwhile must not be signed with the kept port.
+    // Saving the new port must not also sign changes that someone else has made in the folder.
     night.cli.write('shop/system.yaml', `${night.read('shop/system.yaml')}# Ask Aylin.\n`);
     await enterUntil(page, () => page.getByRole('heading', { name: CLOSING.title }).isVisible());
     await choose(page, page.getByRole('group', { name: CLOSING.works('shop') }), 'Yes');

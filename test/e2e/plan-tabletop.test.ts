@@ -1,4 +1,7 @@
-/** From the start page to a running clock in the real console, and a scenario that is edited, saved and opened there. */
+/**
+ * Tests starting a tabletop exercise from the start page in the real window, and editing, saving and opening a
+ * scenario.
+ */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Locator, Page } from 'playwright';

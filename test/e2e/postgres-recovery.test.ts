@@ -1,4 +1,6 @@
-/** A dump that PostgreSQL 18 wrote with `>`, from its restore test in the window to a live recovery into a database. */
+/**
+ * Takes a PostgreSQL 18 dump written with `>` from its restore test in the window to a live recovery into a database.
+ */
 import { execFileSync } from 'node:child_process';
 import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -36,7 +38,7 @@ describeWithConda('a dump of PostgreSQL 18 in the window', () => {
     execFileSync('sh', ['-c', '"$0" -Fc shop > shop.dump', pgDump], { cwd: place.folder, env });
     await server.query('DROP TABLE orders');
 
-    // Without a host, the clients from conda-forge look for the socket in /tmp.
+    // If no host is given, the conda-forge clients look for the socket in /tmp.
     const port = String(20_000 + (process.pid % 10_000));
     symlinkSync(join(server.host, `.s.PGSQL.${server.port}`), `/tmp/.s.PGSQL.${port}`);
     onTestFinished(() => rmSync(`/tmp/.s.PGSQL.${port}`));

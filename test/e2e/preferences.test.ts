@@ -1,4 +1,4 @@
-/** What a person set about the window is there at the next start, though the page's session is in memory. */
+/** Tests that window preferences persist across restarts, even though the renderer's session is in memory. */
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

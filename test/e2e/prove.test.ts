@@ -1,4 +1,4 @@
-/** A folder of encrypted SQLite copies, from the drop on Home to a runbook, a signed page and a timer. */
+/** Takes a folder of encrypted SQLite backups from drag-and-drop on Home to a runbook, a test report and a schedule. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -38,7 +38,7 @@ const day = (age: number): string => new Date(Date.now() - age * 86_400_000).toI
 let opened: LaunchedConsole;
 let page: Page;
 
-/** The sessions are missing since yesterday. */
+/** Backups from yesterday onwards are missing the sessions. */
 function writeCopy(age: number, orders = 1342): void {
   const file = at(`${age}.db`);
   rmSync(file, { force: true });
@@ -57,7 +57,7 @@ beforeAll(async () => {
   for (const name of ['nas', 'bin']) mkdirSync(at(name));
   for (const age of [2, 1, 0]) writeCopy(age);
   writeFileSync(at('nas', 'logo.png'), 'an upload');
-  // The timers of the machine that runs the test are left alone.
+  // Stub systemctl so that the test does not touch the host's timers.
   writeFileSync(at('bin', 'systemctl'), '#!/bin/sh\n', { mode: 0o755 });
   opened = await launchConsole({
     dataDir: at('data'),
@@ -84,7 +84,7 @@ async function open(path: string): Promise<void> {
   await button(CHOOSE.open).click();
 }
 
-// Each test goes on where the one before it ended.
+// Each test depends on the state left by the previous one.
 describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () => {
   it('recognises a folder that is dropped on Home, and asks until the passphrase is right', async () => {
     await heading(CHOOSE.drop).waitFor();
@@ -268,7 +268,7 @@ describe('proving a backup in the window', { retry: 0, timeout: 180_000 }, () =>
     await button(CHOSEN.start).click();
     await page.locator('.restore-progress').getByText('Restoring').waitFor({ timeout: 90_000 });
     await look('restoring');
-    // The window is open and restores. Commands and the night work all the same.
+    // CLI commands and the nightly run must work while the window is open and restoring.
     const place = { env: { PATH: process.env['PATH'] ?? '', BLACKSTART_DATA: at('data') }, cwd: folder };
     expect((await blackstart(['prove', at('1.db'), '--no-save'], place)).status).toBe(0);
     expect((await blackstart(['prove', '--all', '--json'], place)).json()).toMatchObject({

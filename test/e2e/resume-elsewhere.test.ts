@@ -1,4 +1,4 @@
-/** A live recovery that failed in a terminal is finished in the window, by keyboard alone. */
+/** Finishes a live recovery in the window, by keyboard, after it failed in a terminal. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -45,7 +45,7 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
     operator: 'ines-moreau',
     answers: { decisions: { site: 'north' } },
   });
-  // A drill that was begun later must not come before it.
+  // An exercise that started later must not take priority over the live run.
   await finish(
     lab,
     await lab.runs.start(
@@ -77,7 +77,7 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
   await enterUntil(page, () => dialog.isVisible());
   await dialog.getByText('2 Step fetch').waitFor();
   const passphrase = dialog.getByLabel(TEXTS.passphrase);
-  // What is needed has the keyboard already: letters beside a field are keys of the screen.
+  // The required field must already have focus, because letters typed outside a field act as shortcuts.
   await expect.poll(() => passphrase.evaluate((field) => field === document.activeElement)).toBe(true);
   await choose(page, dialog, 'Use the new text');
   await write(page, passphrase, PER.passphrase);
@@ -85,7 +85,7 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
   await look('wrong-passphrase');
   await write(page, passphrase, INES.passphrase);
   await enterUntil(page, async () => !(await dialog.isVisible()));
-  // The wrong word first: the program refuses it, and it is asked for again.
+  // Enter a wrong value first. The program rejects it, and the prompt is shown again.
   const word = page.locator('.ask textarea');
   await enterUntil(page, () => word.isVisible());
   await typeHere(page, 'blue dor');
@@ -116,7 +116,7 @@ it('goes on with a recovery that a terminal left, with the text as it was correc
 
   await enterUntil(page, async () => (await stepHeading(page)).includes('Step wipe'));
   await page.getByLabel(NO_RETURN.confirm('wipe')).and(page.locator(':focus')).waitFor();
-  // One Enter, right after the last letter: it is carried out.
+  // A single Enter immediately after the last letter must be accepted.
   await typeHere(page, 'wipe');
   await page.keyboard.press('Enter');
   await expect.poll(() => primaryLabel(page)).toMatch(/^Close the outage/u);

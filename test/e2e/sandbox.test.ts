@@ -1,4 +1,4 @@
-/** Chromium's own sandbox, which root cannot use: the console as an ordinary user starts it. */
+/** Tests Chromium's sandbox. It is not available to root, so the app is started as an unprivileged user. */
 import { chmodSync, chownSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,13 +7,13 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { makeShellApp, runtimeFor, until } from '../support/electron.ts';
 
 const isRoot = process.platform === 'linux' && process.getuid?.() === 0;
-/** `nobody` on Debian. */
+/** UID of `nobody` on Debian. */
 const NOBODY = 65534;
 
 let shell: Awaited<ReturnType<typeof makeShellApp>>;
 let home: string;
 
-/** Playwright starts one program; this one becomes an ordinary user first. */
+/** Playwright can only launch a single executable, so return a wrapper that drops privileges first. */
 function asOrdinaryUser(executable: string): string {
   if (!isRoot) return executable;
   const file = join(home, 'start');
@@ -54,7 +54,7 @@ it("runs the page in the operating system's sandbox when an ordinary user starts
   await until(page, 'typeof seen === "object" && seen.events.length > 0');
   const pid = await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.webContents.getOSProcessId());
   if (process.platform === 'linux') {
-    // 2: a filter on system calls is in force.
+    // Seccomp mode 2 means that a syscall filter is active.
     expect(readFileSync(`/proc/${pid}/status`, 'utf8')).toMatch(/^Seccomp:\s+2$/m);
   }
   expect(await app.evaluate(({ app: shellApp }) => shellApp.commandLine.hasSwitch('no-sandbox'))).toBe(false);

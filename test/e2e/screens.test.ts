@@ -1,4 +1,7 @@
-/** Every screen in the real window: pictures at both sizes, dark and light; axe finds nothing; hostile keys and closings. */
+/**
+ * Visits every screen in the real window: screenshots at both sizes and in both themes, axe checks, and disruptive key
+ * presses and window closes.
+ */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -47,13 +50,13 @@ afterAll(async () => {
   rmSync(dataDir, { recursive: true, force: true });
 });
 
-/** Looks at the screen as it stands: a picture a size and theme, and axe in both themes. */
+/** Takes a screenshot of the current screen for each size and theme, and runs axe in both themes. */
 async function look(name: string): Promise<void> {
   await takePictures({ app: opened.app, page }, pictures, name);
   await expectAccessible(page, name);
 }
 
-/** What a camera reads off the screen. */
+/** Decodes the QR code from a screenshot, as a camera would. */
 async function readQr(code: Locator): Promise<string> {
   const png = (await code.screenshot()).toString('base64');
   const picture = await opened.app.evaluate(({ nativeImage }, data) => {
@@ -88,7 +91,7 @@ describe('the quiet screens', () => {
     await page.keyboard.press('r');
     await page.getByRole('heading', { level: 1, name: 'Lanterns' }).waitFor();
     await page.getByRole('button', { name: /Check everything/u }).click();
-    // The First drill makes its invented service first.
+    // The demo has to create its sample service first.
     await page.getByRole('button', { name: /Stop checking/u }).waitFor({ timeout: 90_000 });
     await page.getByRole('button', { name: /Check everything/u }).waitFor({ timeout: 90_000 });
     await page.getByText('Ready', { exact: true }).first().waitFor();
@@ -111,7 +114,7 @@ describe('the quiet screens', () => {
   it('marks what is dead, and shows what turns red with it', async () => {
     await goTo(page, 'Services that are down');
     await page.getByRole('heading', { level: 1, name: TEXTS.nothingDown }).waitFor();
-    // By name: which service is first depends on the runbooks.
+    // Select by name, because the order of services depends on the runbooks.
     await page.getByRole('button', { name: SERVICES.markNamed(false, 'cluster'), exact: true }).click();
     await page.locator('[data-primary]').focus();
     await page.getByText(SERVICES.notSavedYet).waitFor();
@@ -266,7 +269,7 @@ describe('the quiet screens', () => {
     await page.evaluate(
       'globalThis.sound = Date.prototype.getUTCDate; Date.prototype.getUTCDate = () => { throw new Error("no such day"); }',
     );
-    // The clock draws itself again every second, and with it the day.
+    // The clock re-renders every second, which calls the broken date method.
     await page.getByRole('heading', { name: FAILED_SCREEN.head.title }).waitFor();
     await page.screenshot({ path: join(pictures, 'not-drawn.png') });
     await page.evaluate('Date.prototype.getUTCDate = globalThis.sound');
@@ -345,7 +348,8 @@ describe('a run', () => {
       for (let count = 0; count < times; count += 1)
         await client.send('Input.dispatchKeyEvent', { type: 'keyDown', autoRepeat: true, ...key });
     };
-    // A press may fall into the half second in which a new action ignores Enter: then a person presses again, and holds.
+    // A new action ignores Enter for half a second. If the press falls in that window, press again and hold, as a user
+    // would.
     await expect
       .poll(
         async () => {
@@ -363,7 +367,7 @@ describe('a run', () => {
       .poll(async () => {
         await repeat(20);
         const label = await primaryLabel(page);
-        return label === 'Try again' ? page.locator('main').innerText() : label; // what failed, in the words of the screen
+        return label === 'Try again' ? page.locator('main').innerText() : label; // Show the on-screen error if this fails.
       })
       .toMatch(/^Run step 13/u);
     await repeat(300);

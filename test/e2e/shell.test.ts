@@ -1,4 +1,4 @@
-/** The real shell in a real window, with a small page and a small engine process behind it. */
+/** Tests the real Electron shell in a real window, with a minimal page and a minimal engine process. */
 import { spawn } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
@@ -37,12 +37,12 @@ const about = async (page: Page): Promise<z.infer<typeof About>> => About.parse(
 const lines = (dataDir: string): string[] =>
   existsSync(join(dataDir, 'host.log')) ? readFileSync(join(dataDir, 'host.log'), 'utf8').trim().split('\n') : [];
 
-/** What a descriptor leads to when it can be shared over a fork: `socket:[123]`, `pipe:[456]`. */
+/** Returns the descriptor's link target if it can be shared across a fork, such as `socket:[123]` or `pipe:[456]`. */
 function linked(descriptor: string): string[] {
   try {
     return [readlinkSync(descriptor)].filter((name) => /^(?:socket|pipe):/u.test(name));
   } catch {
-    return []; // closed meanwhile
+    return []; // Already closed.
   }
 }
 
@@ -215,7 +215,8 @@ describe('the window', () => {
       const reached = await fetch('https://example.invalid/').then(() => 'reached', () => 'refused');
       return [window.inline === undefined, evaluated, reached];
     })()`);
-    // Playwright's own evaluation does not count: the policy binds what the page's code does later.
+    // The eval result is not checked: Playwright's own evaluation bypasses the CSP, which only applies to later page
+    // code.
     expect(tried).toEqual([true, expect.any(String), 'refused']);
     expect(await opened.page.evaluate('navigator.permissions.query({name: "geolocation"}).then(p => p.state)')).toBe(
       'denied',

@@ -1,4 +1,4 @@
-/** A system's page after several nights, of which the last has lost most of its rows. */
+/** Tests a system's page after several nightly runs, where the latest backup has lost most of its rows. */
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { ROOT } from '../../scripts/places.mjs';

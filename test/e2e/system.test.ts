@@ -1,4 +1,6 @@
-/** A system's page in the real window: its backup is proven there, and its forms change its files and sign them again. */
+/**
+ * Tests a system's page in the real window: running a restore test, and forms that edit and re-sign the system's files.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The ready scenarios on the facilitator's screen and on the projector, from the story to the debrief. */
+/** Plays the built-in scenarios on the facilitator's screen and the projector, from the briefing to the debrief. */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -45,7 +45,7 @@ describe.runIf(isLongRun)('a ready scenario', { timeout: 400_000 }, () => {
     await expectAccessible(which, name, { iframes: false });
   }
 
-  /** @returns the projector */
+  /** @returns the projector window */
   async function start(scenario: string): Promise<Page> {
     await goTo(page, 'Exercises');
     await page.locator(`.scenario-choice input[value="${scenario}"]`).check({ force: true });

@@ -1,4 +1,7 @@
-/** A whole tabletop in the real console, by keyboard alone: two windows, three injects, answers, an absence, the end, its report. */
+/**
+ * Runs a full tabletop exercise in the real app by keyboard: two windows, three injects, responses, an absence, the end
+ * and the report.
+ */
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -41,7 +44,7 @@ afterAll(async () => {
   rmSync(dataDir, { recursive: true, force: true });
 });
 
-/** Pictures of a window at both sizes, dark and light, and what axe finds. */
+/** Takes screenshots of a window at both sizes and in both themes, and runs axe on it. */
 async function look(which: Page, name: string): Promise<void> {
   if (process.env['BLACKSTART_PICTURES'] !== undefined) {
     for (const [width, height] of [
@@ -61,7 +64,7 @@ async function look(which: Page, name: string): Promise<void> {
 async function closes(): Promise<void> {
   await dialog.waitFor({ state: 'detached' });
 }
-/** A letter opens a dialog; the field that has the focus takes the words; Enter sends. */
+/** Opens a dialog with its shortcut key, types into the focused field, and submits with Enter. */
 async function note(key: string, words: string): Promise<void> {
   await pressUntil(page, key, dialog);
   await typeHere(page, words);
@@ -143,7 +146,7 @@ describe('a tabletop', () => {
     await look(page, 'step');
     await act(/^Simulate step 1/u);
     await expect.poll(() => primaryLabel(page)).toMatch(/^Simulate step 2/u);
-    // It keeps the time that it is given, so it does not come with the step that it affects.
+    // A rescheduled inject keeps its new time, so it does not fire with the step that it affects.
     await page
       .locator('.inj')
       .getByRole('button', { name: /The key in the manager/u })

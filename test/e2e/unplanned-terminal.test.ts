@@ -1,4 +1,4 @@
-/** A terminal of the operator's own in the window, with a real shell. */
+/** Tests the operator's ad-hoc terminal in the window, with a real shell. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';

@@ -1,4 +1,4 @@
-/** The window on a laptop whose bubblewrap does not work, and a window that is killed during a run. */
+/** Tests the window when bubblewrap does not work, and when the window is killed during a run. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';

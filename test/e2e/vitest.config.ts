@@ -14,7 +14,7 @@ export default defineConfig({
     testTimeout: 120_000,
     hookTimeout: 180_000,
     setupFiles: ['test/support/each-file.ts', 'test/support/own-screen.ts'],
-    // Two windows side by side: each waits for its tools, its engine or its animations half of the time.
+    // Run two windows in parallel, because each spends half its time waiting for tools, the engine or animations.
     maxWorkers: 2,
   },
 });

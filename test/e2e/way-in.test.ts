@@ -1,4 +1,4 @@
-/** From the start page into a live recovery of one's own system, on a laptop whose clock is not UTC. */
+/** Starts a live recovery of a user-defined system from the start page, in a time zone other than UTC. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -54,7 +54,7 @@ async function look(name: string): Promise<void> {
   await expectAccessible(page, name, { iframes: false });
 }
 
-// Each test goes on where the one before it ended.
+// Each test depends on the state left by the previous one.
 describe('the way into a recovery', { retry: 0, timeout: 120_000 }, () => {
   it('offers one’s own system, and examples only after it', async () => {
     await page.locator('.sys').waitFor();

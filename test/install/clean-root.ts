@@ -1,4 +1,6 @@
-/** A Debian as debootstrap makes it, with one ordinary account. Commands run in it with the network cut, unless they ask for it. */
+/**
+ * A debootstrap Debian root with one unprivileged account. Commands run without network access unless they request it.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +11,7 @@ import { CACHE } from '../../scripts/places.mjs';
 export const canMakeRoots = process.platform === 'linux' && process.getuid?.() === 0;
 const PATH = '/home/kim/.local/bin:/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin';
 const WITHOUT_NETWORK = ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
-/** Not chroot: a process in one may not make the user namespace that Chromium's sandbox wants. */
+/** Uses pivot_root, because a process in a chroot cannot create the user namespace that Chromium's sandbox needs. */
 const ENTER = `cd "$0" && mount --bind . . && cd "$0" && mount -t proc proc proc && mount --rbind /dev dev &&
   mount --bind /tmp/.X11-unix tmp/.X11-unix && pivot_root . mnt && cd / && umount -l /mnt && exec "$@"`;
 
@@ -20,13 +22,13 @@ interface How {
 }
 
 export interface CleanRoot {
-  /** A path in the root, as this machine reaches it. */
+  /** Converts a path inside the root to a host path. */
   path(inside: string): string;
-  /** A line of the shell, in the home folder; `said` is both outputs. */
+  /** Runs a shell command in the home folder. `said` is stdout and stderr combined. */
   run(line: string, how?: How): { status: number | null; stdout: string; said: string };
-  /** The same, but it throws unless the line succeeds. @returns both outputs */
+  /** Like `run`, but throws if the command fails. Returns stdout and stderr combined. */
   must(line: string, how?: How): string;
-  /** Opens the window with `blackstart window` and starts the First drill. @returns what the page says then */
+  /** Opens the window with `blackstart window`, starts the demo, and returns the page text. */
   driveWindow(env?: How['env']): string;
   remove(): void;
 }
@@ -46,9 +48,9 @@ function bootstrap(suite: string): string {
 export function makeCleanRoot(suite: 'bookworm' | 'trixie'): CleanRoot {
   const root = mkdtempSync(join(tmpdir(), `bs-test-${suite}-`));
   execFileSync('cp', ['-a', `${bootstrap(suite)}/.`, root]);
-  // A machine that has never had a display lacks the folder of its sockets.
+  // The X11 socket folder does not exist on a machine that has never had a display.
   execFileSync('mkdir', ['-p', '-m', '1777', '/tmp/.X11-unix', join(root, 'tmp', '.X11-unix')]);
-  // this machine's ways to the package registries
+  // Copy the host's network configuration so that the package registries are reachable.
   for (const file of ['/etc/hosts', '/etc/resolv.conf', '/etc/ssl/certs/ca-certificates.crt'])
     cpSync(file, join(root, file), { dereference: true });
   const inside = ({ asRoot = false, withNetwork = false, env = {} }: How): string[] => {
@@ -81,7 +83,7 @@ export function makeCleanRoot(suite: 'bookworm' | 'trixie'): CleanRoot {
     run,
     must,
     driveWindow: (env = {}) => {
-      const BLACKSTART_DATA = `/home/kim/window-${crypto.randomUUID()}`; // in which the First drill is still to do
+      const BLACKSTART_DATA = `/home/kim/window-${crypto.randomUUID()}`; // A fresh data folder still offers the demo.
       const command = [
         ...inside({ env: { DISPLAY: process.env['DISPLAY'] ?? '', BLACKSTART_DATA, ...env } }),
         'blackstart',
@@ -106,7 +108,7 @@ export function installWithApt(root: CleanRoot, packages: string): void {
   );
 }
 
-/** @returns the text of its report */
+/** @returns the text of the demo's report */
 export function runFirstDrill(root: CleanRoot): string {
   const report = /\/home\/kim\/\S+\.html/u.exec(root.must('blackstart drill first'))?.[0];
   return root.must(`cat ${report ?? 'no-report-was-named'}`);

@@ -1,4 +1,7 @@
-/** The Debian package and the rpm in clean roots; and from there, a stick to a laptop that has nothing. */
+/**
+ * Installs the deb and the rpm in clean roots, then uses a USB drive from there to set up a laptop with nothing
+ * installed.
+ */
 import { cpSync, existsSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -26,7 +29,7 @@ function makeLaptop(suite: 'bookworm' | 'trixie', more = ''): CleanRoot {
   return root;
 }
 
-/** Debian's rpm installs it. That does not try the names of the libraries, which are Fedora's. */
+/** Installs with Debian's rpm, so the Fedora library dependency names are not tested. */
 function makeLaptopWithRpm(): CleanRoot {
   const root = makeCleanRoot('trixie');
   cpSync(rpm, root.path('/tmp/blackstart.rpm'));
@@ -125,7 +128,7 @@ describe.runIf(canMakeRoots)('the packages for Linux', () => {
     });
 
     it('brings a newer version, which is tried and taken over; one command goes back', () => {
-      // The same build under a higher number stands in for the next release.
+      // Simulate the next release with the same build and a higher version number.
       first.must('cp -r /opt/Blackstart next');
       for (const file of globSync(first.path('/home/kim/next/resources/program/build/engine/*.mjs')))
         writeFileSync(file, readFileSync(file, 'utf8').replaceAll(`"${VERSION}"`, `"${NEWER}"`));

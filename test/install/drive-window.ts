@@ -1,4 +1,4 @@
-/** `drive-window.ts PROGRAM WORD…`: opens the window with that command, starts the First drill in it, and prints what the page says. */
+/** `drive-window.ts PROGRAM ARG…` opens the window with that command, starts the demo, and prints the page text. */
 import { openPackagedWindow, startFirstDrill } from '../support/packaged-window.ts';
 
 const [program = '', ...words] = process.argv.slice(2);

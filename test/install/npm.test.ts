@@ -1,4 +1,7 @@
-/** `npm install -g` from the tarball and from a git address: in a clean root, by an ordinary account with an empty home. */
+/**
+ * Tests `npm install -g` from the tarball and from a git URL, in a clean root, as an unprivileged user with an empty
+ * home folder.
+ */
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, globSync, mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -12,7 +15,7 @@ import { canMakeRoots, installWithApt, makeCleanRoot, runFirstDrill, type CleanR
 const git = (...words: string[]): string => execFileSync('git', words, { cwd: ROOT, encoding: 'utf8' });
 const ELECTRON = { ELECTRON_OVERRIDE_DIST_PATH: '/opt/electron' };
 
-/** The files as they are now, committed or not. */
+/** Creates a repository from the current working tree, including uncommitted changes. */
 function makeRepository(folder: string): void {
   for (const file of git('ls-files', '-z', '--cached', '--others', '--exclude-standard').split('\0'))
     if (file !== '' && existsSync(join(ROOT, file))) cpSync(join(ROOT, file), join(folder, file));
@@ -27,7 +30,7 @@ describe.runIf(canMakeRoots)('installed with npm', () => {
   beforeAll(async () => {
     root = makeCleanRoot('bookworm');
     installWithApt(root, 'git libgtk-3-0 libnss3 libasound2 libgbm1 libx11-xcb1');
-    // This machine's own Node and npm, which may be older than the engine needs. The root has no compiler.
+    // Use the host's Node and npm, which may be older than the engine requires. The root has no compiler.
     cpSync(process.env['npm_node_execpath'] ?? process.execPath, root.path('/usr/local/bin/node'), {
       dereference: true,
     });

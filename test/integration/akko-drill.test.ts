@@ -1,6 +1,7 @@
 /**
- * Drill 1 of AKKO as it ships, with no sandbox and with the object storage down: the dump comes from the kit and goes into a temporary
- * PostgreSQL. `npm run rehearse akko-single-database` does it with a real cluster and a real S3.
+ * Runs AKKO's Drill 1 unmodified, with no sandbox and with object storage down. The dump is taken from the kit and
+ * restored into a temporary PostgreSQL server. `npm run rehearse akko-single-database` runs it against a real cluster
+ * and real S3.
  */
 import { once } from 'node:events';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';

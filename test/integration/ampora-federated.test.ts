@@ -1,7 +1,7 @@
 /**
- * The rehearsal of a lost region that its peers serve: the shipped runbook, through the command line, against a peer that is a real
- * database behind the health endpoints. What happens in Ampora's own screens (the fleet, the handover, an agent's identity) is manual by
- * nature: people confirm it, and the handover is only talked through.
+ * Rehearses the loss of a region whose peers take over. Runs the built-in runbook through the CLI against a peer that
+ * is a real database behind the health endpoints. Actions in Ampora's own UI (the fleet, the handover, an agent's
+ * identity) are inherently manual, so they are only confirmed, and the handover is only walked through.
  */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

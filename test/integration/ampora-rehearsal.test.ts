@@ -1,6 +1,6 @@
 /**
- * Ampora's rehearsal from end to end: the shipped runbook, through the command line, against a real PostgreSQL whose primary is gone and
- * a real pgBackRest repository.
+ * Runs Ampora's rehearsal end to end through the CLI, with the built-in runbook, a real PostgreSQL whose primary is
+ * lost, and a real pgBackRest repository.
  */
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { randomBytes } from 'node:crypto';
@@ -28,13 +28,13 @@ const MINUTES = 60_000;
 
 describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', { timeout: 5 * MINUTES }, () => {
   let lab: AmporaLab;
-  /** The rehearsal with everything in order. */
+  /** Result of the happy-path rehearsal. */
   let whole: { data: string; result: CommandResult };
   beforeAll(async () => {
     lab = await startAmporaLab();
     const data = dataDir();
     whole = { data, result: await rehearse(data) };
-  }, 8 * MINUTES); // it may have to wait for the lab of the window test
+  }, 8 * MINUTES); // May have to wait for the e2e test to release the lab.
   afterAll(async () => {
     await lab.remove();
   });
@@ -140,14 +140,14 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
         mode: 0o644,
       });
       const { values } = lab.copyKit(removeNewestWal);
-      // Still the lab's server, under a name that the runbook does not know as this machine.
+      // This is still the lab's server, but under an address that the runbook does not recognise as local.
       const health_url = lab.healthUrl.replace('127.0.0.1', '127.1');
       const answer = RunAnswer.parse(
         (await rehearse(dataDir(), { ...values, health_url, tenants_min: '1' }, answers)).json(),
       );
       expect(answer.run.state).toBe('succeeded');
       expect(stepOf(answer, 'count-tenants').assertions[0]?.actual).toContain(String(TENANTS - 50));
-      expect(answer.run.rpo.met).toBeNull(); // no commit was replayed, so nobody knows where the data ends
+      expect(answer.run.rpo.met).toBeNull(); // No commit was replayed, so the recovery point is unknown.
       for (const id of ['live', 'ready']) expect(stepOf(answer, id).state, id).toBe('skipped');
       expect(stepOf(answer, 'small-rollout').reason).toBe('Simulated');
     },
@@ -196,7 +196,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
     expect(readiness.checks.find(({ id }) => id === 'key-canary')?.outcome).toBe('pass');
   });
 
-  /** What a person answers to a failed key proof: give up. */
+  /** Writes an answers file that aborts the run when key verification fails. */
   function abortAnswers(kit: string): string {
     const path = join(kit, 'abort.yaml');
     writeFileSync(
@@ -252,7 +252,7 @@ describe.skipIf(missing.length > 0)('the rehearsal of Ampora after total loss', 
   );
 });
 
-/** Manifests are kept twice by pgBackRest, so one damaged copy is no damage yet. */
+/** Picks a data file, because pgBackRest stores two copies of each manifest and tolerates one being corrupt. */
 function largestDataFile(folder: string): string {
   const files = readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile() && entry.name.endsWith('.zst'))

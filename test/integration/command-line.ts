@@ -1,4 +1,4 @@
-/** The real command line as a process of its own, for the tests that go through it from end to end. */
+/** Runs the real CLI in a separate process, for end-to-end tests. */
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -11,21 +11,21 @@ export interface CommandResult {
   status: number | null;
   stdout: string;
   stderr: string;
-  /** The one JSON document on standard output. */
+  /** Parses stdout as a single JSON document. */
   json(): unknown;
 }
 
 export interface CommandPlace {
   env: Readonly<Record<string, string>>;
   cwd: string;
-  /** Turns an argv into the one that is started, for example under another account. */
+  /** Wraps the argv before it is spawned, for example to run under another account. */
   as?: (argv: readonly string[]) => readonly string[];
 }
 
-// The launcher takes the bundle when it is newer than the sources: each call then starts four times as fast.
+// The launcher uses the bundle if it is newer than the sources, which makes each call start four times faster.
 await ensureBuilt(['engine']);
 
-/** @param output what a command said, wherever it ran */
+/** @param output the command's output, from any kind of runner */
 export function toResult(output: Pick<CommandResult, 'status' | 'stdout' | 'stderr'>): CommandResult {
   return {
     ...output,
@@ -53,7 +53,7 @@ export async function blackstart(argv: readonly string[], place: CommandPlace): 
   return toResult({ status, ...output });
 }
 
-/** The parts of a run's document that these tests read. */
+/** The fields of a run's JSON output that these tests use. */
 export const RunAnswer = z.looseObject({
   run: z.looseObject({
     id: z.string(),

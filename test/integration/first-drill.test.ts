@@ -1,4 +1,4 @@
-/** The First drill through the command line: from an empty data folder to a report, and what happens when its material is broken. */
+/** Runs the demo through the CLI from an empty data folder to a report, and tests it with corrupted demo files. */
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -57,7 +57,7 @@ afterAll(() => {
   rmSync(material.dataDir, { recursive: true, force: true });
 });
 
-/** As opening the drill does: the shares of a new making come into the drill's register. */
+/** Enrolls newly generated shares in the demo's register, as opening the demo does. */
 async function enroll(): Promise<void> {
   const { node, launcher, runbooks } = findInstallation(process.execPath);
   const folder = openDataFolder({
@@ -75,7 +75,7 @@ async function enroll(): Promise<void> {
   }
 }
 
-/** Flips one bit of a share's value; it stays a share that can be read. */
+/** Flips one bit in a share's value, so that the share still parses. */
 function flipBit(share: string): void {
   const bytes = Buffer.from(readFileSync(share, 'utf8'), 'base64');
   bytes.writeUInt8(bytes.readUInt8(5) ^ 1, 5);
@@ -182,7 +182,9 @@ describe('the First drill turns red', () => {
   });
 });
 
-/** As if the backup had been made after `sql`: opened, changed, sealed again, with sums that match. */
+/**
+ * Simulates a backup taken after `sql` ran: decrypts it, applies the change, re-encrypts it and updates the checksums.
+ */
 async function rewriteBackup(path: string, sql: string): Promise<void> {
   const identity =
     material

@@ -1,4 +1,4 @@
-/** A real Gitea, from conda-forge, comes up in a rehearsal on its restored PostgreSQL database and files. */
+/** Tests that a rehearsal starts a real Gitea from conda-forge on its restored PostgreSQL database and files. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -21,10 +21,10 @@ const PREFIX = join(tmpdir(), 'bs-test-gitea');
 const GITEA = join(PREFIX, 'bin', 'gitea');
 const COMMON =
   '[security]\nINSTALL_LOCK = true\n[log]\nLEVEL = Warn\n[database]\nDB_TYPE = postgres\nNAME = gitea\nUSER = gitea\n';
-/** As on the live server: an account, a database and a password that this laptop does not have. */
+/** Production settings, with an account, a database and a password that do not exist locally. */
 const LIVE_SETTINGS = `RUN_USER = git\n${COMMON}HOST = localhost:5432\nPASSWD = the live password\n[server]\nHTTP_PORT = 3000\n`;
 
-/** A user and a repository, made by Gitea itself. */
+/** Backs up a user and a repository that were created by Gitea itself. */
 async function backUpGitea(cli: CommandFolder): Promise<void> {
   const bench = makeBench();
   onTestFinished(() => bench.remove());

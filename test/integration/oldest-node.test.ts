@@ -1,4 +1,7 @@
-/** An installation from npm as macOS, Windows and arm64 get it: without a Node of its own, on the oldest one that is promised. */
+/**
+ * Tests an npm installation without a bundled Node, as on macOS, Windows and arm64, on the oldest supported Node
+ * version.
+ */
 import { spawnSync } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { cpSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** Eight hours of a recovery with the real engine and real programs; only the waiting is left out. */
+/** Simulates an eight-hour recovery with the real engine and real programs. Only the waiting is skipped. */
 import { hash } from 'node:crypto';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { Report } from '../../electron/contract/report.ts';
@@ -32,7 +32,7 @@ const HOURS: readonly Trouble[] = [
   'clock-forward',
   'none',
 ];
-/** The long day has six rounds an hour, and closes the window in two more of them. */
+/** `test:long` runs six rounds per hour and closes the window in two of the extra rounds. */
 const troubles = HOURS.flatMap((trouble): Trouble[] =>
   IS_LONG ? [trouble, 'none', 'window-closed', 'none', 'window-closed', 'none'] : [trouble],
 );
@@ -45,20 +45,20 @@ const PLAN: DayPlan = {
 };
 const FULL_ROUND = troubles.indexOf('full-disk');
 
-/** A day of 24 rounds grows by under 2 MiB: the state of its steps, and code that is compiled. */
+/** A day of 24 rounds grows by less than 2 MiB, from step state and compiled code. */
 const MOST_GROWTH = 12 * MIB;
 
-/** Against the end of the first round, when everything has been loaded and used once. */
+/** Uses the end of the first round as the baseline, when everything has been loaded and used once. */
 function findGrowth([first, ...later]: readonly Usage[]): string[] {
   if (first === undefined) throw new Error('Nothing was measured.');
   return later.flatMap(({ bytes, openFiles }, index) => [
     ...(bytes - first.bytes > MOST_GROWTH ? [`round ${index + 1}: ${bytes - first.bytes} more bytes`] : []),
-    // one for each round would be a leak; a few come and go
+    // Allow a few transient files. One more per round would be a leak.
     ...(openFiles - first.openFiles > 5 ? [`round ${index + 1}: ${openFiles - first.openFiles} more open files`] : []),
   ]);
 }
 
-/** Without its fonts, which would fill the message of a failure. */
+/** Strips the embedded fonts, which would flood a failure message. */
 const pageOf = (report: Report): string => renderReport(report, 'html').replace(/<style>.*<\/style>/su, '');
 const stored = (bytes: Buffer) => ({ sha256: hash('sha256', bytes), size: bytes.length });
 

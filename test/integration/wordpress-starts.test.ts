@@ -1,4 +1,7 @@
-/** A real WordPress comes up in a rehearsal from its Compose file, under Podman, on its restored MariaDB database and files. */
+/**
+ * Tests that a rehearsal starts a real WordPress from its Compose file under Podman, on its restored MariaDB database
+ * and files.
+ */
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -26,7 +29,9 @@ require ABSPATH . 'wp-admin/includes/upgrade.php';
 add_filter('pre_http_request', fn() => new WP_Error('offline'));
 wp_install('Teapot', 'admin', 'admin@blog.example', false);
 `;
-/** It comes back with the files, and says in the page what the container has and reaches. */
+/**
+ * This plugin is restored with the files, and prints the container's capabilities and what it can reach into the page.
+ */
 const PLUGIN = `<?php add_action('wp_footer', function () {
   preg_match('/CapBnd:\\s+(\\w+)/', file_get_contents('/proc/self/status'), $rights);
   echo implode(', ', [

@@ -1,4 +1,6 @@
-/** A live run takes no approval from an answers file: the lab's people come to a terminal and type their passphrases. */
+/**
+ * A live run does not accept approvals from an answers file, so the approvers' passphrases are typed into a terminal.
+ */
 import { stripVTControlCharacters } from 'node:util';
 import { spawn } from '@lydell/node-pty';
 import { BLACKSTART } from '../integration/command-line.ts';
@@ -8,7 +10,10 @@ import type { LabPerson, RehearsalPlace } from './rehearsal.ts';
 const LIMIT_MS = 900_000;
 const SILENCE_MS = 5_000;
 
-/** Resumes the last run and returns the exit status. The first person who is offered approves; any other question is left by Ctrl+C. */
+/**
+ * Resumes the last run and returns the exit code. The first listed person approves, and any other prompt is cancelled
+ * with Ctrl+C.
+ */
 export function approveAtTerminal(
   room: RehearsalPlace,
   people: readonly LabPerson[],
@@ -19,7 +24,7 @@ export function approveAtTerminal(
   const terminal = spawn(program, words, { env: { ...env, NO_COLOR: '1' }, cwd: room.folder, cols: 200, rows: 50 });
   const replies = [
     { question: 'Who approves?', reply: '1' },
-    { question: '(l to go ', reply: '' }, // Enter starts a line
+    { question: '(l to go ', reply: '' }, // Enter starts a stage.
     ...people.map(({ name, credentialEnv }) => ({
       question: `Passphrase of ${name}: `,
       reply: env[credentialEnv] ?? '',

@@ -1,6 +1,6 @@
 /**
- * Programs that the lab leaves running. Each has a pid file and a log in its unit's folder, so that a later `lab:down` finds exactly what an
- * earlier `lab:up` started, and never ends a stranger that got the same number.
+ * Manages the lab's background processes. Each has a PID file and a log in its unit's folder, so `lab:down` finds
+ * exactly what `lab:up` started and never kills an unrelated process that reused the PID.
  */
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -10,16 +10,19 @@ import { networkVariablesOf, proxyAddresses } from '../../electron/contract/netw
 import { asLabAccount } from './lab-account.ts';
 
 export interface Daemon {
-  /** The unit's folder; `NAME.pid` and `log/NAME.log` are kept in it. */
+  /** The unit's folder, which holds `NAME.pid` and `log/NAME.log`. */
   folder: string;
   name: string;
   argv: readonly string[];
   env?: Readonly<Record<string, string>>;
-  /** `lab` for what refuses root. Default: the caller's account. */
+  /** Set to `lab` for programs that refuse to run as root. Defaults to the caller's account. */
   account?: 'lab';
 }
 
-/** Starts it in a session of its own; a daemon that runs already is left alone. It may end at once: ask `until` for what it should offer. */
+/**
+ * Starts the daemon in its own session, unless it is already running. It may exit immediately, so use `until` to wait
+ * for readiness.
+ */
 export function startDaemon(daemon: Daemon): void {
   if (daemonRuns(daemon.folder, daemon.name)) return;
   mkdirSync(join(daemon.folder, 'log'), { recursive: true });
@@ -43,7 +46,7 @@ function rememberDaemon(folder: string, name: string, pid: number): void {
   writeFileSync(join(folder, `${name}.pid`), `${pid} ${startOf(pid) ?? ''}\n`);
 }
 
-/** SIGTERM, and SIGKILL when it is still there after `patienceMs`; then its pid file is removed. */
+/** Sends SIGTERM, then SIGKILL if the daemon is still running after `patienceMs`, and removes its PID file. */
 export async function stopDaemon(folder: string, name: string, patienceMs = 10_000): Promise<void> {
   const pid = daemonPid(folder, name);
   if (pid !== null) {
@@ -58,7 +61,7 @@ export function daemonRuns(folder: string, name: string): boolean {
   return daemonPid(folder, name) !== null;
 }
 
-/** The number of the process that we started, or null when that one is gone (a zombie is gone). */
+/** Returns the PID of the process that the lab started, or null if it has exited or is a zombie. */
 function daemonPid(folder: string, name: string): number | null {
   const file = join(folder, `${name}.pid`);
   if (!existsSync(file)) return null;
@@ -66,7 +69,10 @@ function daemonPid(folder: string, name: string): number | null {
   return startOf(Number(pid)) === start && start !== '' ? Number(pid) : null;
 }
 
-/** When a living process began, in clock ticks since boot (field 22 of proc(5)'s stat): number and start together name a process. */
+/**
+ * Returns a running process's start time in clock ticks since boot (field 22 of `stat` in proc(5)). The PID and start
+ * time together identify a process.
+ */
 function startOf(pid: number): string | null {
   const fields = readStat(pid)?.split(') ').pop()?.split(' ') ?? [];
   return fields.length === 0 || fields[0] === 'Z' ? null : (fields[19] ?? null);
@@ -84,16 +90,19 @@ export function logOf(folder: string, name: string): string {
   return join(folder, 'log', `${name}.log`);
 }
 
-/** The last lines of a daemon's log, for the message that says why it did not come up. */
+/** Returns the tail of a daemon's log, for use in startup error messages. */
 export function lastLines(folder: string, name: string, count = 8): string {
   const file = logOf(folder, name);
   return existsSync(file) ? readFileSync(file, 'utf8').trimEnd().split('\n').slice(-count).join('\n') : '(no log)';
 }
 
-/** Hosts of the lab itself: curl asks a proxy even for the machine that it runs on. */
+/** Hosts that must bypass the proxy, because curl uses it even for localhost. */
 const OWN_HOSTS = 'localhost,127.0.0.0/8,::1,.local';
 
-/** What the lab's programs get to see: the ways to the network, and nothing else of the caller's settings and credentials. */
+/**
+ * Returns the environment for lab programs. It passes on the caller's network settings, but no other settings or
+ * credentials.
+ */
 export function labEnv(env: Readonly<Record<string, string | undefined>> = process.env): Record<string, string> {
   const network = networkVariablesOf(env);
   const direct = [env['NO_PROXY'] ?? env['no_proxy'] ?? '', OWN_HOSTS].filter((hosts) => hosts !== '').join(',');
@@ -106,7 +115,7 @@ export function labEnv(env: Readonly<Record<string, string | undefined>> = proce
   };
 }
 
-/** Asks until it holds; rejects with `what` when it does not within the time. A question that throws counts as "not yet". */
+/** Polls until the condition is true, and rejects with `what` on timeout. A condition that throws counts as false. */
 export async function until(what: string, question: () => boolean | Promise<boolean>, withinMs: number): Promise<void> {
   if (!(await holds(question, withinMs))) throw new Error(`not within ${Math.round(withinMs / 1000)} s: ${what}`);
 }

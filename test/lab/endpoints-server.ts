@@ -1,7 +1,9 @@
 /**
- * The server of the endpoints: a stand-in for applications that the lab does not have. It answers as they document it, and judges what was
- * restored by asking the real database. Usage: endpoints-server.ts ENDPOINTS_FILE PORTS_FILE PORT…; port 0 takes any. Once it listens, the
- * second file holds the ports, one a line, in the order of the words; endpoints of port 0 are those of the file's key "0".
+ * HTTP stand-in for applications that the lab does not have. It serves their documented endpoints and checks the
+ * restored data by querying the real database.
+ * Usage: endpoints-server.ts ENDPOINTS_FILE PORTS_FILE PORT…
+ * Port 0 picks a free port and serves the endpoints under the key "0". Once the server is listening, PORTS_FILE
+ * contains the actual ports, one per line, in argument order.
  */
 import { execFile } from 'node:child_process';
 import { globSync, readFileSync, renameSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,10 @@
-/** HTTP endpoints of systems that are not here, judged by the data that was restored: what the endpoints' server reads. */
+/** Configuration for the endpoints server: mock HTTP endpoints whose responses depend on the restored data. */
 import { z } from 'zod';
 
-/** A program whose one line of output is judged. `{}` in its words stands for each path that `each` matches: one that holds is enough. */
+/**
+ * A command whose single output line is checked. `{}` in its arguments is replaced with each path that matches `each`,
+ * and one success is enough.
+ */
 const Asking = {
   argv: z.array(z.string()).min(1),
   env: z.record(z.string(), z.string()).default({}),
@@ -10,7 +13,7 @@ const Asking = {
 
 const Probe = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('number'), ...Asking, min: z.number() }),
-  /** The line is a sealed value, and the key in the file opens it. */
+  /** The output must be an encrypted value that the key in `keyFile` decrypts. */
   z.strictObject({ kind: z.literal('opens'), ...Asking, keyFile: z.string() }),
 ]);
 export type Probe = z.infer<typeof Probe>;
@@ -22,19 +25,19 @@ export const Endpoint = z.strictObject({
   path: z.string().startsWith('/'),
   good: Answer,
   bad: Answer,
-  /** All must hold. Without one the endpoint says nothing about any data. */
+  /** All probes must pass. With no probes, the response does not depend on any data. */
   probes: z.record(z.string(), Probe).default({}),
-  /** Puts `{NAME: healthy|unhealthy}` into the body as `subsystems`. */
+  /** Adds `{NAME: healthy|unhealthy}` to the response body as `subsystems`. */
   subsystems: z.boolean().default(false),
 });
 export type Endpoint = z.infer<typeof Endpoint>;
 export type EndpointInput = z.input<typeof Endpoint>;
 
-/** Endpoints by port. The server reads the file anew for each request. */
+/** Endpoints keyed by port. The server rereads the file on every request. */
 export const Endpoints = z.record(z.string().regex(/^\d+$/u), z.array(Endpoint));
 export type EndpointsInput = z.input<typeof Endpoints>;
 
-/** A probe that asks a PostgreSQL server over TCP. */
+/** Returns a probe that queries a PostgreSQL server over TCP. */
 export function asksPostgres(
   server: { host: string; port: number; user: string; database: string; password?: string },
   sql: string,

@@ -1,4 +1,7 @@
-/** Files as a laptop has them on the day: out of a kit that was signed elsewhere and imported, which takes the right to execute from them. */
+/**
+ * Provides files as they would be in a real incident: imported from a kit that was signed elsewhere, which strips their
+ * execute permission.
+ */
 import { cpSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -7,7 +10,10 @@ import { blackstart } from '../integration/command-line.ts';
 import { asLabAccount, giveToLab } from './lab-account.ts';
 import type { RehearsalPlace } from './rehearsal.ts';
 
-/** Signs `folder` as a kit, imports it into the rehearsal's data folder, and leaves a link to the imported copy in its place. Once a rehearsal. */
+/**
+ * Signs `folder` as a kit, imports it into the rehearsal's data folder, and replaces `folder` with a symlink to the
+ * imported copy. Call it only once per rehearsal.
+ */
 export async function replaceWithImportedKit(place: RehearsalPlace, folder: string): Promise<void> {
   const [stick, otherLaptop] = [join(place.folder, 'stick'), join(place.folder, 'signing-laptop')];
   cpSync(folder, join(stick, basename(folder)), { recursive: true });

@@ -1,16 +1,16 @@
-/** PostgreSQL refuses root: as root, everything of the lab runs under the account "postgres". */
+/** PostgreSQL refuses to run as root, so when the caller is root the entire lab runs as "postgres". */
 import { execFileSync, type ExecFileSyncOptions } from 'node:child_process';
 
 const IS_ROOT = process.getuid?.() === 0;
 
-/** `argv` as it must be started so that it runs under the lab's account. */
+/** Wraps `argv` so that it runs under the lab account. */
 export function asLabAccount(argv: readonly string[]): [string, ...string[]] {
   const [program = '', ...rest] = argv;
   if (!IS_ROOT) return [program, ...rest];
   return ['setpriv', '--reuid=postgres', '--regid=postgres', '--init-groups', '--inh-caps=-all', program, ...rest];
 }
 
-/** Runs a program to its end and gives its standard output; throws with its standard error when it fails. */
+/** Runs a program synchronously and returns its stdout. Throws with its stderr on failure. */
 export function runInLab(
   argv: readonly string[],
   options: { env: Readonly<Record<string, string>>; cwd: string; input?: string },
@@ -25,7 +25,7 @@ export function runInLab(
   return execFileSync(program, rest, settings).toString();
 }
 
-/** A folder that the lab's account owns. */
+/** Makes the lab account the owner of the folder and its contents. */
 export function giveToLab(folder: string): void {
   if (IS_ROOT) execFileSync('chown', ['--recursive', 'postgres:postgres', folder]);
 }

@@ -1,4 +1,4 @@
-/** The lab's certificates, made by openssl: an authority, the leaves that it issues, and what a kit holds of them. */
+/** Creates the lab's certificates with openssl: a CA, its leaf certificates, and the files that go into a kit. */
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { giveToLab } from './lab-account.ts';
@@ -34,7 +34,7 @@ export function authority(folder: string, name: string, run: Run): void {
   ]);
 }
 
-/** Writes NAME.crt and NAME.key into the folder, issued by the authority that lies in `issuer`. */
+/** Writes NAME.crt and NAME.key to the folder, issued by the CA in the `issuer` folder. */
 export function leaf(folder: string, name: string, extensions: string, run: Run, issuer = folder): void {
   const part = (end: string) => join(folder, `${name}.${end}`);
   run([
@@ -79,21 +79,21 @@ export function makeFolder(folder: string): void {
   giveToLab(folder);
 }
 
-/** Writes ca.crt, server.crt and server.key; without an `issuer` its authority is made for it. */
+/** Writes ca.crt, server.crt and server.key. Creates a new CA if `issuer` is omitted. */
 export function makeServerTls(folder: string, hostname: string, run: Run, issuer?: string): void {
   makeFolder(folder);
   if (issuer === undefined) authority(folder, 'Corporate root', run);
   leaf(folder, 'server', serverUse(hostname), run, issuer);
 }
 
-/** Writes ca.crt, client.crt and client.key: with these our side calls its federation peers. */
+/** Writes ca.crt, client.crt and client.key, which this side uses to call its federation peers. */
 export function makeFederationClient(folder: string, run: Run, issuer?: string): void {
   makeFolder(folder);
   if (issuer === undefined) authority(folder, 'Federation', run);
   leaf(folder, 'client', AGENT_USE, run, issuer);
 }
 
-/** The agents' CA as the database keeps it, and a certificate of one agent in `FOLDER/pki/agent.crt`. */
+/** Returns the agent CA as stored in the database, and writes one agent certificate to `FOLDER/pki/agent.crt`. */
 export function makeAgentPki(folder: string, run: Run): { authority: string; authorityKey: string } {
   const pki = join(folder, 'pki');
   makeFolder(pki);
@@ -105,7 +105,7 @@ export function makeAgentPki(folder: string, run: Run): { authority: string; aut
   };
 }
 
-/** An emergency kubeconfig whose client certificate is the agent's: it names a cluster that does not exist. */
+/** Writes an emergency kubeconfig that uses the agent's client certificate and points to a nonexistent cluster. */
 export function makeKubeconfig(path: string, pki: string): void {
   const encoded = (name: string) => readFileSync(join(pki, name)).toString('base64');
   const config = {

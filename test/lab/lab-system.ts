@@ -1,4 +1,4 @@
-/** An example as a team would use it: a copy of its folder, in which only the system file is edited. */
+/** Uses an example the way a team would, by copying its folder and editing only the system file. */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
@@ -7,7 +7,7 @@ import { ROOT } from '../integration/command-line.ts';
 import { giveToLab } from './lab-account.ts';
 import type { Prepared, RehearsalPlace } from './rehearsal.ts';
 
-/** @returns the options that make the command line take the copy */
+/** @returns the CLI options that select the copy */
 export function copySystem(room: RehearsalPlace, edit: Prepared['system']): string[] {
   if (edit === undefined) return [];
   const folder = join(room.folder, 'runbooks');
@@ -21,7 +21,7 @@ export function copySystem(room: RehearsalPlace, edit: Prepared['system']): stri
   return ['--runbooks', folder];
 }
 
-/** Mappings are joined at any depth; `undefined` removes a field. */
+/** Deep-merges mappings. An `undefined` value removes the field. */
 function merged(before: unknown, edit: unknown): unknown {
   if (!isRecord(before) || !isRecord(edit)) return edit;
   return {

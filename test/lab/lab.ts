@@ -1,4 +1,4 @@
-/** `npm run lab:up [unit…] | lab:down [unit…] | lab:status`: starts, ends and shows the counterparts of the real world. */
+/** `npm run lab:up [unit…] | lab:down [unit…] | lab:status` starts, stops or lists the lab's services. */
 import { existsSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -10,21 +10,21 @@ import { tracesOf } from './traces.ts';
 import type { LabPlace, LabUnit } from './unit.ts';
 
 export interface Started {
-  /** Those that are up now and were not before, in order. */
+  /** Units that this call started, in order. */
   started: LabUnit[];
-  /** Those that cannot run on this machine, or need one that cannot, with the reason. */
+  /** Units that were skipped because they or a dependency cannot run on this machine, with the reason. */
   left: Map<string, string>;
-  /** Those that should run here and did not come up, and those that need them. */
+  /** Units that should run here but failed to start, and their dependants. */
   failed: Map<string, string>;
 }
 
-/** A mirror that is busy, a line that breaks: most of what fails once does not fail again. */
+/** Most failures are transient, such as a busy mirror or a dropped connection. */
 const TRIES = 3;
 const PAUSE_MS = 10_000;
 
 /**
- * Starts the units in order. One that cannot run here is left out with all that need it, and says so. One that fails is tried again;
- * when it never comes up, those that need it are not started, and all others are: their work is not lost.
+ * Starts the units in order. A unit that cannot run here is reported and skipped, along with its dependants. A unit
+ * that fails is retried. If it still fails, its dependants are not started, but all other units are.
  */
 export async function bringUp(place: LabPlace, units: readonly LabUnit[], pauseMs = PAUSE_MS): Promise<Started> {
   const started: LabUnit[] = [];
@@ -52,7 +52,7 @@ export async function bringUp(place: LabPlace, units: readonly LabUnit[], pauseM
   return { started, left, failed };
 }
 
-/** @returns null when it is up, else why the last try failed */
+/** @returns null if the unit started, otherwise the error from the last attempt */
 async function startUnit(unit: LabUnit, place: LabPlace, pauseMs: number): Promise<string | null> {
   for (let attempt = 1; ; attempt += 1) {
     try {
@@ -67,7 +67,7 @@ async function startUnit(unit: LabUnit, place: LabPlace, pauseMs: number): Promi
   }
 }
 
-/** A program that could not reach a network prints its proxy, at times with the password. */
+/** Redacts the proxy password, which some programs print when they cannot connect. */
 function reasonOf(error: unknown): string {
   return createRedactor(proxyPasswordSecrets(process.env)).text(
     error instanceof Error ? error.message.trim() : String(error),
@@ -79,7 +79,10 @@ async function reasonToLeave(unit: LabUnit, left: ReadonlyMap<string, string>): 
   return need === undefined ? unit.missing() : `it needs ${need}, which is left out`;
 }
 
-/** Ends the units, the last one first; goes on past one that fails and says so. Returns what went wrong. */
+/**
+ * Stops the units in reverse order. Failures are logged and returned, and do not prevent the remaining units from
+ * stopping.
+ */
 export async function takeDown(place: LabPlace, units: readonly LabUnit[]): Promise<string[]> {
   const failed: string[] = [];
   for (const unit of [...units].reverse()) {
@@ -90,7 +93,7 @@ export async function takeDown(place: LabPlace, units: readonly LabUnit[]): Prom
     }
   }
   for (const line of failed) say(line);
-  // Only when it is empty: whatever else lies there is not ours to delete, and `tracesOf` names it.
+  // Only remove the folder if it is empty. Any other files may not belong to the lab, and `tracesOf` reports them.
   if (existsSync(place.state) && readdirSync(place.state).length === 0) rmdirSync(place.state);
   return failed;
 }
@@ -103,9 +106,9 @@ async function up(place: LabPlace, units: readonly LabUnit[]): Promise<number> {
   return failed.size === 0 ? 0 : 1;
 }
 
-/** Without names everything goes, and nothing of it may be left. */
+/** If no units are named, stops everything and checks that nothing is left behind. */
 async function down(place: LabPlace, units: readonly LabUnit[], whole: boolean): Promise<number> {
-  // What a rehearsal that was broken off has left.
+  // Remove leftovers from interrupted rehearsals.
   if (whole) rmSync(join(place.state, 'rehearsals'), { recursive: true, force: true });
   const failed = await takeDown(place, units);
   const traces = whole ? tracesOf(place) : [];
@@ -130,7 +133,7 @@ async function show(place: LabPlace, units: readonly LabUnit[]): Promise<void> {
   }
 }
 
-/** The units that need one of these, and these: ending a unit ends what stands on it. */
+/** Returns the named units and their dependants, because stopping a unit also stops everything that depends on it. */
 function withDependants(units: readonly LabUnit[], names: readonly string[]): LabUnit[] {
   const chosen = inOrder(units, names).filter(({ name }) => names.includes(name));
   for (const unit of units)

@@ -1,12 +1,13 @@
-/** Where the lab keeps its state and what it builds once. */
+/** Locations of the lab's state and build cache. */
 import { mkdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { LabPlace } from './unit.ts';
 
 /**
- * State is below /var/tmp and not below $TMPDIR: sockets in it need short paths, and the lab's account must get through. BLACKSTART_LAB
- * names another folder, for a second lab; the ports are the same, so two labs can share a machine only with different units.
+ * State is kept under /var/tmp instead of $TMPDIR, because sockets need short paths and the lab account needs access.
+ * Set BLACKSTART_LAB to use another folder for a second lab. The ports do not change, so two labs on one machine must
+ * run different units.
  */
 export function labPlace(): LabPlace {
   const state = process.env['BLACKSTART_LAB'] ?? '/var/tmp/blackstart-lab';
@@ -14,7 +15,7 @@ export function labPlace(): LabPlace {
   return { state, cache };
 }
 
-/** Folder of one unit's state; made on first use. */
+/** Returns a unit's state folder, creating it on first use. */
 export function unitFolder(place: LabPlace, name: string): string {
   mkdirSync(place.state, { recursive: true, mode: 0o755 });
   const folder = join(place.state, name);
@@ -22,7 +23,7 @@ export function unitFolder(place: LabPlace, name: string): string {
   return folder;
 }
 
-/** What the lab does, for the person who watches it; standard output stays free for tables and JSON. */
+/** Logs progress to stderr, which keeps stdout free for tables and JSON. */
 export function say(text: string): void {
   process.stderr.write(`lab: ${text}\n`);
 }

@@ -1,4 +1,7 @@
-/** PostgreSQL servers of the lab: real ones, on loopback and a private socket, under the lab's account, each below one folder. */
+/**
+ * Manages the lab's PostgreSQL servers. Each runs under the lab account in its own folder, and listens on loopback and
+ * a private socket.
+ */
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,24 +9,24 @@ import { dirname, join } from 'node:path';
 import { giveToLab, runInLab } from './lab-account.ts';
 
 export const PG_BIN = '/usr/lib/postgresql/15/bin';
-/** A socket's path may have 107 bytes; the rest is `/.s.PGSQL.65535`. */
+/** A socket path is limited to 107 bytes, which must include `/.s.PGSQL.65535`. */
 const LONGEST_FOLDER = 90;
 
 export interface PostgresServer {
   data: string;
-  /** Folder of the socket: on it everybody of this machine's lab is let in, over TCP only with the password. */
+  /** Socket folder. Socket connections are trusted, while TCP connections require the password. */
   sockets: string;
-  /** Address of the loopback network. */
+  /** A loopback address. */
   host: string;
   port: number;
   log: string;
-  /** Of the superuser postgres; 0600, owned by the lab's account. */
+  /** File with the password of the postgres superuser. Mode 0600, owned by the lab account. */
   passwordFile: string;
 }
 
 const PATHS = '/usr/local/bin:/usr/bin:/bin';
 
-/** The server that lives, or will live, below this folder. */
+/** Describes the server under this folder, whether or not it exists yet. */
 export function serverIn(folder: string, name: string, port: number, host = '127.0.0.1'): PostgresServer {
   return {
     data: join(folder, name),
@@ -35,7 +38,7 @@ export function serverIn(folder: string, name: string, port: number, host = '127
   };
 }
 
-/** Its environment: nothing of the caller's, so that no PGHOST leads anywhere else. */
+/** Runs with a clean environment so that the caller's PGHOST cannot redirect the connection. */
 export function labRun(argv: readonly string[], cwd: string, input?: string): string {
   return runInLab(argv, {
     env: { PATH: PATHS, HOME: cwd, LANG: 'C.UTF-8', TMPDIR: tmpdir() },
@@ -44,7 +47,10 @@ export function labRun(argv: readonly string[], cwd: string, input?: string): st
   });
 }
 
-/** An empty cluster; call it once. Local connections are trusted, TCP asks for the password. */
+/**
+ * Initialises an empty cluster and must only be called once. Local connections are trusted, and TCP requires the
+ * password.
+ */
 export function createServer(server: PostgresServer, settings: readonly string[]): void {
   const folder = dirname(server.data);
   makeFolders(server);
@@ -75,7 +81,7 @@ export function createServer(server: PostgresServer, settings: readonly string[]
   labRun(['tee', '-a', join(server.data, 'postgresql.conf')], folder, `${all.join('\n')}\n`);
 }
 
-/** Folders and password, for a server whose data come from elsewhere. */
+/** Creates the folders and password for a server whose data comes from elsewhere. */
 export function makeFolders(server: PostgresServer): void {
   if (Buffer.byteLength(server.sockets) > LONGEST_FOLDER)
     throw new Error(`${server.sockets} is too long for a socket; give the lab a shorter folder (BLACKSTART_LAB)`);
@@ -86,7 +92,7 @@ export function makeFolders(server: PostgresServer): void {
   giveToLab(folder);
 }
 
-/** Returns when the server takes connections. Throws with the last lines of its log when it does not come up. */
+/** Returns once the server accepts connections. Throws with the tail of its log if it fails to start. */
 export function startServer(server: PostgresServer): void {
   if (serverRuns(server)) return;
   try {
@@ -99,7 +105,7 @@ export function startServer(server: PostgresServer): void {
   }
 }
 
-/** @param mode `fast` ends it in order, `immediate` as a power cut would */
+/** @param mode `fast` for a clean shutdown, or `immediate` to simulate a power loss */
 export function stopServer(server: PostgresServer, mode: 'fast' | 'immediate' = 'immediate'): void {
   if (serverRuns(server))
     labRun([`${PG_BIN}/pg_ctl`, '-D', server.data, '-m', mode, '-w', 'stop'], dirname(server.data));
@@ -115,7 +121,7 @@ export function serverRuns(server: PostgresServer): boolean {
   }
 }
 
-/** A server that starts, or that takes no connections, runs as well; pg_ctl knows the process. */
+/** Uses pg_ctl, which also detects a server that is still starting or not accepting connections. */
 function processRuns(server: PostgresServer): boolean {
   try {
     labRun([`${PG_BIN}/pg_ctl`, '-D', server.data, 'status'], dirname(server.data));
@@ -125,13 +131,13 @@ function processRuns(server: PostgresServer): boolean {
   }
 }
 
-/** Ends it and removes its data; the folders stay. */
+/** Stops the server and deletes its data, but keeps the other folders. */
 export function dropServer(server: PostgresServer): void {
   stopServer(server);
   rmSync(server.data, { recursive: true, force: true });
 }
 
-/** What psql prints, unaligned, without the last line break. Throws with psql's words. */
+/** Returns psql's unaligned output without the trailing newline. Throws with psql's error message. */
 export function sqlOn(server: PostgresServer, text: string, database = 'postgres'): string {
   return labRun(
     [

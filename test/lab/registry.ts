@@ -1,4 +1,4 @@
-/** Which units and rehearsals there are: one file each, found by its name, so that adding one touches no list. */
+/** Discovers units and rehearsals by file name, so adding one does not require editing a list. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -32,7 +32,7 @@ function sources(folder: string): string[] {
     .map((name) => join(path, name));
 }
 
-/** The named units and all that they need, each after what it needs. Throws on a name that there is none of, and on a circle. */
+/** Returns the named units and their dependencies in dependency order. Throws on an unknown name or a cycle. */
 export function inOrder(units: readonly LabUnit[], names: readonly string[]): LabUnit[] {
   const ordered: LabUnit[] = [];
   const visit = (name: string, way: readonly string[]): void => {

@@ -1,56 +1,71 @@
-/** The rehearsal of one shipped runbook against the lab, unattended and through the real command line. */
+/** An unattended rehearsal of one built-in runbook against the lab, run through the real CLI. */
 import type { RunAnswer } from '../integration/command-line.ts';
 import type { Fidelity, LabPlace } from './unit.ts';
 
 export interface Rehearsal {
-  /** Id of the runbook. The file that exports the rehearsal is named after it. */
+  /** Runbook ID. The file that exports the rehearsal is named after it. */
   readonly runbook: string;
-  /** Which of its ways is taken, in a few words, when a runbook is rehearsed more than once. */
+  /** Short name of the path being tested, if the runbook is rehearsed more than once. */
   readonly variant?: string;
-  /** A live run, for steps that a rehearsal leaves out. Every address that it uses must be given, and be the lab's. */
+  /**
+   * Runs in live mode, to cover steps that a rehearsal skips. Every address it uses must be set explicitly and belong
+   * to the lab.
+   */
   readonly isLive?: boolean;
-  /** Units that it acts on; those that they need come by themselves. */
+  /** Units that the rehearsal uses. Their dependencies are started automatically. */
   readonly units: readonly string[];
-  /** Puts the system's data in place and does the damage. Files that the runbook reads must be readable by the lab's account. */
+  /**
+   * Sets up the system's data and injects the failure. Files that the runbook reads must be readable by the lab
+   * account.
+   */
   prepare(place: RehearsalPlace): Promise<Prepared>;
-  /** What each program that the runbook starts is here. A step counts as its least real program; a program that is not named fails the rehearsal. */
+  /**
+   * Fidelity of each program that the runbook starts. A step gets the lowest fidelity of its programs, and an unlisted
+   * program fails the rehearsal.
+   */
   readonly programs: Readonly<Record<string, Fidelity>>;
-  /** Who is enrolled before the run; the passphrase is made up and lies in this variable of the run's environment. */
+  /**
+   * People to enroll before the run. Each passphrase is generated and passed to the run in that person's environment
+   * variable.
+   */
   readonly people?: readonly LabPerson[];
-  /** In a live run: acts while the first approval is waiting. */
+  /** Called during a live run while the first approval is pending. */
   beforeApproval?(place: RehearsalPlace): void;
-  /** Looks at the system after the run: what does not hold, in words. The runbook's own assertions are judged already. */
+  /**
+   * Inspects the system after the run and returns a message for each problem. The runbook's own assertions have already
+   * been evaluated.
+   */
   check?(place: RehearsalPlace, run: RunAnswer['run']): Promise<readonly string[]>;
-  /** Takes away what `prepare` put into the units. Runs also when the run failed. */
+  /** Removes what `prepare` added to the units. Also called if the run failed. */
   finish?(place: RehearsalPlace): Promise<void>;
 }
 
-/** The name of one rehearsal in tables and of its results. */
+/** Returns the name that identifies a rehearsal in tables and result files. */
 export function nameOf({ runbook, variant }: Rehearsal): string {
   return variant === undefined ? runbook : `${runbook}, ${variant}`;
 }
 
 export interface RehearsalPlace extends LabPlace {
-  /** Folder of this rehearsal alone, below `state`; removed afterwards. Owned by the lab's account. */
+  /** This rehearsal's own folder under `state`. It is owned by the lab account and removed afterwards. */
   folder: string;
-  /** What `blackstart` will get as its data folder; runbooks know it as `data_dir`. */
+  /** Data folder passed to `blackstart`, available to runbooks as `data_dir`. */
   dataDir: string;
 }
 
 export interface Prepared {
-  /** Only those without a `rehearsal:` value: a rehearsal takes that one, whatever is given here. */
+  /** Only for parameters without a `rehearsal:` value, which always takes precedence in a rehearsal. */
   params: Record<string, string>;
-  /** What the lab writes into the system file of the example `name`, such as its `rehearsal` section. */
+  /** Fields to write into the system file of the example `name`, such as its `rehearsal` section. */
   system?: { name: string; fields: Record<string, unknown> };
-  /** The runbook's file, if it is not in the library. */
+  /** Path of the runbook, if it is not in the library. */
   file?: string;
   /** Path of answers.yaml. */
   answers: string;
-  /** Joins PATH, HOME, LANG and TMPDIR of the lab; nothing else of the caller's environment reaches the run. */
+  /** Added to the lab's PATH, HOME, LANG and TMPDIR. The run inherits nothing else from the caller's environment. */
   env?: Record<string, string>;
-  /** When the damage was done, RFC 3339 UTC; the RTO clock starts there. */
+  /** Time of the injected failure (RFC 3339, UTC). The RTO clock starts here. */
   outageAt?: string;
-  /** More options of `blackstart run`, where a runbook needs them. */
+  /** Extra options for `blackstart run`, if the runbook needs them. */
   options?: readonly string[];
 }
 

@@ -1,7 +1,7 @@
 /**
- * `npm run rehearse [runbook…]`: runs the rehearsals of the shipped runbooks against the lab, unattended and through the real command
- * line, prints a table, and writes it into docs/dev/rehearsals.md. Ends what it started. Exit status 1 when one fails; one that this machine
- * cannot run is left out and named.
+ * `npm run rehearse [runbook…]` rehearses the built-in runbooks against the lab, unattended and through the real CLI.
+ * It prints a results table, writes it to docs/dev/rehearsals.md, and stops everything it started. It exits with code 1
+ * if a rehearsal fails. Rehearsals that cannot run on this machine are skipped and listed.
  */
 import { randomBytes } from 'node:crypto';
 import { chmodSync, copyFileSync, mkdirSync, readdirSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -21,10 +21,13 @@ import { tracesOf } from './traces.ts';
 import type { LabPlace, LabUnit } from './unit.ts';
 import { copySystem } from './lab-system.ts';
 
-/** Reports and run documents of the last rehearsals; git ignores it. */
+/** Folder for the reports and run JSON of the latest rehearsals. It is ignored by git. */
 const RESULTS = join(ROOT, 'build', 'rehearsals');
 
-/** `--keep` leaves units, data and the run's data folder as they are after the last step, for a look; `npm run lab:down` ends them. */
+/**
+ * `--keep` leaves the units, their data and the run's data folder in place for inspection. Use `npm run lab:down` to
+ * clean up.
+ */
 async function main(words: readonly string[]): Promise<number> {
   const [names, keep] = [words.filter((word) => word !== '--keep'), words.includes('--keep')];
   const place = labPlace();
@@ -60,7 +63,9 @@ async function main(words: readonly string[]): Promise<number> {
   return rows.some(({ result }) => result === 'failed') ? 1 : 0;
 }
 
-/** A runbook stands for all its variants; `RUNBOOK,` for the one without a name, and `RUNBOOK, VARIANT` for that one. */
+/**
+ * `RUNBOOK` matches all variants, `RUNBOOK,` matches the unnamed variant, and `RUNBOOK, VARIANT` matches that variant.
+ */
 function isNamed(rehearsal: Rehearsal, name: string): boolean {
   return rehearsal.runbook === name || nameOf(rehearsal) === name.replace(/,$/u, '');
 }
@@ -122,7 +127,7 @@ async function rehearse(rehearsal: Rehearsal, room: RehearsalPlace): Promise<Row
   const env = {
     PATH: '/usr/local/bin:/usr/bin:/bin',
     HOME: join(room.folder, 'home'),
-    // Without it, skopeo looks for its logins in a folder that only root may read once root has used podman.
+    // Without this, skopeo looks for its credentials in a folder that only root can read once root has used podman.
     XDG_RUNTIME_DIR: join(room.folder, 'home'),
     LANG: 'C.UTF-8',
     TMPDIR: tmpdir(),
@@ -201,7 +206,7 @@ function commandOf(
 
 type Run = RunAnswer['run'];
 
-/** Why a run did not pass; a step that failed says which of its assertions did not hold. */
+/** Returns the reasons why a run did not pass, including the failed assertions of each failed step. */
 function reasonsOf(result: CommandResult, run: Run): string[] {
   const late =
     run.rto.met === false

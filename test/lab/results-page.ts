@@ -1,4 +1,7 @@
-/** The table on docs/dev/rehearsals.md. `npm run rehearse` writes it, so that the page never says what nobody measured. */
+/**
+ * Updates the table in docs/dev/rehearsals.md. `npm run rehearse` generates it, so the page only shows measured
+ * results.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -9,15 +12,15 @@ const PAGE = join(ROOT, 'docs', 'dev', 'rehearsals.md');
 const BEGIN = '<!-- results: npm run rehearse writes what stands between these two lines -->\n';
 const END = '<!-- end of results -->';
 
-/** @param names of all rehearsals that there are, in the table's order */
+/** @param names names of all rehearsals, in table order */
 export function updateResultsPage(rows: readonly Row[], names: readonly string[]): void {
   const measured = `${new Date().toISOString().slice(0, 10)}, ${availableParallelism()} cores`;
   writeFileSync(PAGE, withResults(readFileSync(PAGE, 'utf8'), rows, { names, measured }));
 }
 
 /**
- * The page with these rows in its table. Rehearsals that were not part of this round keep their row, and so does one that this machine
- * had to leave out; one that is no longer there loses its row.
+ * Returns the page with these rows merged into its table. Rehearsals that were not run or were skipped on this machine
+ * keep their existing rows. Rows of rehearsals that no longer exist are removed.
  */
 export function withResults(
   page: string,
@@ -40,7 +43,7 @@ export function withResults(
   return `${page.slice(0, begin)}${BEGIN}${table.join('\n')}\n${page.slice(end)}`;
 }
 
-/** Lines of the table by their first cell. A figure stays under its own heading when the columns change. */
+/** Returns the table rows keyed by their first cell. Cells are matched by heading, so values survive column changes. */
 function linesByName(table: string, headings: readonly string[]): Map<string, string> {
   const [former = [], ...rows] = table
     .split('\n')

@@ -1,4 +1,4 @@
-/** How real the steps of a run were: what each of them started, and what that program is in the lab. */
+/** Classifies a run's steps by the fidelity of the programs that they started in the lab. */
 import { z } from 'zod';
 import { Report } from '../../electron/contract/report.ts';
 import type { RunAnswer, CommandResult } from '../integration/command-line.ts';
@@ -35,15 +35,15 @@ const Shown = z.object({
 
 const LeftOut = Report.pick({ not_proven: true, not_taken: true }).required();
 
-/** `judged` are Blackstart's own steps: checks and plain waits, done by the engine itself on what is there. */
+/** `judged` counts the steps that the engine performs itself, which are checks and plain waits. */
 export interface Count {
   real: number;
   emulated: number;
   'stand-in': number;
   judged: number;
-  /** A person's: confirmations, decisions, approvals, messages. */
+  /** Manual steps: confirmations, decisions, approvals and messages. */
   manual: number;
-  /** These two as the report of the run lists them. */
+  /** These two counts come from the run's report. */
   'not proven': number;
   'other way': number;
 }
@@ -51,7 +51,7 @@ export interface Count {
 type Step = RunAnswer['run']['steps'][number];
 type Show = (runbook: string) => Promise<CommandResult>;
 
-/** `unnamed` are programs of executed steps that the rehearsal does not name. */
+/** `unnamed` lists the programs that executed steps started but the rehearsal does not declare. */
 export async function countSteps(
   rehearsal: Pick<Rehearsal, 'runbook' | 'programs' | 'isLive'>,
   steps: readonly Step[],
@@ -60,7 +60,7 @@ export async function countSteps(
 ): Promise<{ count: Count; unnamed: string[] }> {
   const isLive = rehearsal.isLive === true;
   const blocks = await blocksOf(rehearsal.runbook, '', show, isLive);
-  // The report of a live run has no such lists: it leaves out only the ways that were not taken.
+  // A live run's report has no such lists, because a live run only skips branches that were not taken.
   const { not_proven, not_taken } = isLive
     ? { not_proven: [], not_taken: steps.filter(({ state }) => state === 'skipped') }
     : LeftOut.parse(report.json());
@@ -76,7 +76,7 @@ export async function countSteps(
   const unnamed = new Set<string>();
   for (const step of steps) {
     const block = blocks.get(step.id);
-    if (block?.kind === 'call') continue; // a called runbook counts by its steps
+    if (block?.kind === 'call') continue; // A called runbook is counted by its own steps.
     const programs = block === undefined ? [] : programsOf(block);
     const done =
       ['succeeded', 'failed', 'overridden'].includes(step.state) && (isLive || block?.modes?.rehearsal !== 'simulate');
@@ -86,7 +86,9 @@ export async function countSteps(
   return { count, unnamed: [...unnamed] };
 }
 
-/** Steps by the id that they have in the run: those of a called runbook carry the calling step's id before their own. */
+/**
+ * Returns the steps keyed by their ID in the run. Steps of a called runbook are prefixed with the calling step's ID.
+ */
 async function blocksOf(runbook: string, prefix: string, show: Show, isLive: boolean): Promise<Map<string, Programs>> {
   const answer = await show(runbook);
   const { steps } = Shown.parse(answer.json()).runbook;
@@ -110,7 +112,7 @@ function programsOf({ run, pipe, wait_until, background, verify = [], modes, act
   );
 }
 
-/** In a folder or with variables, a program is started by `env`. */
+/** Skips the `env` wrapper, which is used to set a working directory or variables. */
 function programIn(argv: readonly string[]): string {
   const words = argv[0] === 'env' ? argv.slice(argv[1] === '-C' ? 3 : 1) : argv;
   return words.find((word) => !/^\w+=/u.test(word)) ?? '';

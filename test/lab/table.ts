@@ -1,14 +1,14 @@
-/** The results of rehearsals as a table: in the terminal, and on the page docs/dev/rehearsals.md. */
+/** Formats rehearsal results as a table, for the terminal and for docs/dev/rehearsals.md. */
 import type { RunAnswer } from '../integration/command-line.ts';
 import type { Count } from './step-fidelity.ts';
 
 export interface Row {
-  /** As `actorName` gives it: the runbook, and the variant where there are several. */
+  /** Name from `nameOf`: the runbook, plus the variant if there are several. */
   rehearsal: string;
   result: 'passed' | 'failed' | 'left out';
-  /** Why it did not pass. */
+  /** Reasons why the rehearsal did not pass. */
   reasons: readonly string[];
-  /** Absent when no run came about. `seconds` is the whole run by the wall clock. */
+  /** Absent if no run was started. `seconds` is the total wall-clock time of the run. */
   figures?: {
     count: Count;
     held: number;
@@ -53,7 +53,7 @@ export function printTable(rows: readonly Row[]): void {
   process.stdout.write(`${counts.join(', ')}\n`);
 }
 
-/** One text for each of `HEADINGS`. */
+/** Returns one cell for each entry in `HEADINGS`. */
 export function cellsOf({ rehearsal, result, figures }: Row): string[] {
   if (figures === undefined) return [rehearsal, ...HEADINGS.slice(2).map(() => '–'), result];
   const { count, held, broken, seconds, rto, rpo } = figures;
@@ -77,7 +77,7 @@ export function cellsOf({ rehearsal, result, figures }: Row): string[] {
   ];
 }
 
-/** What was measured, and what is allowed. */
+/** Formats the measured duration together with its objective. */
 function againstTarget({ achieved_s, target_s }: { achieved_s: number | null; target_s: number | null }): string {
   return target_s === null ? duration(achieved_s) : `${duration(achieved_s)} of ${duration(target_s)}`;
 }

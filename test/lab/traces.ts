@@ -1,8 +1,8 @@
-/** What a lab that was taken down must not leave behind: processes, mounts, files. */
+/** Finds processes, mounts and files that were left behind after the lab was shut down. */
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import type { LabPlace } from './unit.ts';
 
-/** One line for a person for each thing that still has to do with this lab's state folder. */
+/** Returns a description of each leftover that still refers to this lab's state folder. */
 export function tracesOf({ state }: LabPlace): string[] {
   return [
     ...processesIn(state),
@@ -11,7 +11,7 @@ export function tracesOf({ state }: LabPlace): string[] {
   ];
 }
 
-/** Living processes that name the folder on their command line, work in it or were started from it. */
+/** Returns running processes that have the folder in their command line, working directory or executable path. */
 function processesIn(folder: string): string[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/u.test(name) && Number(name) !== process.pid)
@@ -38,7 +38,7 @@ function mountsBelow(folder: string): string[] {
     .map((path) => `mount ${path}`);
 }
 
-/** A process may end while it is looked at. */
+/** A process may exit while it is being inspected. */
 function read(look: () => string): string {
   try {
     return look();

@@ -1,27 +1,35 @@
-/** One counterpart of the real world that the lab can start: a server, a cluster, an authority. */
+/** A piece of infrastructure that the lab can start, such as a server, a cluster or a CA. */
 
 export interface LabUnit {
   readonly name: string;
-  /** One line for a person. */
+  /** One-line description. */
   readonly what: string;
-  /** `real`: the program itself; `emulated`: another program that speaks its interface; `stand-in`: ours, doing the documented thing. */
+  /**
+   * `real` is the actual program, `emulated` is a third-party program with the same interface, and `stand-in` is the
+   * lab's own implementation of the documented behaviour.
+   */
   readonly fidelity: 'real' | 'emulated' | 'stand-in';
-  /** Names of the units that must be up before this one. */
+  /** Names of the units that must be started first. */
   readonly needs: readonly string[];
-  /** Why it cannot run on this machine, in words for a person, or null. Changes nothing: what `up` may install is not missing. */
+  /**
+   * Returns why the unit cannot run on this machine, or null if it can. Has no side effects. Anything that `up` can
+   * install does not count as missing.
+   */
   missing(): Promise<string | null>;
-  /** Starts it, or leaves it alone when it is up. Rejects with the reason when it does not come up, after it has ended what it had started. */
+  /**
+   * Starts the unit unless it is already running. On failure, stops whatever it started and rejects with the reason.
+   */
   up(place: LabPlace): Promise<void>;
-  /** Ends whatever of it is there, also after half a start, and removes its state. Nothing to end is no error. */
+  /** Stops the unit, even if it only partly started, and removes its state. Does nothing if the unit is not running. */
   down(place: LabPlace): Promise<void>;
-  /** What it offers: addresses, files; null when it is down. */
+  /** Returns the unit's addresses and files, or null if it is down. */
   status(place: LabPlace): Promise<Readonly<Record<string, string>> | null>;
 }
 
 export interface LabPlace {
-  /** State of this lab; removed by down. A unit keeps its own in the folder of its name. */
+  /** State folder of this lab, removed by `down`. Each unit uses a subfolder with its own name. */
   state: string;
-  /** Built once, kept: outside the checkout (~/.cache/blackstart-lab or BLACKSTART_LAB_CACHE). */
+  /** Persistent build cache outside the checkout (~/.cache/blackstart-lab or BLACKSTART_LAB_CACHE). */
   cache: string;
 }
 

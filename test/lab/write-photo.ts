@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 
-/** One pixel stands for whatever a person would photograph. */
+/** Writes a one-pixel image as a placeholder for a photo. */
 export function writePhoto(path: string): void {
   writeFileSync(
     path,

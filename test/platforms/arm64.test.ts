@@ -1,4 +1,4 @@
-/** The npm package on Linux for arm64: Node and the native modules are those of arm64, and qemu-user runs them. */
+/** Tests the npm package on arm64 Linux, running the arm64 Node and native modules under qemu-user. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,12 +10,12 @@ import { fetchOldestNode } from '../support/oldest-node.ts';
 import { npm, packTarball } from '../support/tarball.ts';
 
 /**
- * Blackstart starts further Nodes, so the kernel must hand each program for arm64 to qemu. The rule for that matches the
- * machine's number in the ELF header. It is set in a user namespace, which has rules of its own since Linux 6.7.
- * A script names the libraries, because those Nodes get an empty environment.
+ * Blackstart spawns more Node processes, so the kernel must pass every arm64 binary to qemu. The binfmt_misc rule
+ * matches the machine type in the ELF header. It is registered in a user namespace, which has its own rules since Linux
+ * 6.7. A wrapper script sets the library path, because the child processes get an empty environment.
  *
- * qemu tells a process a wrong start time of its own, so another Blackstart would take its temporary folders for
- * leftovers. That is why it shares neither TMPDIR nor /dev/shm with the machine.
+ * Under qemu, a process sees a wrong start time for itself, so another Blackstart instance would treat its temporary
+ * folders as leftovers. It therefore shares neither TMPDIR nor /dev/shm with the host.
  */
 const WITH_QEMU = String.raw`
   printf '#!/bin/sh\nexec /usr/bin/qemu-aarch64 -cpu cortex-a72 -L /usr/aarch64-linux-gnu "$@"\n' > qemu
@@ -27,7 +27,7 @@ const WITH_QEMU = String.raw`
   printf %s ':arm64:M:18:\xb7\x00::'"$PWD/qemu:" > binfmt/register
   exec "$@"`;
 
-/** Emulated, the drill takes minutes, and many more on a busy machine. */
+/** Under emulation the demo takes minutes, and much longer on a loaded machine. */
 const DRILL_MS = 2_400_000;
 
 describe.runIf(hasPinnedNode)('on arm64 under qemu', () => {

@@ -1,4 +1,4 @@
-/** Dumps are proven in containers of a real Podman and a real Docker, as root and rootless. */
+/** Runs restore tests of dumps in real Podman and Docker containers, both as root and rootless. */
 import { once } from 'node:events';
 import { existsSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -45,7 +45,7 @@ async function add(words: string[], engine = 'podman'): Promise<void> {
   expect(status, stderr).toBe(0);
 }
 
-/** @returns the rows of its tables, and the whole proof as text */
+/** @returns the row count of each table, and the full test result as text */
 async function expectProof(file: string, outcome: string): Promise<{ rows: Record<string, number>; text: string }> {
   const answer = await proveIn(laptop, file);
   const text = JSON.stringify(answer.proof);
@@ -53,7 +53,7 @@ async function expectProof(file: string, outcome: string): Promise<{ rows: Recor
   return { rows: rowsOf(answer.proof), text };
 }
 
-/** Waits until a process of the container fits. @returns the id of the container */
+/** Waits until a process in the container matches, and returns the container ID. */
 async function containerWith(program: RegExp): Promise<string> {
   await expect
     .poll(() => attempt(() => laptop.podman('exec', '--latest', 'ps')) ?? '', { interval: 500 })
@@ -192,7 +192,7 @@ describe.runIf(process.getuid?.() === 0).each([
       await once(proof, 'exit');
       if (signal !== 'SIGKILL') return;
       await expect.poll(() => laptop.podman('ps', '--all', '--quiet')).toBe('');
-      await expectProof('map.sql', 'pass'); // The next proof removes the folders.
+      await expectProof('map.sql', 'pass'); // The next restore test removes the folders.
     },
   );
 
@@ -249,7 +249,7 @@ describe.runIf(process.getuid?.() === 0).each([
     daemon.docker('import', ...importArguments('postgis'), POSTGIS);
     await add(['mariadb@10.11'], 'docker');
     const postgres = await laptop.run('kit', 'add', ...postgresIn(POSTGIS), '--container', 'docker', '--json');
-    delete laptop.env['DOCKER_HOST']; // A timer does not have the variable.
+    delete laptop.env['DOCKER_HOST']; // Scheduled runs do not have this variable.
     expect((await expectProof('shop.sql', 'pass')).rows).toEqual({ orders: SHOP_ROWS });
     if (uid === 0) await expectProof('map.sql', 'pass');
     else expect(errorOf(postgres).code).toBe('refused');

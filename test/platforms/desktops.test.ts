@@ -1,4 +1,7 @@
-/** The compositors of GNOME and KDE, without their panels and with two screens. They do not tell where a window is, so the windows are asked. */
+/**
+ * Tests the GNOME and KDE compositors with two screens and no panels. They do not report window positions, so the test
+ * queries the windows.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -10,11 +13,12 @@ import { openConsole, openParticipantsWindow, waylandEnv } from './tabletop-wind
 
 const SOCKET = 'wayland-0';
 
-/** It ends with the test. @returns its private folder */
+/** Starts a compositor that stops when the test ends, and returns its private folder. */
 async function startCompositor(command: string): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), 'bs-test-desktop-'));
   const [program = '', ...words] = command.split(' ');
-  // Debian's KWin asks for a capability that a container may not have. It does not need it here, and a copy asks for none.
+  // Debian's KWin binary has a file capability that a container may not grant. It is not needed here, and copying the
+  // binary drops it.
   cpSync(join('/usr/bin', program), join(folder, program));
   const session = spawn('dbus-run-session', [join(folder, program), ...words], {
     env: { PATH: '/usr/bin:/bin', HOME: folder, XDG_RUNTIME_DIR: folder },

@@ -1,4 +1,4 @@
-/** One machine with the real systemd and logind, on three days in a row: when does the timer of an account run? */
+/** Tests when a user's timer fires, on one machine with real systemd and logind over three consecutive days. */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
 import { canMakeRoots, installWithApt, makeCleanRoot } from '../install/clean-root.ts';
@@ -11,7 +11,7 @@ const TODAY = Date.now();
 let laptop: VirtualLaptop;
 let night: Night;
 
-/** In days from today, because systemd does not accept a clock that is before its own release. */
+/** Dates are relative to today, because systemd rejects a clock that is earlier than its own release. */
 const onDay = (day: number, time: string): Date =>
   new Date(`${new Date(TODAY + day * DAY_MS).toISOString().slice(0, 10)}T${time}Z`);
 
@@ -21,7 +21,7 @@ async function restartAt(clock: Date): Promise<void> {
   await startNtfy(laptop);
 }
 
-/** Only Blackstart's commands run in a login. Looking for messages must not log anybody in. */
+/** Only Blackstart commands run in a login session. Checking for messages must not create one. */
 const loginForBlackstart = (line: string): string =>
   line.includes('blackstart ') ? laptop.mustLoggedIn(line) : laptop.must(line);
 

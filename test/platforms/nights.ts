@@ -1,4 +1,7 @@
-/** Blackstart in a clean root, with data folders whose nights are delivered to a real ntfy in that root. */
+/**
+ * Installs Blackstart in a clean root, with data folders that send their nightly run results to a real ntfy server in
+ * that root.
+ */
 import { cpSync, existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, vi } from 'vitest';
@@ -8,23 +11,23 @@ import type { CleanRoot } from '../install/clean-root.ts';
 import { nightlyRunbook } from '../support/nightly-runbook.ts';
 import type { RunningRoot } from './running-root.ts';
 
-/** On an emulated machine, a night takes minutes. */
+/** A nightly run takes minutes on an emulated machine. */
 export const SLOWLY = { interval: 1000, timeout: 480_000 };
 const NTFY = '127.0.0.1:8080';
-/** With the signs that cron and systemd read in their own way. */
+/** Contains characters that are special to cron and systemd. */
 const PROGRAM = "/opt/Kim's 5% $HOME/program";
 const Message = z.object({ title: z.string(), message: z.string(), priority: z.int() });
 
 type Laptop = Pick<RunningRoot, 'must'>;
 
 export interface Night {
-  /** Runs Blackstart with the data folder. It throws unless that succeeds. @returns its output */
+  /** Runs Blackstart on the data folder and returns its output. Throws if it fails. */
   run(words: string): string;
   setTimer(at: string, more?: string): string;
   messages(): z.infer<typeof Message>[];
-  /** Waits for a message. @returns a line for each, with priority, title and text */
+  /** Waits for a message, then returns one line per message with its priority, title and text. */
   delivered(): Promise<string>;
-  /** Waits until the night runs, and sends it the signal. */
+  /** Waits until the nightly run has started, then sends it the signal. */
   signal(signal: 'KILL' | 'STOP'): Promise<void>;
 }
 
@@ -39,7 +42,7 @@ export function installBlackstart(root: CleanRoot): void {
   symlinkSync(join(PROGRAM, 'electron/cli/blackstart'), root.path('/usr/local/bin/blackstart'));
 }
 
-/** It keeps its messages in memory only. */
+/** The server keeps its messages in memory only. */
 export async function startNtfy(laptop: Laptop): Promise<void> {
   laptop.must(
     `: >ntfy.yml; ntfy serve -c ntfy.yml --listen-http ${NTFY} --visitor-request-limit-burst 9999 >ntfy.log 2>&1 &`,
@@ -47,7 +50,7 @@ export async function startNtfy(laptop: Laptop): Promise<void> {
   await vi.waitFor(() => laptop.must(`curl -sSf http://${NTFY}/v1/health`), SLOWLY);
 }
 
-/** A data folder with one backup, and a topic of that name. */
+/** Creates a data folder with one backup, and an ntfy topic with the same name. */
 export function prepareNight(laptop: Laptop, name: string, query?: string): Night {
   laptop.must(`mkdir -p ${name}/own; cd ${name}; echo http://${NTFY}/${name} >hook
     sqlite3 wiki.db 'CREATE TABLE pages AS SELECT 1'

@@ -1,4 +1,7 @@
-/** A clean root in which daemons can stay: it has its own processes, mounts, control group and loopback, and no other network. */
+/**
+ * A clean root that can run daemons. It has its own processes, mounts, cgroup and loopback interface, and no other
+ * network.
+ */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmdirSync } from 'node:fs';
@@ -7,12 +10,12 @@ import type { CleanRoot } from '../install/clean-root.ts';
 
 const START = `echo $$ >"$0/cgroup.procs" &&
   exec unshare --pid --fork --kill-child --net --mount --ipc --cgroup sh -ec "$2" "$1"`;
-/** The first process. All others end with it, when the test closes its input. */
+/** PID 1. When the test closes its stdin, it exits and takes all other processes with it. */
 const INIT = `cd "$0"; ip link set lo up; mount -t proc proc proc; mount -t tmpfs none dev/shm
   mkdir -p sys/fs/cgroup; mount -t cgroup2 none sys/fs/cgroup; exec chroot . sh -c 'echo started; cat; true'`;
 
 export interface RunningRoot {
-  /** A line of the shell, in the home folder. It throws unless the line succeeds. @returns its output */
+  /** Runs a shell command in the home folder and returns its output. Throws if it fails. */
   must(line: string, account?: 'kim' | 'root'): string;
   stop(): Promise<void>;
 }

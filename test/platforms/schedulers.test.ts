@@ -1,4 +1,7 @@
-/** Debian's cron and systemd run the timer of an ordinary account. The result goes to a real ntfy and through a real sendmail. */
+/**
+ * Tests an unprivileged user's schedule under Debian's cron and systemd. Results are sent to a real ntfy server and
+ * through a real sendmail.
+ */
 import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
@@ -12,7 +15,7 @@ let laptop: RunningRoot;
 
 const prepare = (name: string, query?: string): Night => prepareNight(laptop, name, query);
 
-/** A minute that is at least 30 seconds away. */
+/** Returns a time (HH:MM) that is at least 30 seconds away. */
 const soon = (): string => laptop.must("date -d '90 seconds' +%H:%M").trim();
 const muchLater = (): string => laptop.must("date -d '12 hours' +%H:%M").trim();
 
@@ -71,7 +74,8 @@ describe.runIf(canMakeRoots)('the timer', () => {
     const systemctl = (words: string): string => laptop.must(`systemctl --user ${words}`);
     const unitOf = (set: string): string => /blackstart-prove-\w+/u.exec(set)?.[0] ?? '';
 
-    // Only the account's own manager, without logind. That of the system would change settings of the kernel: see lingering.test.ts.
+    // Only start the user manager, without logind. The system manager would change kernel settings; lingering.test.ts
+    // covers it.
     beforeAll(async () => {
       laptop.must(
         'mkdir -p /run/systemd/system /sys/fs/cgroup/kim; chown -R kim /sys/fs/cgroup; install -d -m 700 -o kim /run/user/1000',

@@ -1,4 +1,4 @@
-/** A real Wayland compositor without a monitor. It has two screens, and tells where it has put each window. */
+/** A real, headless Wayland compositor with two screens that reports each window's position. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -23,9 +23,9 @@ const TreeNode = z.object({
 type TreeNode = z.infer<typeof TreeNode>;
 
 export interface Sway {
-  /** The variables of a program that is started on this desktop. */
+  /** Environment for programs that run on this desktop. */
   env: Record<string, string>;
-  /** Runs a command of sway(5). */
+  /** Runs a sway(5) command. */
   command(line: string): void;
   /** Runs a program on this desktop. */
   run(program: string, ...words: string[]): void;
@@ -38,7 +38,7 @@ const windowsBelow = (node: TreeNode): TreeNode[] =>
 
 export async function startSway(): Promise<Sway> {
   const folder = mkdtempSync(join(tmpdir(), 'bs-test-sway-'));
-  const isRoot = process.getuid?.() === 0; // Sway does not run as root.
+  const isRoot = process.getuid?.() === 0; // Sway refuses to run as root.
   if (isRoot) chownSync(folder, NOBODY, NOBODY);
   writeFileSync(join(folder, 'config'), 'xwayland disable\nswaybg_command -\noutput * mode 1920x1080\n');
   const own = { PATH: '/usr/bin:/bin', XDG_RUNTIME_DIR: folder, SWAYSOCK: join(folder, 'sway.sock') };

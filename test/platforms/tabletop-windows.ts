@@ -1,4 +1,4 @@
-/** The two windows of a tabletop, on whichever desktop a test has started. */
+/** Opens the two windows of a tabletop exercise on the desktop that a test has started. */
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import { ROOT } from '../../scripts/places.mjs';
 import { launchConsole, type LaunchedConsole } from '../support/electron.ts';
 import { startRun } from '../support/start-run.ts';
 
-/** The variables of a program that has this Wayland socket and no X server. */
+/** Returns the environment for a program that uses this Wayland socket and no X server. */
 export const waylandEnv = (folder: string, socket: string): Record<string, string> => ({
   XDG_RUNTIME_DIR: folder,
   XDG_SESSION_TYPE: 'wayland',
@@ -14,7 +14,7 @@ export const waylandEnv = (folder: string, socket: string): Record<string, strin
   DISPLAY: '',
 });
 
-/** Its data folder has a scenario, and is removed when it is closed. */
+/** Launches the app with a data folder that contains a scenario. The folder is removed on close. */
 export async function openConsole(env: Record<string, string>): Promise<LaunchedConsole> {
   const dataDir = mkdtempSync(join(tmpdir(), 'bs-test-wayland-'));
   cpSync(join(ROOT, 'test', 'fixtures', 'tabletop'), join(dataDir, 'runbooks', 'harbour'), { recursive: true });

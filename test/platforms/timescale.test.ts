@@ -1,4 +1,7 @@
-/** Dumps of a real TimescaleDB, proven in an image of Debian 13. Debian's build has no compression and no continuous aggregates. */
+/**
+ * Tests real TimescaleDB dumps in a Debian 13 image. Debian's build supports neither compression nor continuous
+ * aggregates.
+ */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +12,7 @@ import { dumpInImage, type PodmanLaptop, startPodmanLaptop } from '../support/co
 import { proveIn, rowsOf } from '../support/prove.ts';
 
 const IMAGE = 'localhost/timescaledb:test';
-/** The rows of the hypertable lie in its chunks, which are tables of another schema. */
+/** A hypertable stores its rows in chunks, which are tables in another schema. */
 const readings = (rows: number): string => `CREATE EXTENSION timescaledb;
   CREATE TABLE sensors (id int PRIMARY KEY); INSERT INTO sensors SELECT generate_series(0, 3);
   CREATE TABLE readings (id serial, taken timestamptz, sensor int REFERENCES sensors, note text, PRIMARY KEY (id, taken));
@@ -33,7 +36,7 @@ function importImage(): void {
   }
 }
 
-/** @param options of pg_dump */
+/** @param options pg_dump options */
 const dump = (options = '', rows = 300): Buffer => dumpInImage(laptop, IMAGE, readings(rows), options);
 
 async function prove(name: string, content: Buffer | string) {

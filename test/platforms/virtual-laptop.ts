@@ -1,6 +1,6 @@
 /**
- * A clean root as the disk of a whole machine under qemu, with Debian's kernel, and with systemd as its first process. It has
- * no network card. Commands come by a serial line to a service, so that giving one logs nobody in.
+ * Boots a clean root as a qemu virtual machine, with Debian's kernel, systemd as PID 1 and no network card. Commands
+ * are sent to a service over a serial port, so running one does not create a login session.
  */
 import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { ensureSystemPackages } from '../../scripts/system-packages.mjs';
 import { type CleanRoot, installWithApt } from '../install/clean-root.ts';
 
-/** It reads a script as one line of Base64, and answers with one line: the exit status and both outputs. */
+/** Reads a script as one line of Base64, and replies with one line that holds the exit code, stdout and stderr. */
 const SERIAL_SHELL = `exec </dev/ttyS1 >/dev/ttyS1
 stty raw -echo
 echo ready
@@ -24,18 +24,18 @@ ExecStart=/bin/sh /etc/serial-shell
 [Install]
 WantedBy=multi-user.target`;
 
-/** It is only unpacked. The kernel for clouds has NVMe and ext4 built in, so it needs no initial RAM disk. */
+/** The kernel package is only extracted. The cloud kernel has NVMe and ext4 built in, so it needs no initrd. */
 const FETCH_KERNEL = `cd /tmp
   apt-get download $(apt-cache depends linux-image-cloud-amd64 | awk '/Depends: linux-image/ { print $2 }')
   dpkg-deb --fsys-tarfile linux-image-*.deb | tar -C / -x ./boot
   rm linux-image-*.deb; apt-get clean`;
 
 export interface VirtualLaptop {
-  /** Switches it on, with its clock at that time. */
+  /** Boots the machine with its clock set to the given time. */
   boot(clock: Date): void;
-  /** A line of the shell, in the home folder, without a login. It throws unless the line succeeds. @returns its output */
+  /** Runs a shell command in the home folder without a login session, and returns its output. Throws if it fails. */
   must(line: string, account?: 'kim' | 'root'): string;
-  /** The same in a login of kim, which PAM opens with logind and closes after the line. */
+  /** Like `must`, but in a login session for kim, which PAM opens with logind and closes after the command. */
   mustLoggedIn(line: string): string;
   powerOff(): Promise<void>;
   remove(): Promise<void>;
@@ -43,7 +43,7 @@ export interface VirtualLaptop {
 
 const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
 
-/** The root is copied: later changes do not reach the machine. */
+/** Copies the root to a disk image, so later changes to the root do not affect the machine. */
 function writeDisk(root: CleanRoot, folder: string): void {
   installWithApt(root, 'systemd-sysv udev libpam-systemd dbus-user-session polkitd');
   root.must(FETCH_KERNEL, { asRoot: true, withNetwork: true });
@@ -88,7 +88,7 @@ export function makeVirtualLaptop(root: CleanRoot): VirtualLaptop {
       const qemu = spawn(
         'qemu-system-x86_64',
         [
-          // Always emulated, so that the test is the same with and without KVM.
+          // Always use emulation, so that the test behaves the same with and without KVM.
           ...['-nodefaults', '-display', 'none', '-nic', 'none', '-no-reboot', '-accel', 'tcg', '-m', '2G'],
           ...['-rtc', `base=${clock.toISOString().slice(0, 19)}`],
           ...['-drive', 'file=disk,format=raw,if=none,id=disk,cache=unsafe', '-device', 'nvme,drive=disk,serial=1'],

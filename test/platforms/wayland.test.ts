@@ -1,4 +1,6 @@
-/** The real window under Wayland, with two screens and no X server. The compositor says what a person would see. */
+/**
+ * Tests the real window under Wayland, with two screens and no X server. The compositor reports what a user would see.
+ */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
@@ -45,7 +47,7 @@ describe.runIf(process.platform === 'linux')('under Wayland', () => {
 
   it('moved to the projector, it fills that screen with F11', async () => {
     sway.command(`[title="^EXERCISE"] move container to output ${PROJECTOR}, focus`);
-    // The desktop has a keyboard only while wtype runs, and the window needs a moment to notice it.
+    // The desktop only has a keyboard while wtype is running, and the window needs a moment to detect it.
     sway.run('wtype', '-s', '5000', '-k', 'F11', '-s', '2000');
     await expect
       .poll(() => sway.windows())

@@ -1,4 +1,4 @@
-/** The command line with Windows' Node, under Wine. What Wine itself cannot do is listed in wine.ts. */
+/** Tests the CLI with the Windows build of Node under Wine. wine.ts lists Wine's limitations. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -88,7 +88,7 @@ describe.runIf(hasPinnedNode)('on Windows under Wine', () => {
 
   it('has its timer registered and deleted by the schtasks of Wine, which runs no task', async () => {
     const tasks = (): string[] => globSync(laptop.path('C:\\windows\\system32\\[Tt]asks\\blackstart-prove-*'));
-    // The warning shows that the timer's command has started and read the data folder.
+    // The warning shows that the scheduled command started and read the data folder.
     expect(await answerOf(0, 'timer', 'set', '--at', '04:08')).toMatchObject({
       timer: { system: 'task-scheduler' },
       warnings: expect.arrayContaining([expect.stringContaining('No runbook of your own')]),

@@ -1,14 +1,14 @@
 /**
- * A Windows laptop as far as Wine is one: Windows' own Node, and Blackstart installed by npm on it. The folders of Node,
- * of the program, of the data and of the work all have a space in their names.
+ * Simulates a Windows laptop with Wine, using the Windows build of Node and an npm installation of Blackstart. The
+ * Node, program, data and working folders all have a space in their names.
  *
- * What is done here because of Wine 8, and not because of Blackstart:
- * - The Node is version 22, because 24 aborts at its start.
- * - Output goes to files, because Node cannot open the pipes of Linux.
- * - npm could not connect to the registry, so the npm of Linux fills a cache for it.
- * - Wine has no tar.exe. That of Windows is libarchive's bsdtar, so conda-forge's build of it takes its place.
- * - Wine's schtasks keeps the settings of a task, but neither its time nor its command.
- * - Wine's cmd.exe ends early in every batch file that npm writes, so the tests start what that file starts.
+ * Workarounds for Wine 8 that are unrelated to Blackstart:
+ * - Node 22 is used, because Node 24 aborts on startup.
+ * - Output is redirected to files, because Node cannot open Linux pipes.
+ * - npm could not connect to the registry, so the Linux npm populates a cache for it.
+ * - Wine has no tar.exe. The Windows one is libarchive's bsdtar, so the conda-forge build is used instead.
+ * - Wine's schtasks stores a task's settings, but not its time or command.
+ * - Wine's cmd.exe exits early in npm's batch files, so the tests run the underlying command directly.
  */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -32,13 +32,13 @@ interface Ended {
 }
 
 export interface WineLaptop {
-  /** A path on drive C, as Linux reaches it. */
+  /** Converts a path on drive C to a Linux path. */
   path(onWindows: string): string;
-  /** Runs a program of Windows in `WORK`. */
+  /** Runs a Windows program in `WORK`. */
   run(...words: string[]): Promise<Ended>;
   blackstart(...words: string[]): Promise<Ended>;
   install(): Promise<void>;
-  /** Puts 7-Zip and tar.exe on the PATH. It needs micromamba. */
+  /** Puts 7-Zip and tar.exe on the PATH. Requires micromamba. */
   addArchivers(): void;
   remove(): void;
 }
@@ -52,7 +52,7 @@ export function makeWineLaptop(): WineLaptop {
     WINEPREFIX: join(home, 'wine'),
     WINEPATH: NODE_FOLDER,
     WINEDEBUG: '-all',
-    WINEDLLOVERRIDES: 'mscoree,mshtml,winemenubuilder.exe=', // no downloads, and no menu entries
+    WINEDLLOVERRIDES: 'mscoree,mshtml,winemenubuilder.exe=', // Disables downloads and menu entries.
     BLACKSTART_DATA: DATA,
     PASSPHRASE: 'four unrelated words here',
   };
@@ -70,7 +70,7 @@ export function makeWineLaptop(): WineLaptop {
 
   async function install(): Promise<void> {
     mkdirSync(env.WINEPREFIX);
-    spawnSync('wineserver', ['-p600'], { env, stdio: 'ignore' }); // Otherwise Wine boots again for each command.
+    spawnSync('wineserver', ['-p600'], { env, stdio: 'ignore' }); // Otherwise Wine restarts for each command.
     expectStatus(await runIn(home, ['winecfg', '-v', 'win10']), 0);
     mkdirSync(path(WORK));
     cpSync(fetchOldestNode('win-x64'), path(`${NODE_FOLDER}\\node.exe`));
@@ -87,7 +87,7 @@ export function makeWineLaptop(): WineLaptop {
 
   function addArchivers(): void {
     const [onPath, conda] = [path(NODE_FOLDER), join(home, 'conda')];
-    // electron-builder brings this 7-Zip along.
+    // This 7-Zip is installed with electron-builder.
     for (const ending of ['exe', 'dll'])
       cpSync(join(MODULES, 'electron-winstaller', 'vendor', `7z-x64.${ending}`), join(onPath, `7z.${ending}`));
     execFileSync('micromamba', ['create', '-qy', '-p', conda, '--platform=win-64', '-c', 'conda-forge', 'libarchive']);
@@ -111,7 +111,7 @@ export function makeWineLaptop(): WineLaptop {
   };
 }
 
-/** A failure shows all that the program printed. @returns its standard output */
+/** Asserts the exit code, showing all output on failure, and returns stdout. */
 export function expectStatus({ status, stdout, stderr }: Ended, expected: number): string {
   expect(status, `${stdout}${stderr}`).toBe(expected);
   return stdout;

@@ -1,4 +1,7 @@
-/** Answers files that were written for the runbooks of a release: every step that they name is known, and nothing new is asked. */
+/**
+ * Tests answers files written for a release's runbooks: every step they refer to must still exist, and no new input may
+ * be required.
+ */
 import { globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -8,17 +11,20 @@ import { currentStepPath } from '../../electron/engine/recovery/run/manager/form
 import { SHIPPED } from '../support/shipped-runbooks.ts';
 import { plansIn, questionsOf } from './questions.ts';
 
-/** Where a run with answers for f91b718 now waits for a person, because going on was dangerous or could not work. CHANGELOG.md names them. */
+/**
+ * Steps where a run with answers for f91b718 now waits for input, because continuing was unsafe or could not work. They
+ * are listed in CHANGELOG.md.
+ */
 const NEWLY_ASKED: Readonly<Record<string, readonly string[]>> = {
-  // promote-aurora lies behind a new option, which no old answer chooses.
+  // promote-aurora is only reached through a new option, which old answers never select.
   'kredete-database-failover': ['promote-aurora: typed'],
   'kredete-region-failover': ['promote-aurora: approvals=1'],
   'kredete-full-recovery': ['protect-mongo-backups: confirmation', 'restore-other-stores: confirmation evidence=note'],
 };
 
-/** The same for the answers of f91b718 and 85f2703. */
+/** The same list for answers written for f91b718 or 85f2703. */
 const ASKED_SINCE: Readonly<Record<string, readonly string[]>> = {
-  // Only when the primary's node is down, where the run could not go on before.
+  // Only asked when the primary's node is down, in which case the run could not continue before.
   'veza-database-failover': ['node-is-off: confirmation'],
 };
 
@@ -51,7 +57,7 @@ describe.each(released)('answers of %s for %s', (release, id, steps) => {
     const answered = then.map(({ path, words }) => ({ path: currentStepPath(plan, path), words }));
     const open = plan.steps.flatMap((step) => {
       const call = plan.byPath.get(step.parent ?? '')?.block;
-      // A step whose whole condition is a parameter that its call switches off asks nobody.
+      // A step never prompts if its only condition is a parameter that the calling step sets to false.
       if (call?.kind === 'call' && call.params?.[step.block.when ?? ''] === 'false') return [];
       const given = answered.flatMap(({ path, words }) => (path === step.path ? words : []));
       const asked = questionsOf(plan, step).filter((word) => !word.startsWith('option=') && !given.includes(word));

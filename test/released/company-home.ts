@@ -1,4 +1,7 @@
-/** A third home of a release: saved systems, share sheets, a tabletop and an incident. Its system files hold absolute paths. */
+/**
+ * The third home folder of a release, with saved systems, share sheets, a tabletop exercise and an incident. Its system
+ * files contain absolute paths.
+ */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, globSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -33,7 +36,9 @@ export const COMPANY_VIEWS: Readonly<Record<string, readonly string[]>> = {
 
 export const SIGNED_FILES = ['proof.html', 'tabletop.html', 'tabletop.md', 'outage.html', 'outage.csv'] as const;
 
-/** What `prove --save` is given for each system, below `nas/`. The archive does not keep these backups. */
+/**
+ * Paths under `nas/` that are passed to `prove --save` for each system. These backups are not included in the archive.
+ */
 export const SAVED_FROM = {
   recipes: ['recipes'],
   orders: ['orders'],

@@ -1,4 +1,7 @@
-/** The saved systems, share sheets, tabletop and incident of a release still work. `record-company.ts` wrote them. */
+/**
+ * Tests that a release's saved systems, share sheets, tabletop exercise and incident still work. They were recorded by
+ * `record-company.ts`.
+ */
 import { execFileSync } from 'node:child_process';
 import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

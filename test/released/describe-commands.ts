@@ -1,4 +1,4 @@
-/** Every command with what it takes, as the command line itself knows it. */
+/** Lists every command with its arguments and options, taken from the CLI's own definitions. */
 import type { Command } from 'commander';
 import { z } from 'zod';
 import { buildProgram } from '../../electron/cli/program.ts';
@@ -6,7 +6,7 @@ import { buildProgram } from '../../electron/cli/program.ts';
 const OptionShape = z.object({
   long: z.string(),
   short: z.string().nullable(),
-  value: z.enum(['none', 'optional', 'required']), // whether one follows
+  value: z.enum(['none', 'optional', 'required']), // Whether the option takes a value.
   many: z.boolean(),
   mandatory: z.boolean(),
   choices: z.array(z.string()).nullable(),

@@ -1,9 +1,12 @@
-/** A second home of a release, with proofs. Its runbook and its timer hold absolute paths, so it always lies in the same place. */
+/**
+ * The second home folder of a release, with restore tests. Its runbook and schedule contain absolute paths, so its
+ * location is fixed.
+ */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 
 export const PROOFS_HOME = '/tmp/blackstart-released-proofs';
-/** In the kept script of the timer, this stands for the folder that Blackstart is installed in. */
+/** Placeholder for the Blackstart installation folder in the recorded schedule script. */
 export const INSTALLED = '‹installed›';
 
 export const PROOFS_ENV = {
@@ -22,7 +25,7 @@ export const PROOF_VIEWS: Readonly<Record<string, readonly string[]>> = {
   year: ['report', 'verify', 'year.html'],
 };
 
-/** Does what the backup job of the till does each night. */
+/** Simulates the till's nightly backup job. */
 export function backUpTill(day: Date): void {
   const time = day.toISOString();
   execFileSync('sqlite3', [

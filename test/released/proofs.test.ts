@@ -1,4 +1,7 @@
-/** Proofs, a saved runbook, a timer, signed pages and the index of a release still work. `record-proofs.ts` wrote them. */
+/**
+ * Tests that a release's restore test results, saved runbook, schedule, test reports and index still work. They were
+ * recorded by `record-proofs.ts`.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** What an answers file can say to each step of a runbook, also to those of the runbooks that it calls. */
+/** Lists the answers that each step of a runbook accepts, including the steps of called runbooks. */
 import {
   attestationOf,
   pathInScope,
@@ -9,7 +9,7 @@ import {
 import type { RunbookSnapshot } from '../../electron/contract/run/snapshot.ts';
 import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
 
-/** By the id of each runbook and each part in a folder. */
+/** Returns the plan of each runbook and part in a folder, keyed by ID. */
 export function plansIn(folder: string): Map<string, RunPlan> {
   const all = listRunbooks([folder]).flatMap(({ runbook, parts = [] }) =>
     runbook === null ? [] : [runbook, ...parts],
@@ -31,7 +31,7 @@ export function plansIn(folder: string): Map<string, RunPlan> {
   );
 }
 
-/** What the step needs from a person, a word each; of a decision also `option=ID`. */
+/** Returns one token for each input that the step needs, plus `option=ID` for each option of a decision. */
 export function questionsOf(plan: RunPlan, step: PlannedStep): string[] {
   const { block } = step;
   const approval = block.kind === 'approve' ? block : block.approve;
@@ -45,7 +45,7 @@ export function questionsOf(plan: RunPlan, step: PlannedStep): string[] {
   ].filter((word) => word !== false);
 }
 
-/** By runbook, then by step. */
+/** The result is keyed by runbook and then by step. */
 export function recordQuestions(folder: string): Record<string, Record<string, string>> {
   return Object.fromEntries(
     [...plansIn(folder)].map(([id, plan]) => [

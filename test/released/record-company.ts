@@ -1,6 +1,6 @@
 /**
- * Records the saved systems, share sheets, tabletop and incident of a release. Run it like `record-release.ts`, with mongod and
- * mongorestore on the PATH.
+ * Records a release's saved systems, share sheets, tabletop exercise and incident. Run it like `record-release.ts`,
+ * with mongod and mongorestore on the PATH.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Keeps the proofs, the saved runbook, the timer, the signed pages and the index of a release. Run it like `record-release.ts`. */
+/**
+ * Records a release's restore test results, saved runbook, schedule, test reports and index. Run it like
+ * `record-release.ts`.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -29,7 +32,7 @@ await good('prove', 'backups', '--no-save', '--page', 'proof.html', '--by', 'Mar
 await good('prove', 'backups', '--pick', 'blue heron 42', '--by', 'Mara Lind');
 await good('prove', 'backups', '--save', '--name', 'till', '--by', 'Mara Lind');
 await good('runbook', 'add', 'till.runbook.md', '--sign', '--by', 'Mara Lind');
-// The index is written only for a long journal.
+// The index is only written once the journal is large enough.
 while (!existsSync(inHome('data/index'))) {
   await good('run', 'till-restore', '--mode', 'rehearsal', '--by', 'Mara Lind');
   await good('runs');

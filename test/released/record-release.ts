@@ -1,6 +1,7 @@
 /**
- * Keeps what a release offers and stores, for `released.test.ts` to hold later versions against. Run it inside the release itself: copy
- * this folder into a checkout of its commit, then `node test/released/record-release.ts FOLDER`. Never run it for a commit that was kept.
+ * Records a release's interface and stored data, which `released.test.ts` checks later versions against. Run it with
+ * the release's own code: copy this folder into a checkout of that commit and run `node test/released/record-release.ts
+ * FOLDER`. Never re-record a release.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -111,7 +112,7 @@ async function makeKit(): Promise<void> {
   await good('kit', 'import', 'stick', '--by', 'Mara Lind');
 }
 
-/** Rehearsed to its end and signed; with what was learnt. */
+/** Records a completed and signed rehearsal with its debrief. */
 async function makeRehearsal(): Promise<void> {
   await call(0, 'ready', 'ferry.runbook.md', '--answers', 'answers.yaml');
   await good('run', 'ferry.runbook.md', '--mode', 'rehearsal', '--operator', 'mara-lind', '--answers', 'answers.yaml');
@@ -164,7 +165,7 @@ async function makeRehearsal(): Promise<void> {
     await good('report', 'last', '--format', format, '-o', `report.${format}`);
 }
 
-/** At the table, with a score. */
+/** Records a scored tabletop exercise. */
 async function makeTabletop(): Promise<void> {
   put(
     'table.yaml',
@@ -179,7 +180,7 @@ async function makeTabletop(): Promise<void> {
   await good('run', 'ferry.runbook.md', '--mode', 'tabletop', '--answers', 'table.yaml');
 }
 
-/** A live recovery that waits for the crew, within an incident. */
+/** Records a live recovery that is part of an incident and is waiting for the crew. */
 async function makeUnfinished(): Promise<void> {
   await good('outage', 'mark', 'dns', '--by', 'Mara Lind');
   await good(
@@ -243,7 +244,7 @@ async function readStatuses(): Promise<Record<string, number>> {
   return statuses;
 }
 
-/** What answers, parameters and programs name of the runbooks that ship. */
+/** Returns the identifiers in the built-in runbooks that answers files, parameters and scripts can refer to. */
 async function readShipped(): Promise<Shipped[]> {
   const folder = join(HERE, '../../runbooks');
   const { runbooks } = z

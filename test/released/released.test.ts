@@ -1,6 +1,6 @@
 /**
- * What was released keeps working: commands and options, exit statuses, the documents that programs read, runbooks and answers files, and
- * data folders. Each folder beside this file was written by the release that it is named after, by `record-release.ts`.
+ * Backward compatibility tests for commands and options, exit codes, JSON output, runbooks, answers files and data
+ * folders. Each folder next to this file was written by `record-release.ts` in the release that it is named after.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -30,7 +30,7 @@ describe.each(RELEASES)('release %s', (release) => {
   const shipped = z.array(Shipped).parse(read('shipped.json'));
   let home: string;
 
-  /** The folder is named by the environment, as it could be then. */
+  /** Sets the data folder through the environment, which that release supported. */
   const call = (...argv: string[]): Promise<Said> =>
     callCommand(
       { env: { PATH: process.env['PATH'] ?? '', BLACKSTART_DATA: join(home, 'data'), ...HARBOUR }, cwd: home },
@@ -109,7 +109,7 @@ describe.each(RELEASES)('release %s', (release) => {
   });
 
   it.each(Object.entries(VIEWS))('its data folder still says all that it said: %s', async (name, argv) => {
-    vi.useFakeTimers({ now: Date.parse(at), toFake: ['Date'] }); // ages and due dates are those of that day
+    vi.useFakeTimers({ now: Date.parse(at), toFake: ['Date'] }); // Ages and due dates depend on the recording date.
     const { status, stdout, stderr } = await call(...argv, '--json');
     expect(status, stderr).toBe(views[name]?.status);
     expect(whatIsGone(views[name]?.said, JSON.parse(stdout.replaceAll(home, '‹home›')))).toEqual([]);
@@ -137,7 +137,7 @@ describe.each(RELEASES)('release %s', (release) => {
       ['veza-pre-recovery', []],
       ['kredete-database-failover', ['primary_host=primary.example', 'standby_host=standby.example']],
     ] as const) {
-      // Since 85f2703 the first is a part of another runbook, and no longer listed by itself.
+      // Since 85f2703, veza-pre-recovery is a part of another runbook and is no longer listed separately.
       const then = shipped.find((one) => one.id === id);
       if (then === undefined && id === 'veza-pre-recovery') continue;
       writeFileSync(join(home, 'table.yaml'), answersFor(then));
@@ -172,7 +172,7 @@ describe.each(RELEASES)('release %s', (release) => {
         '--json',
         ...where,
       );
-      expect(status, stderr).toBe(5); // the harbour master approves in person
+      expect(status, stderr).toBe(5); // The harbour master must approve interactively.
       return JSON.parse(stdout);
     };
     const further = {
@@ -222,7 +222,7 @@ describe.each(RELEASES)('release %s', (release) => {
   });
 });
 
-/** A command may take more than it did, never less, and must not ask for more. */
+/** A command may accept more than before, but it must not accept less or require more. */
 function brokenBy(then: CommandShape, now: CommandShape | undefined): string[] {
   if (now === undefined) return [`${then.words}: gone`];
   const asked = now.options
@@ -254,7 +254,7 @@ function brokenBy(then: CommandShape, now: CommandShape | undefined): string[] {
   ];
 }
 
-/** Names every step: an answers file with a name that is unknown is refused. */
+/** Mentions every step, because an answers file with an unknown step ID is rejected. */
 function answersFor(then: Shipped | undefined): string {
   const steps = Object.entries(then?.steps ?? {});
   const decisions = Object.fromEntries(

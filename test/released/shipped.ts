@@ -1,9 +1,9 @@
-/** Of a shipped runbook, what somebody's answers file, command line or program may name. */
+/** The identifiers in a built-in runbook that a user's answers file, command line or script may refer to. */
 import { z } from 'zod';
 
 const named = z.array(z.looseObject({ id: z.string() })).transform((all) => all.map(({ id }) => id));
 
-/** The known gaps of runbooks, out of `finding list --json` and in its order. */
+/** Extracts the runbooks' known issues from `finding list --json`, preserving their order. */
 export function readGaps(listed: string): object[] {
   const text = z.string().nullable();
   const gap = z.object({ runbook: text, id: text, title: text, severity: text, owner: text, description: text });
@@ -14,7 +14,7 @@ export function readGaps(listed: string): object[] {
     .map((one) => gap.parse(one));
 }
 
-/** The document of `runbook show --json`. */
+/** Output of `runbook show --json`. */
 const Shown = z.object({
   runbook: z.looseObject({
     front: z.looseObject({
@@ -50,12 +50,12 @@ export const Shipped = z.object({
   secrets: z.array(z.string()),
   checks: z.array(z.string()),
   injects: z.array(z.string()),
-  /** `kind`, or `decide: OPTION OPTION …`. */
+  /** Each value is the step's `kind`, or `decide: OPTION OPTION …`. */
   steps: z.record(z.string(), z.string()),
 });
 export type Shipped = z.infer<typeof Shipped>;
 
-/** The former ids of checks that lead to a check which is there. */
+/** Returns the former check IDs that map to an existing check. */
 export function readFormerChecks(document: string): string[] {
   const { checks, former } = Shown.parse(JSON.parse(document)).runbook;
   return Object.entries(former?.checks ?? {}).flatMap(([old, now]) => (checks.includes(now) ? [old] : []));
@@ -87,7 +87,7 @@ export function readShown(document: string): Shipped {
   };
 }
 
-/** What a command line or an answers file could name then and cannot name now. */
+/** Returns the identifiers that a command line or answers file could use in the release but can no longer use. */
 export function missingIn(then: Shipped, now: Shipped): string[] {
   const ids = (part: 'secrets' | 'checks' | 'injects'): string[] =>
     then[part].filter((id) => !now[part].includes(id)).map((id) => `${then.id} ${part} ${id}`);

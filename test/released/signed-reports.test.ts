@@ -1,4 +1,7 @@
-/** The reports that each release signed, in each format: genuine ones verify, altered ones do not, and an export gives the same file. */
+/**
+ * Tests the reports signed by each release, in every format: genuine reports verify, altered ones do not, and exporting
+ * reproduces the same file.
+ */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';

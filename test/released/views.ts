@@ -1,4 +1,4 @@
-/** What people and programs ask of the kept data folder, as they call it. */
+/** The commands that users and scripts run against the recorded data folder. */
 export const HARBOUR = {
   HARBOUR: 'three wet gulls on a post',
   TILL: 'lantern-4711',
@@ -31,7 +31,7 @@ export const VIEWS: Readonly<Record<string, readonly string[]>> = {
   runbook: ['runbook', 'show', 'ferry-bookings'],
 };
 
-/** Command lines whose exit status scripts rely on; each only reads. */
+/** Read-only command lines whose exit codes scripts rely on. */
 export const LINES: readonly string[] = [
   '--version',
   '--help',

@@ -1,6 +1,9 @@
-/** What an earlier answer said and a later one does not. New fields and entries may come; what was there stays, word for word. */
+/**
+ * Finds what a release's output contained that the current output does not. New fields and entries are allowed, but
+ * existing values must not change.
+ */
 
-/** Texts for people: they may be written better, but are still there. */
+/** Human-readable fields, which may be reworded but must still be present. */
 const PROSE = new Set([
   'headline',
   'detail',
@@ -20,7 +23,7 @@ const PROSE = new Set([
   'what',
 ]);
 
-/** A forecast counts from the moment of the question, which fell within these seconds. */
+/** A forecast is relative to the time of the query, which is only known to within this tolerance. */
 const NEAR_MS = 10_000;
 const areNear = (then: unknown, now: unknown): boolean =>
   typeof then === 'string' &&
@@ -37,7 +40,7 @@ const isForecast = (key: string, then: unknown, now: unknown): boolean =>
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** @returns one line for each difference, with its place in the document */
+/** @returns one line per difference, with its path in the document */
 export function whatIsGone(then: unknown, now: unknown, at = ''): string[] {
   if (Array.isArray(then)) {
     if (!Array.isArray(now) || now.length < then.length)

@@ -1,4 +1,7 @@
-/** The steps that keep Ampora's runbook away from production, each alone in a live run, with the real curl, kubectl and pg_isready. */
+/**
+ * Tests the steps that keep Ampora's runbook from touching production. Each runs on its own in a live run, with real
+ * curl, kubectl and pg_isready.
+ */
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';

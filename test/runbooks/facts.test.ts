@@ -1,4 +1,6 @@
-/** Every fact of the five systems' documents, by its number in the inventory, stands in a runbook where a reader finds it. */
+/**
+ * Tests that every fact in the five systems' documents, identified by its inventory number, is visible in a runbook.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -17,7 +19,7 @@ const Fact = z.strictObject({
 });
 type Fact = z.infer<typeof Fact>;
 
-/** How each system's facts are numbered, from 1 to the last, none missing. */
+/** Prefix and count of each system's facts, which are numbered consecutively from 1. */
 const NUMBERED = {
   kravn: ['K', 42],
   akko: ['A', 70],
@@ -26,7 +28,7 @@ const NUMBERED = {
   veza: ['V', 154],
 } as const;
 
-// A number that stands twice is refused by the parser: keys are unique.
+// The parser requires unique keys, so it rejects a duplicate number.
 const systems = z
   .record(z.enum(['kravn', 'akko', 'kredete', 'ampora', 'veza']), z.record(z.string(), Fact))
   .parse(parseYaml(readFileSync(join(ROOT, 'test/fixtures/facts.yaml'), 'utf8'), { uniqueKeys: true }));
@@ -35,7 +37,7 @@ const rendered = new Map<string, Places>(
   [...shippedRunbooks(), ...shippedParts()].map((runbook) => [runbook.front.id, renderRunbook(runbook)]),
 );
 
-/** Texts of a fact that are not where they should be, with their place. */
+/** Returns the fact's texts that are missing, with their expected locations. */
 function missing({ found }: Fact): string[] {
   return found.flatMap((spot) =>
     spot.in.flatMap((runbook) => {

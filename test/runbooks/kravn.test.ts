@@ -1,4 +1,7 @@
-/** The small programs in Kravn's runbook, with the real sqlite3 and perl: what they must refuse. Its rehearsals show what they accept. */
+/**
+ * Tests what the inline scripts in Kravn's runbook must reject, using real sqlite3 and perl. The rehearsals cover what
+ * they accept.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** What Kredete's runbooks must hold to, beyond what their rehearsals in the lab show. */
+/** Tests requirements for Kredete's runbooks that the lab rehearsals do not cover. */
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { commandLinesOf } from '../../electron/engine/runbooks/format/commands.ts';

@@ -1,6 +1,6 @@
 /**
- * The commands that the five systems' documents print, word for word, with the numbers of the inventory. Most of them are refused by the
- * real tool or prove nothing; the linter has to say so, and to say nothing else.
+ * Lints the commands from the five systems' documents verbatim, identified by inventory number. Most of them are
+ * rejected by the real tool or verify nothing. The linter must report exactly those problems and no others.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,21 +16,21 @@ const Printed = z.array(
   z.strictObject({
     id: z.string().regex(/^[AKMV]C\d+[a-e]?$/u),
     printed: z.string(),
-    /** Commands of the same document that stand before it, as far as they matter. */
+    /** Relevant earlier commands from the same document. */
     after: z.array(z.string()).default([]),
-    /** Commands of the same document that follow, as far as they matter. */
+    /** Relevant later commands from the same document. */
     before: z.array(z.string()).default([]),
-    /** Further lines of the step that the command becomes. */
+    /** Extra YAML lines for the generated step. */
     with: z.string().default(''),
-    /** `rule: null` where no linter could see the fault in the words. */
+    /** `rule` is null if the problem cannot be detected from the command text. */
     faults: z.array(z.strictObject({ rule: z.string().nullable(), why: z.string() })).default([]),
-    /** What has to be said of a command that does its job. */
+    /** Explanation for a command that works correctly. */
     works: z.string().optional(),
   }),
 );
 type Printed = z.infer<typeof Printed>[number];
 
-/** The commands and the programs nested in them, as the inventory counts them. */
+/** Inventory numbers of the commands and of the programs nested in them. */
 const NUMBERS = {
   akko: 'AC1 AC2 AC2a AC3 AC3a AC4 AC4a AC4b AC5 AC6 AC7 AC8 AC8a AC9 AC10 AC11 AC11a AC11b AC12 AC12a AC13 AC14 AC15 AC16',
   ampora: 'MC1 MC2 MC3 MC4 MC5',
@@ -43,7 +43,10 @@ function readPrinted(system: string): Printed[] {
   return Printed.parse(parseYaml(readFileSync(join(ROOT, 'test/fixtures/printed-commands', `${system}.yaml`), 'utf8')));
 }
 
-/** A command becomes a step, its pipe a `pipe`. Only what no words of a command can say is filled in: a budget, and what a rehearsal does. */
+/**
+ * Converts a command to a step, and a pipeline to a `pipe`. Only adds what a command cannot express: a budget and the
+ * rehearsal mode.
+ */
 function stepOf({ id, printed, with: extra }: Printed): string {
   const stages = shellWords(printed);
   const run = stages.length > 1 ? `pipe: ${JSON.stringify(stages)}` : `run: ${JSON.stringify(stages[0])}`;
@@ -51,9 +54,9 @@ function stepOf({ id, printed, with: extra }: Printed): string {
 }
 
 interface Found {
-  /** Rules of the warnings about the command's own step. */
+  /** Rules that warn about the command's own step. */
   own: string[];
-  /** And of those about the steps before and after it. */
+  /** Rules that warn about the surrounding steps. */
   around: string[];
 }
 

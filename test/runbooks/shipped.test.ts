@@ -1,4 +1,7 @@
-/** What holds for every runbook that ships: clean, valid against the published schema, whole in what it refers to, with drills that can be held. */
+/**
+ * Tests that every built-in runbook lints clean, matches the published schema, has no broken references, and only
+ * declares exercises that can be run.
+ */
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -19,7 +22,7 @@ const parts = shippedParts();
 const SYSTEMS = ['akko', 'ampora', 'kravn', 'kredete', 'veza'] as const;
 const inFolder = (system: string): Runbook[] => runbooks.filter(({ path }) => basename(dirname(path)) === system);
 
-/** With the files that it includes. */
+/** Returns the runbook's text together with its included files. */
 function wholeText({ path }: Runbook): string {
   const text = readFileSync(path, 'utf8');
   const files = [...text.matchAll(/^```yaml include\n.*?file: ([\w.-]+)/gmu)].map(([, file = '']) => file);
@@ -60,7 +63,8 @@ describe('the runbooks that ship', () => {
     expect(plansIn(SHIPPED).get('akko-full-cluster')?.steps.length).toBeLessThanOrEqual(60);
   });
 
-  // Conditions are tried in every world that decisions make: seconds here, minutes on a slow laptop that does other things.
+  // Conditions are evaluated for every combination of decisions. This usually takes seconds, but minutes on a slow,
+  // loaded laptop.
   it('have no error and no warning, judged a month after their review', { timeout: 600_000 }, () => {
     const report = lintPaths([SHIPPED], { at: new Date('2026-12-20T00:00:00Z') });
     expect(report.files.map(({ id }) => id)).toEqual(runbooks.map(({ front }) => front.id));
@@ -75,7 +79,7 @@ describe('the runbooks that ship', () => {
 const published = z
   .looseObject({ $schema: z.string(), $defs: z.record(z.string(), z.unknown()) })
   .parse(JSON.parse(readFileSync(join(SHIPPED, 'schema', 'runbook-v1.schema.json'), 'utf8')));
-/** Of the published schema alone, as somebody else's editor would judge with it. */
+/** Validators built only from the published JSON Schema, as a third-party editor would use it. */
 const judges = new Map(
   ['front-matter', ...Object.keys(BLOCKS), 'contacts', 'system', 'former'].map((name) => [
     name,
@@ -180,7 +184,10 @@ describe.each(runbooks.map((runbook) => [runbook.front.id, runbook] as const))('
 
 type DrillKind = NonNullable<Runbook['front']['drills']>[number]['kind'];
 
-/** A tabletop needs something to throw in, an escrow drill a key in escrow, the others a step that does something. */
+/**
+ * A tabletop exercise needs an inject, an escrow exercise needs an escrowed key, and the others need a step that really
+ * runs.
+ */
 function canHold(runbook: Runbook, kind: DrillKind): boolean {
   switch (kind) {
     case 'tabletop':

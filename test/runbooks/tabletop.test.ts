@@ -1,4 +1,7 @@
-/** Every shipped runbook is played through at the table, by the engine that runs the real thing: no step is out of reach, no branch leads nowhere. */
+/**
+ * Plays every built-in runbook as a tabletop exercise in the real engine, to check that no step is unreachable and no
+ * branch is a dead end.
+ */
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
@@ -6,7 +9,7 @@ import { ROOT } from '../../scripts/places.mjs';
 import { finish, openLab } from '../support/run-lab.ts';
 import { isLongRun } from '../support/property-seed.ts';
 
-/** Values for parameters that have no default, by name; what is asked at the table is asked of all runbooks alike. */
+/** Values for parameters that have no default, keyed by name and shared by all runbooks. */
 const VALUES: Readonly<Record<string, string>> = {
   api_server: 'https://203.0.113.7:6443',
   applications_min: '1',
@@ -64,7 +67,7 @@ describe.each(shipped.map(({ front }) => front.id))('%s at the table', (id) => {
           return [[path, options[Math.min(round, options.length - 1)]]];
         }),
       );
-      // What timed injects force on the way is accepted, once tried again; nobody passes an approval by.
+      // Failures forced by timed injects are overridden after one retry. Approvals are never bypassed.
       const failures = Object.fromEntries(
         [...live.runState.plan.byPath].map(([path]) => [
           path,

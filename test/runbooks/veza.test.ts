@@ -1,4 +1,4 @@
-/** What the lab's one cluster and one password cannot show of Veza's runbooks. */
+/** Tests aspects of Veza's runbooks that the lab cannot cover with its single cluster and password. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-/** The command line as a person calls it from a checkout: `npm run -s blackstart -- ARGS`. */
+/** Tests running the CLI from a checkout with `npm run -s blackstart -- ARGS`. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

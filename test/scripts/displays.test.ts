@@ -14,7 +14,7 @@ afterEach(() => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** A compositor's socket that treats its callers in one way. */
+/** Creates a fake compositor socket that handles each connection with `treat`. */
 async function listen(name: string, treat: (caller: Socket) => void): Promise<Record<string, string>> {
   const server = createServer(treat).listen(join(folder, name));
   servers.push(server);
@@ -43,7 +43,7 @@ describe.runIf(process.platform === 'linux')('a display', () => {
       ),
     );
     expect((await askDisplays(displays)).alive).toEqual(displays);
-    // wl_display (object 1), request sync (0) of 12 bytes, new object 2.
+    // wl_display (object 1), sync request (opcode 0), 12 bytes, new object 2.
     expect(heard.map((hello) => [hello.readUInt32LE(0), hello.readUInt32LE(4), hello.readUInt32LE(8)])).toEqual([
       [1, 12 << 16, 2],
     ]);

@@ -1,4 +1,7 @@
-/** `npm test` on a machine that can get no Electron: GitHub is out of reach, and the stand-in is not the pinned file. */
+/**
+ * Tests `npm test` when Electron is unavailable: GitHub is unreachable, and the fallback package does not match the
+ * pinned file.
+ */
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

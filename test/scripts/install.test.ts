@@ -51,7 +51,7 @@ describe('an interrupted set-up', () => {
     execFileSync(program, words, { cwd: project, stdio: 'ignore' });
   };
 
-  /** A small project with our own set-up and one package, that needs no network. */
+  /** Creates a small project with the real setup scripts and one package, which installs offline. */
   beforeEach(() => {
     project = mkdtempSync(join(tmpdir(), 'blackstart-install-'));
     cpSync(join(import.meta.dirname, '..', '..', 'scripts'), join(project, 'scripts'), {
@@ -78,7 +78,7 @@ describe('an interrupted set-up', () => {
       stdio: ['ignore', 'ignore', 'pipe'],
       detached: true,
     });
-    await once(killed.stderr, 'data'); // npm is about to begin
+    await once(killed.stderr, 'data'); // npm is about to start.
     if (killed.pid !== undefined) process.kill(-killed.pid, 'SIGKILL');
     await once(killed, 'exit');
     expect(existsSync(join(project, '.cache', 'install.lock'))).toBe(true);

@@ -13,7 +13,7 @@ afterEach(() => {
   rmSync(state, { recursive: true, force: true });
 });
 
-/** A unit that fails so many times before it comes up. */
+/** Returns a unit that fails `failures` times before it starts. */
 function unit(name: string, failures: number, needs: string[] = []): LabUnit & { tries: number } {
   const made = {
     name,

@@ -6,9 +6,9 @@ import { z } from 'zod';
 import { ROOT } from '../../scripts/places.mjs';
 
 const NOT_WANTED = [
-  // The journal is written before the effect: an async function without await keeps an interface's promise.
+  // An async function without await can be needed to satisfy an interface that returns a promise.
   'require-await',
-  // Interfaces here are written in method form and implemented by closures; none of them uses `this`.
+  // Interfaces use method syntax but are implemented by closures, none of which uses `this`.
   'unbound-method',
 ];
 const Config = z.object({ overrides: z.array(z.object({ rules: z.record(z.string(), z.unknown()) })) });

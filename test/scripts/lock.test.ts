@@ -32,7 +32,7 @@ describe('the lock between two commands', () => {
   });
 
   it('is taken over from a process that nobody has reaped, and from one whose number another has by now', async () => {
-    // The shell becomes a program that never waits for its child, which stays a zombie.
+    // The shell execs a program that never reaps its child, so the child remains a zombie.
     const parent = spawn('/bin/sh', ['-c', 'sleep 0 & echo $!; exec sleep 600'], {
       stdio: ['ignore', 'pipe', 'ignore'],
     });

@@ -1,4 +1,4 @@
-/** The manual is true: links lead somewhere, commands exist, examples are what the engine accepts. */
+/** Tests that the manual is accurate: links resolve, commands exist, and the engine accepts the examples. */
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import type { Command } from 'commander';
@@ -25,7 +25,7 @@ const withoutCode = (text: string): string =>
 const blocks = (text: string, language: string): string[] =>
   [...text.matchAll(new RegExp(`^\`\`\`${language}\\n([\\s\\S]*?)^\`\`\`$`, 'gmu'))].map(([, code]) => code ?? '');
 
-/** The anchors that a page has: its headings as GitHub spells them, and those that it names itself. */
+/** Returns a page's anchors: GitHub's slugs for its headings, plus any explicit anchors. */
 function anchorsOf(text: string): Set<string> {
   const headings = [...text.replaceAll(/^(`{3,})[^`]*\n[\s\S]*?^\1$/gmu, '').matchAll(/^#+ (.+)$/gmu)].map(
     ([, title = '']) =>
@@ -39,7 +39,7 @@ function anchorsOf(text: string): Set<string> {
 
 const program = buildProgram(() => Promise.resolve());
 
-/** What is wrong with one command line; null when every word before its arguments is a command and every option exists. */
+/** Returns the problem with a command line, or null if all of its subcommands and options exist. */
 function faultOf(line: string): string | null {
   const words = [...line.matchAll(/"[^"]*"|\S+/gu)].map(([word]) => word);
   let command: Command = program;

@@ -1,4 +1,7 @@
-/** Follows the recipes for developers in a copy of the source: what the compiler then asks for is what they name. */
+/**
+ * Applies the developer recipes to a copy of the source, and checks that the compiler errors point to the files that
+ * each recipe lists.
+ */
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +20,7 @@ const recipes = read('docs/dev/recipes.md')
     files: [...text.matchAll(/^\d+\. `([^`]+)`/gmu)].map(([, file = '']) => file),
   }));
 
-/** The entry with which each recipe begins: the file, what it is put before, and the entry. */
+/** The first edit of each recipe: the file, the text to insert before, and the new entry. */
 const ENTRIES = [
   ['electron/contract/check.ts', "defineKind('power'", "defineKind('tide', {}),"],
   [
@@ -27,7 +30,7 @@ const ENTRIES = [
   ],
   ['renderer/src/app/route.ts', 'services: object', 'weather: object;'],
 ] as const;
-/** Where the new code itself goes, and the tab that a screen may have. No compiler can ask for these. */
+/** Files for the new code itself and for a screen's optional tab. The compiler cannot require these. */
 const OWN_CODE = /\/probes\/|Screen\.tsx$|\/entries\.ts$/u;
 
 it.each(recipes)('$title: the example is in every file that the recipe names', ({ example, files }) => {

@@ -1,4 +1,4 @@
-/** What the shell obeys is decided when it is built. */
+/** Tests that the environment variables the shell honours are fixed at build time. */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

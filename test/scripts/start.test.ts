@@ -1,4 +1,4 @@
-/** `npm start` as a person calls it where there is no display. */
+/** Tests `npm start` on a machine without a display. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

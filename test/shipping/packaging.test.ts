@@ -1,4 +1,4 @@
-/** The packaged application as it ships, with its fuses set. It is packaged once for all of these tests. */
+/** Tests the packaged app as shipped, with its fuses set. It is packaged once for all tests in this file. */
 import { spawnSync } from 'node:child_process';
 import {
   appendFileSync,
@@ -41,15 +41,15 @@ const canCutNetwork = isLinux && process.getuid?.() === 0;
 const home = mkdtempSync(join(tmpdir(), 'blackstart-packaged-'));
 let folder: string;
 
-/** A namespace of its own has no network at all; a laptop without network still has itself. */
+/** A new network namespace has no network at all, so bring up loopback, which an offline laptop still has. */
 const CUT = ['unshare', '-n', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh'];
 
-/** As on a laptop that was just unpacked: nothing of the checkout in sight. */
+/** The environment of a brand-new laptop, with no reference to the checkout. */
 const BARE = isLinux
   ? { PATH: '/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin', HOME: home, LANG: 'C.UTF-8' }
   : { ...process.env, HOME: home };
 
-/** Without a network, where it can be cut. */
+/** Runs the packaged CLI, without network access where the platform allows that. */
 function runPackaged(words: string[]): { status: number | null; stdout: string; stderr: string } {
   const program = join(folder, layout.commandLine);
   const [command, ...args] = canCutNetwork ? [...CUT, program, ...words] : [program, ...words];

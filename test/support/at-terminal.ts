@@ -1,16 +1,16 @@
-/** The command line on a terminal of its own, with somebody who reads and types. */
+/** Runs the CLI in a pseudo-terminal, so that a test can read its output and type input. */
 import { spawn } from '@lydell/node-pty';
 import { onTestFinished } from 'vitest';
 import { BLACKSTART, type CommandPlace } from '../integration/command-line.ts';
 
 export interface Typist {
-  /** Waits for words, from the last ones on, and answers them with a line where one is given. */
+  /** Waits for the text to appear after the previous match, then types `answer` and Enter if an answer is given. */
   at(words: string, answer?: string): Promise<void>;
-  /** Keys without an Enter. */
+  /** Sends keys without pressing Enter. */
   press(keys: string): void;
-  /** As a power cut would. */
+  /** Kills the process abruptly, like a power loss. */
   kill(): void;
-  /** What was shown in all, when the command has ended. */
+  /** Waits for the command to exit and returns its full output. */
   end(): Promise<{ shown: string; status: number }>;
 }
 

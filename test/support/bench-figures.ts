@@ -1,4 +1,4 @@
-/** What the measurements in test/bench share: a folder that goes away, times, and the lines that they print. */
+/** Shared helpers for the benchmarks in test/bench: a temporary folder, timing and output. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -10,7 +10,10 @@ export function say(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
-/** In the checkout, since /tmp may be memory and fsync counts. It is removed at the end, also after Ctrl-C. */
+/**
+ * Creates the folder in the checkout, because /tmp may be a tmpfs and fsync cost matters. It is removed on exit,
+ * including on Ctrl+C.
+ */
 export function makeBenchFolder(name: string): string {
   mkdirSync(join(ROOT, 'build'), { recursive: true });
   const folder = mkdtempSync(join(ROOT, 'build', `bench-${name}-`));
@@ -19,12 +22,15 @@ export function makeBenchFolder(name: string): string {
   return folder;
 }
 
-/** The size to measure: the first argument, else `usual` times BENCH_SCALE. */
+/** Returns the size to benchmark: the first argument if given, otherwise `usual` multiplied by BENCH_SCALE. */
 export function benchSize(usual: number): number {
   return Number(process.argv[2] ?? usual * Number(process.env['BENCH_SCALE'] ?? '1'));
 }
 
-/** Says so when a program to compare with is missing. @param where the Debian package that has it */
+/**
+ * Returns whether the baseline program is installed, and prints a notice if it is not.
+ * @param where the Debian package that provides it
+ */
 export function hasPeer(program: string, where: string): boolean {
   if (spawnSync(program, ['--version'], { stdio: 'ignore' }).error === undefined) return true;
   say(`${program} is missing, so the mark is not judged. Install it: sudo apt install ${where}`);
@@ -46,7 +52,10 @@ export interface TimeAtSize {
   seconds: number;
 }
 
-/** Prints and returns the cost of one unit at the large size, as a ratio to that at the small one: 1 is linear. */
+/**
+ * Prints and returns the ratio of the per-unit cost at the large size to that at the small size. A ratio of 1 means
+ * linear scaling.
+ */
 export function sayGrowth(unit: string, small: TimeAtSize, large: TimeAtSize): number {
   const growth = large.seconds / large.size / (small.seconds / small.size);
   const [from, to] = [small, large].map(({ size }) => size.toLocaleString('en'));
@@ -54,16 +63,16 @@ export function sayGrowth(unit: string, small: TimeAtSize, large: TimeAtSize): n
   return growth;
 }
 
-/** @param whyNot where it is known what stands in the way */
+/** @param whyNot the reason for missing the goal, if known */
 export function sayMark(mark: string, isReached: boolean, whyNot?: string): void {
   say(`mark: ${mark}: ${isReached ? 'reached' : 'MISSED'}`);
   if (!isReached && whyNot !== undefined) say(`why: ${whyNot}`);
 }
 
 /**
- * A runbook whose steps are all the same; returns its path.
- * @param step fields of each, as YAML
- * @param front further lines of the front matter
+ * Writes a runbook with identical steps and returns its path.
+ * @param step fields of each step, as YAML
+ * @param front extra front matter lines
  */
 export function writeRunbook(folder: string, steps: number, step = 'run: ["true"]', front = ''): string {
   const path = join(folder, `steps-${steps}.runbook.md`);

@@ -1,4 +1,7 @@
-/** A running server with PostgreSQL's defaults, for the measurements of dumps: it makes them, and the stock commands restore into it. */
+/**
+ * A running PostgreSQL server with default settings for the dump benchmarks. It creates the dumps and is the restore
+ * target for the baseline commands.
+ */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { runAsAccount, serverAccount } from '../../electron/engine/backup/contents/postgres/account.ts';
@@ -13,7 +16,10 @@ const DEFAULTS = { fsync: 'on', synchronous_commit: 'on', full_page_writes: 'on'
 
 export interface PeerServer {
   major: number;
-  /** Runs a line of the shell in which PostgreSQL's programs reach this server. The words are `$1` and so on. */
+  /**
+   * Runs a shell command in which the PostgreSQL tools connect to this server. Extra arguments become `$1`, `$2` and so
+   * on.
+   */
   shell: (line: string, ...words: string[]) => void;
 }
 
@@ -45,7 +51,10 @@ export async function withPeerServer(cwd: string, work: (server: PeerServer) => 
   }
 }
 
-/** Writes shop.sql.gz: six tables of so many rows, each with a primary key and two more indexes. @returns the rows of all */
+/**
+ * Writes shop.sql.gz with six tables of `rowsEach` rows, each with a primary key and two more indexes. Returns the
+ * total row count.
+ */
 export function dumpSixTables({ shell }: PeerServer, rowsEach: number): number {
   const tables = ['customers', 'events', 'invoices', 'messages', 'orders', 'payments'].map(
     (name) => `
@@ -55,7 +64,7 @@ export function dumpSixTables({ shell }: PeerServer, rowsEach: number): number {
     CREATE INDEX ON ${name} (email);
     CREATE INDEX ON ${name} (created_at);`,
   );
-  // Unlogged tables are made sooner. The dump is that of ordinary ones.
+  // Unlogged tables are faster to create. The dump is rewritten to use regular tables.
   shell(
     `createdb shop && psql -Xq -c "$1" shop && pg_dump shop | sed 's/^CREATE UNLOGGED/CREATE/' | gzip -1 > shop.sql.gz && dropdb shop`,
     tables.join(''),
@@ -63,7 +72,7 @@ export function dumpSixTables({ shell }: PeerServer, rowsEach: number): number {
   return 6 * rowsEach;
 }
 
-/** Times `prove` on the dump of `dumpSixTables` against `zcat | psql` into a running server. */
+/** Times `prove` on the dump from `dumpSixTables`, against `zcat | psql` into a running server. */
 export async function compareSixTables(
   name: string,
   { rowsEach, mark }: { rowsEach: number; mark: number },

@@ -1,4 +1,7 @@
-/** What the measurements of `blackstart prove` share: the proof with its time and memory, many files, and the comparison. */
+/**
+ * Shared helpers for the `blackstart prove` benchmarks: measuring time and memory, generating many files, and comparing
+ * with a baseline.
+ */
 import { execFileSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
@@ -15,7 +18,7 @@ import { LAUNCHER, median, say, sayMark, secondsOf } from './bench-figures.ts';
 const ROUNDS = Number(process.env['BENCH_ROUNDS'] ?? '1');
 const RESTIC = { RESTIC_PASSWORD: 'the password of a bench' };
 
-/** @param words are `$1` and so on */
+/** @param words positional arguments, available as `$1`, `$2` and so on */
 export function runShell(cwd: string, line: string, words: readonly string[] = [], env: object = {}): void {
   execFileSync('bash', ['-o', 'pipefail', '-c', line, 'bash', ...words], {
     cwd,
@@ -24,7 +27,11 @@ export function runShell(cwd: string, line: string, words: readonly string[] = [
   });
 }
 
-/** The whole command, with a new data folder. Memory is that of Blackstart's own process, on Linux. @param expected in what it prints */
+/**
+ * Measures the entire command with a fresh data folder. Memory covers only Blackstart's own process, and is only
+ * measured on Linux.
+ * @param expected text that the output must contain
+ */
 export async function measureProof(
   folder: string,
   backup: string,
@@ -44,7 +51,10 @@ export async function measureProof(
   return { seconds: (performance.now() - start) / 1000, megabytes };
 }
 
-/** Runs both in turn, BENCH_ROUNDS times. @returns the median of the proof's time as a multiple of the peer's */
+/**
+ * Runs the baseline and the restore test alternately, BENCH_ROUNDS times.
+ * @returns the median restore test time as a multiple of the baseline time
+ */
 export async function compareWithPeer(
   peer: { name: string; run(): void; tidy?(): void },
   prove: () => Promise<{ seconds: number; megabytes: number }>,
@@ -66,7 +76,11 @@ export function sayAtMost(most: number, { ratio }: { ratio: number }): void {
   sayMark(`at most ${most} × (${ratio.toFixed(2)} ×)`, ratio <= most);
 }
 
-/** Writes a tar.gz of text files, a hundred in a folder. @param bytes of a file, on average @returns what a proof says of them */
+/**
+ * Writes a tar.gz of text files, 100 per folder.
+ * @param bytes average file size
+ * @returns the text that a restore test prints for these files
+ */
 export async function writeManyFiles(path: string, count: number, bytes: number): Promise<string> {
   const archive = pack();
   const written = pipeline(archive, createGzip({ level: 1 }), createWriteStream(path));

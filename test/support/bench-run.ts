@@ -1,4 +1,4 @@
-/** A rehearsal in the real engine, for the measurements in test/bench. */
+/** Runs a rehearsal in the real engine, for the benchmarks in test/bench. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
@@ -10,7 +10,10 @@ import { loadRunbook } from './load-runbook.ts';
 import { createRunTool } from '../../electron/engine/base/tool/run-tool.ts';
 import { secondsOf } from './bench-figures.ts';
 
-/** Seconds from reading the runbook to the durable end of the run, in a new data folder below `folder`. */
+/**
+ * Returns the seconds from reading the runbook until the end of the run is durably recorded. Uses a new data folder
+ * under `folder`.
+ */
 export async function timeRehearsal(folder: string, runbook: string): Promise<number> {
   const dataDir = mkdtempSync(join(folder, 'data-'));
   const clock = systemClock();

@@ -1,7 +1,7 @@
 /**
- * The engine starts programs of its own for key checks, SQLite and tools, hundreds of them in these tests. From the bundle, as they ship,
- * each costs a third of what its sources cost. So does the command line, where tests call it in their own process. A bundle that is older
- * than its sources is left alone.
+ * The engine spawns helper programs for key checks, SQLite and tools, hundreds of times in these tests. Running them
+ * from the bundle, as in production, takes a third of the time of running them from source. The same applies to the CLI
+ * when tests call it in-process. The bundle is not used if it is older than its sources.
  */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';

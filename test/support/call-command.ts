@@ -1,4 +1,4 @@
-/** Runs command lines in this process: some hundred of them take as long as three processes would. */
+/** Runs CLI commands in-process. About 100 calls take as long as spawning three processes. */
 import { runCommandLine } from '../../electron/cli/program.ts';
 import { requireGoodTexts } from './text-faults.ts';
 
@@ -13,7 +13,7 @@ export interface Caller {
   cwd: string;
 }
 
-/** What a stream is given, instead of where it leads. */
+/** Captures what is written to a stream instead of passing it through. */
 function listenTo(stream: NodeJS.WriteStream): { text(): string; stop(): void } {
   const { write } = stream;
   let text = '';

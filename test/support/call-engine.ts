@@ -1,4 +1,4 @@
-/** Calls of a page to an engine in this process; each result is read as the page reads it. */
+/** Makes renderer calls to an in-process engine, and parses each result the way the renderer does. */
 import { METHODS, type MethodName, type MethodParams, type MethodResult } from '../../electron/contract/methods.ts';
 import type { ConsoleEngine } from '../../electron/engine/console/window/page-engine.ts';
 import { callHandler } from '../../electron/engine/console/window/serve-page.ts';

@@ -1,4 +1,7 @@
-/** Ceph's object gateway over one monitor and one store in memory: how it is set up. Who starts and ends its programs is the caller's affair. */
+/**
+ * Configures Ceph's object gateway with one monitor and one in-memory OSD. The caller is responsible for starting and
+ * stopping the daemons.
+ */
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -14,23 +17,23 @@ export const CEPH_PROGRAMS = [
   'radosgw',
   'radosgw-admin',
 ];
-/** Of its daemons, in the order in which they start. */
+/** Daemon names, in startup order. */
 export const CEPH_DAEMONS = ['mon.a', 'osd.0', 'client.rgw'] as const;
 export type CephDaemon = (typeof CEPH_DAEMONS)[number];
 
 export interface CephStore {
-  /** Exists, and goes with the store: its programs write nowhere else. */
+  /** An existing folder that is removed with the store. The daemons write nowhere else. */
   folder: string;
-  /** Ports of the monitor and of the gateway, on loopback. */
+  /** Loopback ports of the monitor and the gateway. */
   monitor: number;
   gateway: number;
-  /** From these its other daemons take theirs. */
+  /** Port range for the other daemons. */
   binds: readonly [from: number, to: number];
-  /** A second door of the gateway: its port, and the files of its certificate. */
+  /** Optional TLS endpoint of the gateway: its port and its certificate files. */
   tls?: { port: number; certificate: string; key: string };
-  /** Starts a daemon that stays in the foreground. */
+  /** Starts a daemon that runs in the foreground. */
   start(name: CephDaemon, argv: readonly string[]): void;
-  /** Resolves once the gateway answers at this address. */
+  /** Resolves once the gateway responds at this URL. */
   answers(url: string): Promise<void>;
 }
 
@@ -40,7 +43,7 @@ export interface CephUser {
   secret: string;
 }
 
-/** How long one of its commands may stand still. */
+/** Timeout for a single Ceph command. */
 const STILL_MS = 40_000;
 
 export async function startCeph(store: CephStore, users: readonly CephUser[]): Promise<void> {
@@ -62,7 +65,8 @@ export async function startCeph(store: CephStore, users: readonly CephUser[]): P
   store.start('mon.a', ['ceph-mon', '-i', 'a', '-f']);
   const osd = randomUUID();
   run('ceph', 'osd', 'new', osd);
-  // Left to place itself, the daemon may ask before it knows its cluster, and is refused with "wrong fsid".
+  // If the OSD adds itself to the CRUSH map, it may do so before it knows its cluster ID and be rejected with "wrong
+  // fsid".
   run('ceph', 'osd', 'crush', 'add', 'osd.0', '1', 'root=default');
   run('ceph-osd', '-i', '0', '--mkfs', '--osd-uuid', osd);
   store.start('osd.0', ['ceph-osd', '-i', '0', '-f']);
@@ -97,7 +101,9 @@ function monitorOf({ monitor }: CephStore): string {
   return `[v1:127.0.0.1:${monitor}]`;
 }
 
-/** One copy of everything, no passwords among its own programs, and thousands of part names in one folder. */
+/**
+ * Configures a single replica and no authentication between the daemons, and keeps all of their files in one folder.
+ */
 function configuration(store: CephStore, id: string): string {
   const { folder, gateway, binds, tls } = store;
   const doors = [

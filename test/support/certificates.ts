@@ -1,4 +1,4 @@
-/** Certificates by the real openssl: an authority, and leaves below it. */
+/** Creates a CA and leaf certificates with the real openssl. */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import { join } from 'node:path';
 const openssl = (folder: string, args: readonly string[]): void =>
   void execFileSync('openssl', args, { cwd: folder, stdio: ['ignore', 'ignore', 'pipe'] });
 
-/** `NAME.crt`: the certificate of `of` once more, by the same key, for days that may lie in the past. */
+/** Reissues the certificate `of` as `NAME.crt`, with the same key and a validity period that may be in the past. */
 export function renewAuthority(
   folder: string,
   name: string,
@@ -42,7 +42,7 @@ export function renewAuthority(
   ]);
 }
 
-/** `NAME.crt` and `NAME.key`, self-signed, able to sign others. */
+/** Creates a self-signed CA as `NAME.crt` and `NAME.key`. */
 export function makeAuthority(folder: string, name: string, days = 3650): void {
   openssl(folder, [
     'req',
@@ -66,16 +66,16 @@ export function makeAuthority(folder: string, name: string, days = 3650): void {
 }
 
 export interface LeafOptions {
-  by: string; // the authority's name
-  names?: string; // subjectAltName, default DNS:ampora.example,IP:127.0.0.1
+  by: string; // Name of the issuing CA.
+  names?: string; // subjectAltName. Defaults to DNS:ampora.example,IP:127.0.0.1.
   days?: number;
-  authority?: boolean; // an intermediate
+  authority?: boolean; // True for an intermediate CA.
   purpose?: 'serverAuth' | 'clientAuth' | 'serverAuth,clientAuth';
-  subject?: string; // default /CN=NAME
-  rules?: string; // nameConstraints=… of an intermediate
+  subject?: string; // Defaults to /CN=NAME.
+  rules?: string; // nameConstraints=… for an intermediate CA.
 }
 
-/** `NAME.crt` and `NAME.key`, signed by `by`. */
+/** Creates `NAME.crt` and `NAME.key`, signed by `by`. */
 export function makeLeaf(
   folder: string,
   name: string,

@@ -1,4 +1,4 @@
-/** A folder of its own for tests of the command line: runbooks and files beside a data folder, both removed at the end. */
+/** A temporary folder for CLI tests, with runbooks and files next to a data folder. Both are removed at the end. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,16 +10,16 @@ import { callCommand } from './call-command.ts';
 export interface CommandFolder {
   folder: string;
   data: string;
-  /** @returns the path */
+  /** @returns the path of the file */
   write(name: string, text: string): string;
-  /** The command line in this folder, over its data folder, without the half second that a process takes to start. */
+  /** Runs the CLI in-process in this folder, using its data folder. This avoids half a second of process startup. */
   run(...argv: string[]): Promise<CommandResult>;
-  /** The same as a process of its own, for what only a process has: its exit status, its arguments, its locks. */
+  /** Like `run`, but in a separate process, for tests that depend on its exit code, arguments or locks. */
   start(...argv: string[]): Promise<CommandResult>;
   remove(): void;
 }
 
-/** @param env what the command line finds in its environment besides PATH */
+/** @param env environment variables for the CLI, in addition to PATH */
 export function commandFolder(env: Readonly<Record<string, string>> = {}): CommandFolder {
   const folder = mkdtempSync(join(tmpdir(), 'cli-'));
   const data = join(folder, 'data');
@@ -37,12 +37,12 @@ export function commandFolder(env: Readonly<Record<string, string>> = {}): Comma
   };
 }
 
-/** The error document: the last line on stderr, after the progress. */
+/** Parses the JSON error, which is the last line on stderr, after any progress output. */
 export function errorOf({ stderr }: Pick<CommandResult, 'stderr'>): ErrorEnvelope {
   return z.object({ error: ErrorEnvelope }).parse(JSON.parse(stderr.trim().split('\n').at(-1) ?? '')).error;
 }
 
-/** A runbook with the least front matter; `more` are further lines of it. */
+/** Returns a runbook with minimal front matter. `more` holds extra front matter lines. */
 export function wikiRunbook(body: string, more = ''): string {
   return `---
 blackstart: 1

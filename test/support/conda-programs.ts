@@ -1,4 +1,7 @@
-/** Real programs from conda-forge. Each is downloaded once, into a folder that the accounts of scratch servers can read. */
+/**
+ * Provides real programs from conda-forge. Each is downloaded once, into a folder that the accounts of temporary
+ * servers can read.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
@@ -16,13 +19,16 @@ const NETWORK = Object.entries(process.env).flatMap(([name, value = '']) =>
   /^(?:CONDA|MAMBA|SSL_)|_proxy$|CA_BUNDLE$/iu.test(name) ? [[name, value] as const] : [],
 );
 
-/** Without micromamba the suite is skipped, and its name says why. With CI set it runs anyway, and fails. */
+/** Without micromamba the suite is skipped, with the reason in its name. If CI is set, it runs anyway and fails. */
 export function describeWithConda(name: string, suite: () => void): void {
   const isSkipped = !isAvailable && process.env['CI'] === undefined;
   describe.skipIf(isSkipped)(isSkipped ? `${name} (needs Linux and micromamba)` : name, suite);
 }
 
-/** @param packages each with its version, such as `restic=0.18` @returns a PATH on which their programs come first */
+/**
+ * @param packages package names with versions, such as `restic=0.18`
+ * @returns a PATH that lists their programs first
+ */
 export function installPrograms(...packages: string[]): Promise<string> {
   return withCacheEntry(packages.join('+'), async (prefix, isFilled) => {
     if (!isFilled) execFileSync('micromamba', ['create', '-qy', '-p', prefix, '-c', 'conda-forge', ...packages]);
@@ -30,12 +36,15 @@ export function installPrograms(...packages: string[]): Promise<string> {
   });
 }
 
-/** @param server as `kit add` takes it, such as `postgres@18` @returns a command folder whose data folder has that server */
+/**
+ * @param server in `kit add` syntax, such as `postgres@18`
+ * @returns a command folder whose data folder contains that server
+ */
 export function folderWithServer(server: string): Promise<CommandFolder> {
   return withCacheEntry(server, async (packages, isFilled) => {
     const place = commandFolder({ ...Object.fromEntries(NETWORK), HOME: homedir() });
     const add = (option: string) => place.run('kit', 'add', server, option, packages);
-    // The cached packages no longer match after the pins have changed.
+    // The cached packages may no longer match if the pinned versions have changed.
     const cached = isFilled ? await add('--from') : null;
     const added = cached?.status === 0 ? cached : await add('--save');
     if (added.status === 0) return place;

@@ -1,4 +1,4 @@
-/** A shop whose files have a copy of each of three days, and runbooks that restore one from before a time. */
+/** A shop with three daily file backups, and runbooks that restore a backup from before a given time. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { runbookText, writeSystem } from './system-folder.ts';
 export const KIM = { name: 'Kim Lee', passphrase: 'a long passphrase of kim' };
 export const copyOfDay = (day: number): string => `files-2026-03-0${day}.tar`;
 
-/** `restore-files` restores by itself, and `after-attack` calls it. */
+/** `restore-files` performs the restore, and `after-attack` calls it. */
 export async function prepareDatedCopies(restore: object = {}, after: object[] = []): Promise<CommandFolder> {
   const cli = commandFolder({ PASS: KIM.passphrase });
   onTestFinished(() => cli.remove());

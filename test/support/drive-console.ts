@@ -1,11 +1,11 @@
-/** Drives the console's window by keyboard alone, as an operator would whose mouse stayed at home. */
+/** Drives the window using only the keyboard. */
 import type { Locator, Page } from 'playwright';
 import { vi } from 'vitest';
 import { CHANGE } from '../../renderer/src/screens/run/unplanned/texts.ts';
 
 const WAIT = { timeout: 30_000, interval: 100 };
 
-/** Presses Tab until the element has the focus. */
+/** Presses Tab until the element has focus. */
 export async function tabTo(page: Page, target: Locator): Promise<void> {
   await target.waitFor({ state: 'attached' });
   for (let presses = 0; presses < 120; presses += 1) {
@@ -15,12 +15,12 @@ export async function tabTo(page: Page, target: Locator): Promise<void> {
   throw new Error('Tab never reached the element');
 }
 
-/** What the one primary action on top says; null while there is none. */
+/** Returns the label of the topmost primary action, or null if there is none. */
 export async function primaryLabel(page: Page): Promise<string | null> {
   return (await page.locator('[data-primary]').allTextContents()).at(-1)?.trim() ?? null;
 }
 
-/** Presses Enter, with the patience that the guard asks for, until the page has moved on. */
+/** Presses Enter until the page has advanced, allowing for the delay that the Enter guard imposes. */
 export async function enterUntil(page: Page, moved: () => Promise<boolean>): Promise<void> {
   await vi.waitUntil(
     async () => {
@@ -32,7 +32,7 @@ export async function enterUntil(page: Page, moved: () => Promise<boolean>): Pro
   );
 }
 
-/** A key of the screen, again if it came while the screen was changing. */
+/** Presses a shortcut key until the element is visible, because a key pressed during a screen change can be lost. */
 export async function pressUntil(page: Page, key: string, seen: Locator): Promise<void> {
   await vi.waitUntil(async () => {
     if (await seen.isVisible()) return true;
@@ -44,7 +44,10 @@ export async function pressUntil(page: Page, key: string, seen: Locator): Promis
   }, WAIT);
 }
 
-/** Types into what has the focus: a dialog's first field gets it a moment after the dialog is seen, and letters typed before are keys of the screen. */
+/**
+ * Waits for a field to have focus and types into it. A dialog's first field gets focus shortly after the dialog
+ * appears, and letters typed earlier act as shortcuts.
+ */
 export async function typeHere(page: Page, words: string): Promise<void> {
   await vi.waitUntil(
     () =>
@@ -58,7 +61,10 @@ export async function typeHere(page: Page, words: string): Promise<void> {
   await page.keyboard.type(words);
 }
 
-/** The palette, by words of which the first match is meant. It comes as soon as it is loaded, and only then takes what is typed. */
+/**
+ * Opens the command palette and selects the first match. The palette is lazy-loaded and only accepts input once it has
+ * loaded.
+ */
 export async function goAnywhere(page: Page, words: string, label = words): Promise<void> {
   const field = page.getByRole('searchbox', { name: 'Search' });
   await pressUntil(page, 'Control+k', field);
@@ -72,7 +78,7 @@ export async function goAnywhere(page: Page, words: string, label = words): Prom
   await field.waitFor({ state: 'detached' });
 }
 
-/** Everybody types their passphrase where the ceremony asks for it, one after the other. */
+/** Enters each person's passphrase in turn when the ceremony prompts for it. */
 export async function signAll(
   page: Page,
   people: readonly (readonly [name: string, passphrase: string])[],
@@ -86,7 +92,7 @@ export async function signAll(
   }
 }
 
-/** Empty while a dialog is open and no run is behind it. */
+/** Returns an empty string if a dialog is open with no run behind it. */
 export async function stepHeading(page: Page): Promise<string> {
   await page
     .locator('.step-head h1, [role=dialog]')
@@ -96,7 +102,7 @@ export async function stepHeading(page: Page): Promise<string> {
   return (await page.locator('.step-head h1').allTextContents())[0] ?? '';
 }
 
-/** What distinguishes one moment of a run from the next: step, its state, and what is asked. */
+/** Returns a string that changes whenever the run advances, built from the step, its state and the current prompt. */
 async function moment(page: Page): Promise<string> {
   const [line] = await page.locator('.step-head').allTextContents();
   return `${(await primaryLabel(page)) ?? ''} ${(line ?? '').replace(/\d+:\d\d.*/u, '')}`;
@@ -108,19 +114,19 @@ async function movedOn(page: Page): Promise<() => Promise<boolean>> {
 }
 
 export interface Manners {
-  /** Chooses among the options of a decision, by their words; the first by default. */
+  /** Matches the label of the option to select in a decision. Defaults to the first option. */
   decide?: RegExp;
-  /** Passphrase of the one person who may approve. */
+  /** Passphrase of the only person who can approve. */
   passphrase: string;
-  /** The value that is given to a step that has failed, in place of the first that it used. */
+  /** New value for the first parameter of a failed step. */
   mend?: string;
-  /** Stops before this primary action is taken. */
+  /** Stop before taking a primary action that matches this pattern. */
   stopAt?: RegExp;
   /** Called once for each new step heading. */
   onStep?(heading: string): Promise<void>;
 }
 
-/** Does whatever the run asks for, until it is over. Returns the headings that it passed. */
+/** Answers every prompt until the run ends, and returns the step headings that were shown. */
 export async function driveRun(page: Page, manners: Manners, timeout: number): Promise<string[]> {
   const seen: string[] = [];
   const deadline = Date.now() + timeout;
@@ -167,7 +173,7 @@ async function changeValue(page: Page, value: string): Promise<void> {
   await enterUntil(page, async () => !(await dialog.isVisible()));
 }
 
-/** As a person does the First drill. */
+/** Options that complete the demo the way a user would. */
 export const FIRST_DRILL_MANNERS = { passphrase: 'light the north quay', decide: /Tonight/u, mend: 'backup' };
 
 async function tickAll(page: Page): Promise<void> {
@@ -182,7 +188,7 @@ async function tickAll(page: Page): Promise<void> {
 async function choose(page: Page, words: RegExp | undefined): Promise<void> {
   const options = page.locator('.ask .radio');
   const wanted = words === undefined ? options.first() : options.filter({ hasText: words }).first();
-  if (!(await wanted.isVisible())) return; // the decision was taken a moment ago
+  if (!(await wanted.isVisible())) return; // The decision has just been submitted.
   await tabTo(page, page.locator('.ask input[type=radio]').first());
   await page.keyboard.press('Space');
   const chosen = (): Promise<boolean> => wanted.locator('input').isChecked({ timeout: 2_000 });
@@ -194,7 +200,7 @@ async function type(page: Page, field: Locator, text: string): Promise<void> {
     () => true,
     () => false,
   );
-  if (!there) return; // what asked for it was answered a moment ago
+  if (!there) return; // The prompt has just been answered.
   if ((await field.inputValue()) === text) return;
   await tabTo(page, field);
   await page.keyboard.type(text);

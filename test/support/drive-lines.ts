@@ -1,6 +1,6 @@
 /**
- * Carries a run with lines through the window as an answers file says, and counts the keys. It never presses Tab, never uses
- * the mouse and never presses a key twice: where the window would need that, it fails.
+ * Drives a staged run through the window from an answers file, and counts the keystrokes. It never presses Tab, uses
+ * the mouse or repeats a key, and fails if the window would require that.
  */
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -12,31 +12,31 @@ import { typeHere } from './drive-console.ts';
 import type { LaunchedConsole } from './electron.ts';
 import { personId } from '../../electron/engine/record/people/person-name.ts';
 
-/** One time that the run needed a person. */
+/** A point at which the run waited for user input. */
 export interface Stop {
   step: string;
-  /** `line` for the start of a line, else what the step waited for. */
+  /** `line` for the start of a stage, otherwise the kind of input that the step waited for. */
   asked: string;
-  /** In order; a text that was typed counts as `text`. */
+  /** Keys pressed, in order. Typed text is recorded as a single `text` entry. */
   keys: string[];
 }
 
 export interface LinesDrive {
-  /** By the step ids of today's runbook. */
+  /** Keyed by the step IDs of the current runbook. */
   answers: Answers;
-  /** Where `credential_env` and `secrets.X.env` are looked up. */
+  /** Environment for resolving `credential_env` and `secrets.X.env`. */
   env?: Readonly<Record<string, string | undefined>>;
-  /** What files in the answers are relative to. */
+  /** Base folder for relative paths in the answers. */
   folder?: string;
-  /** Milliseconds that the run may work between two stops. */
+  /** Maximum time between two stops, in milliseconds. */
   patience?: number;
-  /** Before each stop is answered. */
+  /** Called before each stop is answered. */
   onStop?(stop: Stop): Promise<void>;
 }
 
 type Opened = Pick<LaunchedConsole, 'app' | 'page'>;
 
-/** A new main action takes no Enter for half a second. */
+/** A new primary action ignores Enter for half a second. */
 const GUARD_MS = 650;
 const AT_END = [NEXT_ACTION.openReport, NEXT_ACTION.closeOutage];
 const SOON = { timeout: 30_000, interval: 50 };
@@ -67,7 +67,7 @@ export async function driveLines(opened: Opened, drive: LinesDrive): Promise<Sto
     const keyboard = new CountingKeyboard(opened, drive, stop);
     await keyboard.fillIn(stops.filter((one) => one.step === step && one.asked === stop.asked).length);
     await keyboard.awaitMainAction();
-    if (await hasMoved()) continue; // a parallel step has asked meanwhile
+    if (await hasMoved()) continue; // A parallel step has prompted in the meantime.
     await keyboard.press('Enter');
     await vi.waitUntil(hasMoved, SOON).catch(() => keyboard.fail('Enter did not answer it'));
     stops.push(stop);
@@ -100,11 +100,11 @@ class CountingKeyboard {
       .locator('[data-primary][aria-disabled=false]')
       .waitFor()
       .catch(() => this.fail('something is still missing'));
-    // After a choice the Enter comes at once, as a person's does.
+    // After selecting an option, press Enter immediately, as a user would.
     if (this.#stop.asked !== 'decision') await page.waitForTimeout(GUARD_MS);
   }
 
-  /** @param turn how often the step has asked this before */
+  /** @param turn number of times the step has already shown this prompt */
   async fillIn(turn: number): Promise<void> {
     const { step, asked } = this.#stop;
     const { answers, env = {} } = this.#drive;
@@ -173,7 +173,7 @@ class CountingKeyboard {
         .isVisible())
     )
       return;
-    // The system's own file dialog cannot be driven; what it would answer is given instead.
+    // The native file dialog cannot be automated, so stub its result.
     await app.evaluate(
       ({ dialog }, path) => {
         dialog.showOpenDialog = () => Promise.resolve({ canceled: false, filePaths: [path] });
@@ -186,7 +186,7 @@ class CountingKeyboard {
   }
 }
 
-/** Neither the page, nor the list, nor the steps of its open line have anything to scroll. */
+/** Asserts that the page, the stage list and the steps of the open stage all fit without scrolling. */
 export async function expectLinesToFit(page: Page): Promise<void> {
   await page.locator('.line-list').waitFor();
   const scrolling = await page

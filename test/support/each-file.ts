@@ -1,4 +1,4 @@
-/** Runs before each test file. The files of a worker share its process, and so load the engine once. */
+/** Runs before each test file. Files in the same worker share a process, so the engine is only loaded once. */
 import { afterAll, afterEach, expect, vi } from 'vitest';
 import { noteFileStart } from '../../scripts/stalled.mjs';
 import { takeFaultsOfErrors } from './engine-errors.ts';

@@ -1,4 +1,4 @@
-/** Opens the console as a person would get it, under Playwright. */
+/** Launches the app under Playwright, as a user would get it. */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ import { ROOT } from '../../scripts/places.mjs';
 
 const SHELL_HOST = fileURLToPath(new URL('../fixtures/shell/host.ts', import.meta.url));
 const SHELL_PAGE = fileURLToPath(new URL('../fixtures/shell/page', import.meta.url));
-/** The sizes that the screens are drawn for. */
+/** The window sizes that the screens are designed for. */
 export const SIZES = [
   { width: 1280, height: 800 },
   { width: 1920, height: 1080 },
@@ -21,18 +21,18 @@ export const SIZES = [
 
 export interface ConsoleOptions {
   dataDir: string;
-  /** The application's folder; default: the checkout with its bundles. */
+  /** Application folder. Defaults to the checkout with its bundles. */
   app?: string;
   env?: Record<string, string>;
   args?: string[];
-  /** Gives the program to start in place of Electron: one that first becomes another user, for example. */
+  /** Returns a wrapper to launch instead of Electron, for example one that switches user first. */
   through?(executable: string): string;
 }
 
 export interface LaunchedConsole {
   app: ElectronApplication;
   page: Page;
-  /** Complaints of the page: console errors, failed loads, uncaught exceptions. */
+  /** Errors from the renderer: console errors, failed loads and uncaught exceptions. */
   complaints: string[];
   close(): Promise<void>;
 }
@@ -43,7 +43,7 @@ function inherited(): Record<string, string> {
   );
 }
 
-/** Words and variables that the runtime needs here: root has no Chromium sandbox. */
+/** Returns the arguments and environment that the runtime needs here. Chromium's sandbox is not available to root. */
 export async function runtimeFor(
   options: ConsoleOptions,
 ): Promise<{ executable: string; args: string[]; env: Record<string, string> }> {
@@ -101,12 +101,12 @@ async function bundleShellHost(folder: string): Promise<void> {
   });
 }
 
-/** The real shell around a small page and a small engine process, in a folder of its own. */
+/** Builds an app in a temporary folder from the real shell, a minimal page and a minimal engine process. */
 export async function makeShellApp(): Promise<{ folder: string; remove(): void }> {
   await ensureBuilt(['shell']);
   const folder = mkdtempSync(join(tmpdir(), 'blackstart-shell-'));
   mkdirSync(join(folder, 'build'));
-  // by this file the shell knows a checkout
+  // The shell uses this file to detect a source checkout.
   cpSync(join(ROOT, 'scripts', 'blackstart.mjs'), join(folder, 'scripts', 'blackstart.mjs'));
   cpSync(join(ROOT, 'build', 'shell'), join(folder, 'build', 'shell'), { recursive: true });
   cpSync(SHELL_PAGE, join(folder, 'build', 'renderer'), { recursive: true });
@@ -122,14 +122,14 @@ export async function makeShellApp(): Promise<{ folder: string; remove(): void }
 }
 
 /**
- * Waits until an expression holds in the page. Polled from here: the page's content policy refuses to evaluate what
- * Playwright's `waitForFunction` would poll with inside it.
+ * Waits until an expression is true in the page. It polls from outside, because the page's CSP blocks the script that
+ * Playwright's `waitForFunction` would evaluate.
  */
 export async function until(page: Page, condition: string, timeout = 15_000): Promise<void> {
   await vi.waitUntil(() => page.evaluate(`Boolean(${condition})`), { timeout, interval: 50 });
 }
 
-/** Every save dialog is answered with `folder` and the name that was offered. */
+/** Stubs the save dialog to return the suggested file name in `folder`. */
 export async function answerSaveDialogs(app: ElectronApplication, folder: string): Promise<void> {
   await app.evaluate(({ dialog }, where) => {
     dialog.showSaveDialog = (_window: unknown, options?: { defaultPath?: string }) =>

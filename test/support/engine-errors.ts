@@ -1,11 +1,11 @@
-/** Sees every `EngineError` that the product makes in this process, also those that no test looks at. */
+/** Captures every `EngineError` that the product creates in this process, including those that no test inspects. */
 import { EngineError } from '../../electron/contract/errors.ts';
 import { faultsOfError } from './text-faults.ts';
 
-/** By message: one test makes the same error a million times. */
+/** Deduplicated by message, because one test creates the same error a million times. */
 const made = new Map<string, Error>();
 
-// `super()` calls what stands here at that moment, so the product needs no hook for its tests.
+// `super()` resolves the prototype at call time, so the product code needs no test hook.
 Object.setPrototypeOf(
   EngineError,
   class extends Error {
@@ -16,12 +16,14 @@ Object.setPrototypeOf(
   },
 );
 
-/** What is wrong with the texts of the errors since the last call, each with the place that made it. */
+/**
+ * Returns the style problems in errors created since the last call, each with the source file that created the error.
+ */
 export function takeFaultsOfErrors(): string[] {
   const faults = [...made.values()].flatMap((error) => {
     const caller = /^ +at .*$/mu.exec(error.stack ?? '')?.[0] ?? '';
     const place = /\belectron\/(?:engine|cli|contract)\/[\w/-]+\.ts/u.exec(caller)?.[0];
-    // Errors that a test makes itself, or that only carry another one over a boundary, are not the product's texts.
+    // Skip errors that a test creates itself or that only forward another error across a boundary.
     if (!(error instanceof EngineError) || place === undefined || place.endsWith('contract/errors.ts')) return [];
     return faultsOfError(error.toEnvelope()).map((fault) => `${place}: ${fault}`);
   });

@@ -1,6 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** The utility processes that run the engine over a data folder; Chromium names the window's folder in it to each. */
+/**
+ * Returns the PIDs of the engine's utility processes for a data folder. Chromium passes each of them a profile path
+ * inside that folder.
+ */
 export function enginePids(dataDir: string): number[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/u.test(name))
@@ -10,7 +13,7 @@ export function enginePids(dataDir: string): number[] {
         const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8');
         return words.includes('node.mojom.NodeService') && words.includes(dataDir);
       } catch {
-        return false; // it ended meanwhile
+        return false; // The process has already exited.
       }
     });
 }

@@ -1,10 +1,10 @@
-/** Shares as real programs make them, for tests of the register and the command line. */
+/** Creates shares in the formats of real tools, for the register and CLI tests. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { split } from 'shamir-secret-sharing';
 
-/** By Debian's ssss-split. @returns the share files, in their order */
+/** Splits the secret with Debian's ssss-split, and returns the share files in order. */
 export function ssssShares(
   folder: string,
   secret: string,
@@ -23,7 +23,7 @@ export function ssssShares(
   return writeShares(folder, printed.trim().split('\n').slice(-total));
 }
 
-/** In the layout of HashiCorp Vault and OpenBao, base64. */
+/** Writes Base64 shares in the HashiCorp Vault and OpenBao format. */
 export async function vaultShares(
   folder: string,
   secret: Uint8Array,
@@ -45,7 +45,7 @@ function writeShares(folder: string, shares: readonly string[]): string[] {
   });
 }
 
-/** A copy of a base64 share with one bit of its value flipped. */
+/** Writes a copy of a Base64 share with one bit of its value flipped. */
 export function flippedShare(share: string, to: string, at = 3): string {
   const bytes = Buffer.from(readFileSync(share, 'utf8'), 'base64');
   bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
@@ -53,7 +53,7 @@ export function flippedShare(share: string, to: string, at = 3): string {
   return to;
 }
 
-/** Spellings in which a key must appear nowhere. */
+/** Returns the encodings of a key that must never appear in any output. */
 export function spellingsOf(key: string): string[] {
   const bytes = Buffer.from(key);
   return [

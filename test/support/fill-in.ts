@@ -1,22 +1,22 @@
-/** Fills in the console's forms by keyboard alone. */
+/** Fills in the app's forms using only the keyboard. */
 import type { Locator, Page } from 'playwright';
 import { expect, vi } from 'vitest';
 import { enterUntil, tabTo } from './drive-console.ts';
 import { TEXTS } from './texts.ts';
 import { ENROL } from '../../renderer/src/screens/people/texts.ts';
 
-/** Replaces what a field holds. Passphrases and secrets are fields as well. */
+/** Replaces a field's content. Also works for passphrase and secret fields. */
 export async function write(page: Page, field: Locator, text: string): Promise<void> {
   await tabTo(page, field);
   await page.keyboard.press('Control+a');
-  // Each key draws the page again, without a graphics card: only the last ones are pressed one by one.
+  // Each keystroke triggers a re-render without a GPU, so only the last few characters are typed individually.
   const letters = Array.from(text);
   if (letters.length > 3) await page.keyboard.insertText(letters.slice(0, -3).join(''));
   await page.keyboard.type(letters.slice(-3).join(''));
   await expect.poll(() => field.inputValue()).toBe(text);
 }
 
-/** Moves through a closed list until it shows the option that begins with `words`. */
+/** Steps through a closed dropdown until the selected option starts with `words`. */
 export async function pick(page: Page, list: Locator, words: string): Promise<void> {
   await tabTo(page, list);
   const shown = (): Promise<string> => list.locator('option:checked').innerText();
@@ -27,32 +27,32 @@ export async function pick(page: Page, list: Locator, words: string): Promise<vo
   expect(await shown()).toContain(words);
 }
 
-/** Chooses one of a group of radio buttons by its words. */
+/** Selects a radio button by its label. */
 export async function choose(page: Page, group: Locator, words: string | RegExp): Promise<void> {
   const wanted = group.locator('.radio', { hasText: words }).locator('input');
   const all = group.locator('input[type=radio]');
   const chosen = group.locator('input[type=radio]:checked');
-  // A group is one stop of Tab: its chosen button, or its first.
+  // A radio group is a single tab stop: the selected button, or the first one if none is selected.
   await tabTo(page, (await chosen.count()) > 0 ? chosen : all.first());
   await page.keyboard.press('Space');
   for (let moves = 0; moves < 20 && !(await wanted.isChecked()); moves += 1) await page.keyboard.press('ArrowDown');
   expect(await wanted.isChecked()).toBe(true);
 }
 
-/** Presses a button that is not the primary one. */
+/** Activates a button other than the primary action. */
 export async function press(page: Page, button: Locator): Promise<void> {
   await tabTo(page, button);
   await page.keyboard.press('Enter');
 }
 
-/** Words in a large field are sent with Ctrl Enter. */
+/** Fills in a text area and submits it with Ctrl+Enter. */
 export async function sendWords(page: Page, box: Locator, field: Locator, words: string): Promise<void> {
   await write(page, field, words);
   await vi.waitUntil(
     async () => {
       if (!(await box.isVisible())) return true;
       await page.keyboard.press('Control+Enter');
-      // A key that comes just as the dialog closes would reach the page behind it, so the dialog gets time to close.
+      // Give the dialog time to close, because a key pressed just as it closes would reach the page behind it.
       await box.waitFor({ state: 'hidden', timeout: 3_000 }).catch(() => undefined);
       return !(await box.isVisible());
     },
@@ -60,7 +60,7 @@ export async function sendWords(page: Page, box: Locator, field: Locator, words:
   );
 }
 
-/** From the menu at the end of the action bar. */
+/** Selects an item from the More menu at the end of the action bar. */
 export async function more(page: Page, item: string): Promise<void> {
   await press(page, page.locator('.actions').getByRole('button', { name: 'More' }));
   const entry = page.getByRole('menuitem', { name: item });
@@ -70,7 +70,7 @@ export async function more(page: Page, item: string): Promise<void> {
   await page.keyboard.press('Enter');
 }
 
-/** Walks to a check of the list. */
+/** Moves the selection to the check with this title. */
 export async function selectCheck(page: Page, title: string): Promise<void> {
   await tabTo(page, page.locator('[data-primary]'));
   const shown = page.locator('.detail h3');
@@ -85,12 +85,12 @@ export interface Enrolment {
   passphrase: string;
 }
 
-/** From the tab People. */
+/** Enrolls a person. The People tab must be open. */
 export async function enrol(page: Page, person: Enrolment): Promise<void> {
   const dialog = page.getByRole('dialog');
   await enterUntil(page, () => dialog.isVisible());
   await write(page, dialog.getByLabel('Name', { exact: true }), person.name);
-  await dialog.getByRole('checkbox', { name: 'operator', exact: true }).press('Space'); // ticked at first
+  await dialog.getByRole('checkbox', { name: 'operator', exact: true }).press('Space'); // Checked by default.
   await write(page, dialog.getByLabel(ENROL.otherRoles), person.roles);
   await write(page, dialog.getByLabel(TEXTS.newPassphrase), person.passphrase);
   await write(page, dialog.getByLabel(TEXTS.repeatPassphrase), person.passphrase);

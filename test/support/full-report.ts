@@ -1,4 +1,4 @@
-/** A run of which everything is known, and one of which nothing is beyond that it happened. */
+/** Report fixtures: one run with all data present, and one with the bare minimum. */
 import { VERSION } from '../../electron/engine/base/platform/version.ts';
 import type { CheckResult, ReadinessReport } from '../../electron/contract/readiness.ts';
 import type { EscrowedKey, Report } from '../../electron/contract/report.ts';
@@ -257,7 +257,7 @@ const EVENTS: JournalEvent[] = [
 
 const BACK = { sha256: SHA('5'), size: 18_204 };
 
-/** @param more replaces what the sources say */
+/** @param more overrides for the default sources */
 export function sourcesOf(more: Partial<ReportSources> = {}): ReportSources {
   return {
     view: runView({
@@ -367,7 +367,10 @@ export function sourcesOf(more: Partial<ReportSources> = {}): ReportSources {
   };
 }
 
-/** Everything that a report can say is in it. The signatures are real notes' shape, not checked here. */
+/**
+ * Returns a report with every field populated. The signatures have the format of real signed notes but are not
+ * verified.
+ */
 export function fullReport(more: Partial<ReportSources> = {}): Report {
   const made = buildReport(sourcesOf(more));
   const sofia = {
@@ -385,7 +388,7 @@ export function fullReport(more: Partial<ReportSources> = {}): Report {
   ]);
 }
 
-/** A run without people, targets, checks, messages or keys. */
+/** Returns the report of a run with no people, objectives, checks, messages or keys. */
 export function bareReport(): Report {
   const view = runView({
     steps: [stepView({ id: 'only', number: 1, budget_s: null })],

@@ -1,6 +1,6 @@
 /**
- * Damages valid samples and gives them to a parser. Random bytes would fail at its first line; a sample that is nearly whole
- * reaches the code behind it.
+ * Mutates valid samples and feeds them to a parser. Random bytes would be rejected immediately, while an almost valid
+ * sample reaches the deeper code paths.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,9 +11,12 @@ import { expect } from 'vitest';
 import { takeFaultsOfErrors } from './engine-errors.ts';
 import { isLongRun } from './property-seed.ts';
 
-/** The long run has so many times the rounds, as far as a parser gets through them in a minute. */
+/** `test:long` multiplies the rounds by this factor, up to a limit of one minute per parser. */
 const LONG = { factor: 100, milliseconds: 60_000 };
-/** Samples have kilobytes. The numbers below would make a parser that believes them take far more. */
+/**
+ * Samples are only kilobytes in size. A parser that trusted the numbers below as lengths would allocate far more than
+ * this.
+ */
 const MOST_ALLOCATED = 128 * 1024 * 1024;
 
 const NUMBERS = ['00', 'ff', '80', '00000000', 'ffffffff', 'ffffff7f', '7fffffff', '00000080', '00000020', '20000000'];
@@ -46,9 +49,9 @@ function applyEdit(bytes: Buffer, edit: Edit): Buffer {
   }
 }
 
-/** @param words that mean something in the sample's format */
+/** @param words tokens that are meaningful in the sample's format */
 export function damaged(sample: Buffer, words: readonly string[] = []): fc.Arbitrary<Buffer> {
-  // Without the bias towards small numbers, which would keep most edits at the sample's beginning.
+  // Disable the bias towards small numbers, which would put most edits at the start of the sample.
   const at = fc.noBias(fc.nat(sample.length - 1));
   const length = fc.integer({ min: 1, max: 60 });
   const bytes = fc.oneof(
@@ -66,14 +69,14 @@ export function damaged(sample: Buffer, words: readonly string[] = []): fc.Arbit
     { weight: 1, arbitrary: fc.record({ kind: fc.constant('cut'), at }) },
   );
   return fc.oneof(fc.tuple(edit), fc.array(edit, { minLength: 2, maxLength: 4 })).map((edits) =>
-    // A failure prints the edits, not thousands of bytes.
+    // On failure, print the edits instead of thousands of bytes.
     Object.defineProperty(edits.reduce(applyEdit, sample).subarray(), fc.toStringMethod, {
       value: () => fc.stringify(edits),
     }),
   );
 }
 
-/** One of several parts, such as the files of a folder, with damage. */
+/** Picks one of several parts, such as the files in a folder, and mutates it. */
 export function oneDamaged<K>(
   parts: Iterable<readonly [K, Buffer]>,
   words?: readonly string[],
@@ -122,7 +125,10 @@ const YAML_VALUES = [
   ...['constructor', 'toString', '"{{"', '"{{a}}"', '"("', '"a/b"', '0s', '99999999999999999999d', '0000-00-00'],
 ];
 
-/** YAML that stays YAML, with one value of another kind. @param names further values that mean something in it */
+/**
+ * Generates YAML that is still valid, but has one value replaced with a different type.
+ * @param names extra values that are meaningful in this document
+ */
 export function withOtherValue(text: string, names: readonly string[] = []): fc.Arbitrary<Buffer> {
   const values = text.matchAll(
     /(?<=\w: )(?:[\w./-]+|\[[^[\]\n]*\]|\{[^{}\n]*\}|"[^"\n]*"|'[^'\n]*')(?=[,\n]| [}\]])/gu,
@@ -140,10 +146,10 @@ export function withOtherValue(text: string, names: readonly string[] = []): fc.
     );
 }
 
-/** @param name below `test/fixtures/fuzz` */
+/** @param name path relative to `test/fixtures/fuzz` */
 export const readSample = (name: string): Buffer => readFileSync(new URL(`../fixtures/fuzz/${name}`, import.meta.url));
 
-/** The folder has only these files, and is removed afterwards. */
+/** Calls `read` with a temporary folder that contains only these files, and then removes the folder. */
 export async function inFolder<T>(
   files: Record<string, Buffer | string>,
   read: (folder: string) => T | Promise<T>,
@@ -160,7 +166,7 @@ export async function inFolder<T>(
   }
 }
 
-/** What a text shows of a value that the parser did not expect. */
+/** Matches signs that an unexpected value leaked into a message. */
 export const STRAY_VALUE = /\b(?:undefined|NaN)\b|\[object /u;
 
 export function* chunksOf(bytes: Buffer, size: number): Generator<Buffer> {
@@ -172,13 +178,13 @@ export async function* streamOf(bytes: Buffer, size: number): AsyncGenerator<Buf
 }
 
 export interface FuzzOptions {
-  /** In the usual run. */
+  /** Number of rounds in the default test run. */
   rounds: number;
-  /** The parser's own errors. Whatever else is thrown fails the test. */
+  /** Error classes that the parser may throw. Any other exception fails the test. */
   refusals?: readonly (abstract new (...args: never[]) => Error)[];
 }
 
-/** @param parse reads the input, and asserts that what it accepted is sound */
+/** @param parse parses the input and asserts that anything it accepts is valid */
 export async function fuzz<T>(
   inputs: fc.Arbitrary<T>,
   { rounds, refusals = [] }: FuzzOptions,
@@ -194,12 +200,12 @@ export async function fuzz<T>(
         expect(thrown.message).toMatch(/\w+ \w+/u);
         expect(thrown.message).not.toMatch(STRAY_VALUE);
       }
-      // Messages quote the damaged input, which the rules for our own texts would judge too.
+      // Discard the message style problems, because the messages quote the mutated input.
       takeFaultsOfErrors();
       expect(getHeapStatistics().external_memory - before).toBeLessThan(MOST_ALLOCATED);
     }),
     isLongRun
-      ? // With a timeout of its own, a parser that waits for ever is named with its input.
+      ? // The per-input timeout makes fast-check report the input on which a parser hangs.
         { numRuns: rounds * LONG.factor, interruptAfterTimeLimit: LONG.milliseconds, timeout: LONG.milliseconds / 2 }
       : { numRuns: rounds },
   );

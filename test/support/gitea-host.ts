@@ -1,4 +1,7 @@
-/** A real Gitea with PostgreSQL on a host of the SSH lab. Its disks are mounts of that host, so this laptop cannot see them. */
+/**
+ * A real Gitea with PostgreSQL on an SSH lab host. Its disks are mounted only on that host, so they are not visible
+ * locally.
+ */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { SshHost, SshLab } from './ssh-host.ts';
@@ -49,14 +52,18 @@ export class GiteaHost {
     this.#host = host;
   }
 
-  /** What it starts ends with the lab. */
+  /** Runs a script on the host. Any processes it starts are stopped with the lab. */
   async sh(script: string, ...values: string[]): Promise<string> {
     const [program = '', ...words] = this.#host.inside;
     const env = { PATH: '/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin', SSH_LAB: this.#lab.folder };
     return (await promisify(execFile)(program, [...words, 'sh', '-ec', script, 'sh', ...values], { env })).stdout;
   }
 
-  /** With a user, a private repository, and an issue that has an attachment. @param programs the folder of Gitea's package @returns the address of the attachment */
+  /**
+   * Installs Gitea with a user, a private repository and an issue with an attachment.
+   * @param programs folder of the Gitea package
+   * @returns the attachment's URL
+   */
   async install(programs: string, attachment: string): Promise<string> {
     await this.sh(
       `for folder in /srv /run/postgresql /usr/local/sbin; do mount -t tmpfs -o mode=755 none $folder; done; chown postgres /run/postgresql
@@ -86,14 +93,14 @@ export class GiteaHost {
     );
   }
 
-  /** What is left is a server with its programs, and a PostgreSQL without a role or a database. */
+  /** Wipes the host, leaving only the installed programs and a PostgreSQL server without Gitea's role or database. */
   async destroy(): Promise<void> {
     await this.sh(
       `${AS_POSTGRES}; systemctl stop gitea; pg pg_ctl -D /srv/pg -m immediate stop; rm -rf /srv/pg /srv/gitea* /srv/settings*; ${NEW_SERVER}`,
     );
   }
 
-  /** Logs in by the form, as a browser does. */
+  /** Logs in through the web form, like a browser. */
   openAsAda(address: string): Promise<string> {
     return this.sh(
       `rm -f /srv/cookies; browse() { curl -fsS -b /srv/cookies -c /srv/cookies "$@"; }

@@ -1,4 +1,4 @@
-/** Moves between the screens of the window, by keyboard, as the side bar and its tabs allow. */
+/** Navigates between the window's screens by keyboard, using the sidebar and its tabs. */
 import type { Page } from 'playwright';
 import { ENTRY_TITLES, NAVIGATION, PART_TITLES, SEARCH } from '../../renderer/src/app/texts.ts';
 import { READINESS } from '../../renderer/src/screens/readiness/texts.ts';
@@ -18,16 +18,22 @@ async function pressIn(page: Page, bar: string, name: string): Promise<void> {
   await button.first().press('Enter');
 }
 
-/** @param place an entry, such as "Systems" or "This laptop", or a tab of one, such as "People", "Runbooks" or "Kit" */
+/**
+ * @param place a sidebar entry, such as "Systems" or "Settings", or one of its tabs, such as "People", "Runbooks" or
+ * "Kit"
+ */
 export async function goTo(page: Page, place: string): Promise<void> {
-  // A run fills the window, and has no side bar.
+  // The run screen fills the window and has no sidebar.
   await pressUntil(page, 'Control+h', page.getByRole('navigation', { name: NAVIGATION.label }));
   const entry = ENTRY_OF_PART[place];
   await pressIn(page, NAVIGATION.label, entry ?? place);
   if (entry !== undefined) await pressIn(page, NAVIGATION.parts, place);
 }
 
-/** To the page of a runbook's system, with the checks of that runbook. @param title the whole title of the runbook */
+/**
+ * Opens the page of a runbook's system, showing that runbook's checks.
+ * @param title the runbook's full title
+ */
 export async function goToChecks(page: Page, title: string): Promise<void> {
   await goAnywhere(page, `${title} ${SEARCH.checks}`, title);
   await page.getByRole('heading', { name: READINESS.title, exact: true }).waitFor();

@@ -1,4 +1,4 @@
-/** Imports a kit, to be killed on the way: `import-child.ts DATA STICK VKEY`. */
+/** Imports a kit, so that a test can kill it partway through. Usage: `import-child.ts DATA DRIVE VKEY`. */
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';
 import { openJournal } from '../../electron/engine/record/journal/open-journal.ts';
 import { importKit } from '../../electron/engine/runbooks/kit/import-kit.ts';

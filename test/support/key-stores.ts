@@ -1,9 +1,11 @@
-/** Servers of Redis and etcd for as long as a test makes their snapshots. They listen only on sockets in their folder. */
+/**
+ * Runs temporary Redis and etcd servers while a test takes snapshots. They only listen on Unix sockets in their folder.
+ */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 
-/** Written by Vault 2.0.1, of which Debian has no package. Its keys were thrown away. */
+/** Written by Vault 2.0.1, which Debian does not package. Its keys were discarded. */
 export const VAULT_SNAPSHOT = fileURLToPath(new URL('../fixtures/vault.snap', import.meta.url));
 
 const env = { PATH: process.env['PATH'], ETCDCTL_API: '3' };
@@ -15,7 +17,7 @@ export function withRedis(cwd: string, work: (ask: (...commands: string[]) => Bu
   );
 }
 
-/** Its data folder is `live`. */
+/** The server's data folder is `live`. */
 export function withEtcd(cwd: string, work: (ask: (args: string[], input?: string) => Buffer) => void): Promise<void> {
   const [clients, peers] = ['unix://localhost:1', 'unix://localhost:2'];
   const server = ['etcd', '--data-dir=live', `--listen-client-urls=${clients}`, `--advertise-client-urls=${clients}`];
@@ -26,7 +28,7 @@ export function withEtcd(cwd: string, work: (ask: (args: string[], input?: strin
   );
 }
 
-/** @param ready what the server prints when it takes connections */
+/** @param ready matches the output that shows the server is accepting connections */
 async function withServer(
   cwd: string,
   [program = '', ...args]: string[],

@@ -1,4 +1,4 @@
-/** A real GNOME Keyring in a D-Bus session of its own, and programs that speak to it. */
+/** Runs a real GNOME Keyring in a private D-Bus session, along with client programs. */
 import { execFileSync } from 'node:child_process';
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fixtureProgram, livingWith } from './tool-request.ts';
 import { testProgram, type TestProgram } from './test-programs.ts';
 
-/** Where it is not installed there is nothing to test against. */
+/** The keyring tests can only run if these programs are installed. */
 export const hasKeyring = ['/usr/bin/dbus-run-session', '/usr/bin/gnome-keyring-daemon'].every((path) =>
   existsSync(path),
 );
@@ -22,9 +22,9 @@ const BEFORE: Readonly<Record<SessionState, string>> = {
 
 export interface KeyringSession {
   home: string;
-  /** Runs a command line in a session in that state, over the same keyring each time; what it printed. */
+  /** Runs a command in a session with the given state and returns its output. Every call uses the same keyring. */
   run(state: SessionState, argv: readonly string[], env?: Readonly<Record<string, string>>): string;
-  /** Runs a fixture program so; its answer as JSON. */
+  /** Like `run`, but runs a fixture program and parses its output as JSON. */
   ask(
     state: SessionState,
     program: TestProgram,
@@ -34,13 +34,13 @@ export interface KeyringSession {
   remove(): void;
 }
 
-/** A session takes a second; one that waits for a daemon waits for good. */
+/** A session normally takes a second, but one that waits for a daemon would hang forever. */
 const STILL_MS = 60_000;
 
 export function keyringSession(): KeyringSession {
   const home = mkdtempSync(join(tmpdir(), 'keyring-'));
   const run: KeyringSession['run'] = (state, argv, more = {}) => {
-    // Without the daemon nobody may start one: the bus finds no services.
+    // Use a bus without services, so that the daemon cannot be auto-started.
     const config = state === 'no-daemon' ? ['--config-file', fixtureProgram('bus-without-services.conf')] : [];
     const env = {
       PATH: '/usr/bin:/bin',
@@ -49,7 +49,7 @@ export function keyringSession(): KeyringSession {
       XDG_RUNTIME_DIR: home,
       ...more,
     };
-    // A file, not a pipe: a daemon that outlives its bus would hold a pipe open for good.
+    // Use a file, because a daemon that outlives its bus would keep a pipe open forever.
     const printed = join(home, 'printed');
     const out = openSync(printed, 'w');
     try {
@@ -79,13 +79,13 @@ export function keyringSession(): KeyringSession {
   };
 }
 
-/** A daemon whose bus ended before it had found it never ends by itself. */
+/** A daemon never exits on its own if its bus shut down before it connected. */
 function endDaemons(home: string): void {
   for (const pid of livingWith(`HOME=${home}`)) {
     try {
       process.kill(pid, 'SIGKILL');
     } catch {
-      // It has ended meanwhile.
+      // The process has already exited.
     }
   }
 }

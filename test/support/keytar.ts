@@ -1,4 +1,4 @@
-/** keytar, built from its source: an install leaves it unbuilt, since building takes the headers of libsecret. */
+/** Builds keytar from source. A normal install skips the build, because it requires the libsecret headers. */
 import { spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -8,7 +8,9 @@ import { withLock } from '../../scripts/lock.mjs';
 const MODULES = join(ROOT, 'node_modules');
 const HOME = join(ROOT, '.cache', 'keytar-7.9.0');
 
-/** Folder of a keytar that this Node loads; null where the tools or the headers to build it are not installed. */
+/**
+ * Returns the folder of a keytar build for this Node version, or null if the build tools or headers are not installed.
+ */
 export async function builtKeytar(): Promise<string | null> {
   const built = join(HOME, 'keytar');
   if (existsSync(join(built, 'build', 'Release', 'keytar.node'))) return built;

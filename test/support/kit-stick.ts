@@ -1,4 +1,4 @@
-/** A stick with a kit, and a laptop's data folder to import it into: real files, real signatures. */
+/** Simulates a USB drive with a kit, and a data folder to import it into, using real files and signatures. */
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { generateSigner, signNote, type Signer } from '../../electron/engine/base/signed-note/note.ts';
@@ -36,11 +36,11 @@ ${wikiStep('greet', 'kind: run\nrun: [echo, hello]\nverify: [{ stdout: { equals:
 export interface KitStick {
   folder: string;
   signer: Signer;
-  /** Puts a file on the stick. */
+  /** Writes a file to the drive. */
   put(path: string, content: string | Uint8Array): void;
   take(path: string): void;
   sign(number: number): Promise<void>;
-  /** Signs lines as they are given, whatever they say. */
+  /** Signs the given lines without validating them. */
   signLines(number: number, lines: readonly string[]): void;
   copy(to: string): void;
 }
@@ -73,7 +73,7 @@ export function makeStick(folder: string, signer: Signer = generateSigner('kit-m
   };
 }
 
-/** The kit in place, by path; what lies around it has to be nothing. */
+/** Returns the contents of the installed kit's files, keyed by path. */
 export function kitFiles(dataDir: string): Record<string, string> {
   const root = kitRoot(dataDir);
   const walk = (prefix: string): string[] =>
@@ -88,7 +88,7 @@ export function kitFiles(dataDir: string): Record<string, string> {
 }
 
 export function besideTheKit(dataDir: string): number {
-  return readdirSync(kitsFolder(dataDir)).length - 2; // the kit and its link
+  return readdirSync(kitsFolder(dataDir)).length - 2; // Exclude the kit and its symlink.
 }
 
 export { diskFolder };

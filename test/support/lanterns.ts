@@ -1,6 +1,9 @@
-/** The runbook of a small invented service, for tests that are about something in it: a check, a need, a thing that died. */
+/**
+ * Builds a runbook for a small fictional service, for tests that focus on one element, such as a check, a dependency or
+ * a failed service.
+ */
 
-/** What a person does when nothing else is asked for. */
+/** Default manual step. */
 const LOOK = `### Look
 \`\`\`yaml step
 { id: look, kind: manual, confirm: The lanterns burn., budget: 5m }
@@ -8,15 +11,15 @@ const LOOK = `### Look
 `;
 
 export interface Lanterns {
-  /** Further lines of front matter. */
+  /** Extra front matter lines. */
   front?: string;
-  /** Blocks before its one phase: checks, symptoms. */
+  /** Blocks that precede the only stage, such as checks and symptoms. */
   checks?: string;
-  /** Steps of that phase; by default a person looks. */
+  /** Steps of that stage. Defaults to one manual step. */
   steps?: string;
 }
 
-/** The file's text; its id is `lanterns`. */
+/** Returns the runbook text. Its ID is `lanterns`. */
 export function lanterns({ front = '', checks = '', steps = LOOK }: Lanterns = {}): string {
   return `---
 blackstart: 1

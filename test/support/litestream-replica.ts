@@ -1,4 +1,4 @@
-/** A replica in the layout of Litestream 0.3, from files that SQLite writes: a snapshot without rows, and two WALs. */
+/** Builds a replica in the Litestream 0.3 layout from real SQLite files: an empty snapshot and two WALs. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -6,7 +6,10 @@ import Database from 'better-sqlite3';
 
 export const GENERATION = 'generations/00112233aabbccdd';
 
-/** @param rows of the table lamps in each WAL, one a segment @returns the segments, below `into` */
+/**
+ * @param rows number of `lamps` rows in each WAL, one per segment
+ * @returns the segment paths, relative to `into`
+ */
 export function writeLitestreamReplica(into: string, work: string, rows: number): string[] {
   const store = (name: string, input: Buffer): string => {
     mkdirSync(dirname(join(into, GENERATION, name)), { recursive: true });

@@ -1,4 +1,4 @@
-/** What a screen looks like, in both sizes and themes, and what axe finds on it. */
+/** Takes screenshots at both sizes and in both themes, and runs axe accessibility checks. */
 import { AxeBuilder } from '@axe-core/playwright';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
@@ -12,7 +12,7 @@ export async function setTheme(page: Page, theme: Theme): Promise<void> {
   await page.evaluate(`document.documentElement.dataset.theme = ${JSON.stringify(theme)}`);
 }
 
-/** A window may have been closed and opened again: its page is another one then. */
+/** A window that was closed and reopened has a new page object. */
 type Looked = Pick<LaunchedConsole, 'app' | 'page'>;
 
 export async function resize({ app, page }: Looked, width: number, height: number): Promise<void> {
@@ -25,7 +25,7 @@ export async function resize({ app, page }: Looked, width: number, height: numbe
   await expect.poll(() => page.evaluate('innerWidth')).toBe(width);
 }
 
-/** The same for a window that is not the first: the one that shows this page. */
+/** Like `resize`, but for the window that shows `page` instead of the first window. */
 export async function resizeWindow(
   app: LaunchedConsole['app'],
   page: Page,
@@ -42,7 +42,7 @@ export async function resizeWindow(
   await expect.poll(() => page.evaluate('innerWidth')).toBe(width);
 }
 
-/** With BLACKSTART_PICTURES: `FOLDER/NAME-THEME-WIDTH.png`; the window is left at its smallest size. */
+/** Writes `FOLDER/NAME-THEME-WIDTH.png` if BLACKSTART_PICTURES is set. Leaves the window at its smallest size. */
 export async function takePictures(looked: Looked, folder: string, name: string): Promise<void> {
   if (process.env['BLACKSTART_PICTURES'] === undefined) return resize(looked, SIZES[0].width, SIZES[0].height);
   for (const { width, height } of [...SIZES].sort((a, b) => b.width - a.width)) {
@@ -54,10 +54,13 @@ export async function takePictures(looked: Looked, folder: string, name: string)
   }
 }
 
-/** A theme changes colours only, so the other rules are asked in one theme. */
+/** Themes only change colours, so the other rules are checked in just one theme. */
 const COLOUR_RULES = ['color-contrast', 'link-in-text-block'];
 
-/** Axe finds nothing on the screen as it stands, in either theme; a report in its frame has no scripts, so it can be left out. */
+/**
+ * Asserts that axe finds no violations on the current screen in either theme. A report's iframe cannot run scripts, so
+ * it can be excluded.
+ */
 export async function expectAccessible(
   page: Page,
   name: string,
@@ -65,7 +68,7 @@ export async function expectAccessible(
 ): Promise<void> {
   for (const theme of THEMES) {
     await setTheme(page, theme);
-    // Left to itself, the builder sends the page 1.4 MB of source twice for each look.
+    // By default, AxeBuilder injects 1.4 MB of source into the page twice per scan.
     const isLoaded = (!iframes || page.frames().length === 1) && (await page.evaluate(() => 'axe' in window));
     const rules = theme === THEMES[0] ? {} : { runOnly: COLOUR_RULES };
     const { violations } = await new AxeBuilder({ page, ...(isLoaded ? { axeSource: ';' } : {}) })

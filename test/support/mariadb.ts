@@ -1,4 +1,4 @@
-/** A real MariaDB to take dumps from, with the real mariadb-dump. */
+/** A real MariaDB server for creating dumps with the real mariadb-dump. */
 import { execFileSync } from 'node:child_process';
 import { chownSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,14 +10,14 @@ import { serverAccount, runAsAccount } from '../../electron/engine/backup/conten
 
 export interface MariaDbSource {
   socket: string;
-  /** @param password of root, once a test has set one */
+  /** @param password the root password, if the test has set one */
   sql(text: string, password?: string): string;
-  /** Runs mariadb-dump with these options and returns what it writes. */
+  /** Runs mariadb-dump with these options and returns its output. */
   dump(options: readonly string[]): Buffer;
   stop(): Promise<void>;
 }
 
-/** Not the scratch server of the engine: its accounts, TCP and options are those of an ordinary server. */
+/** Unlike the engine's temporary server, this one has the accounts, TCP access and options of a normal server. */
 export async function startMariaDbSource(): Promise<MariaDbSource> {
   const folder = mkdtempSync(join(tmpdir(), 'my-'));
   const account = serverAccount('MariaDB', ['mysql', 'nobody']);

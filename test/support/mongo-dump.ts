@@ -1,7 +1,7 @@
 /**
- * A stand-in for mongodump, which Debian does not have: writes archives and folders as its specification and bsonspec.org
- * describe them. Its CRC-64 is computed bit by bit, apart from the engine's tables. Source: mongo-tools, "The Mongodump archive
- * format specification".
+ * A stand-in for mongodump, which Debian does not package. It writes archives and folders according to bsonspec.org and
+ * "The Mongodump archive format specification" in mongo-tools. Its CRC-64 is computed bit by bit, independently of the
+ * engine's lookup tables.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { gzipSync } from 'node:zlib';
 export type Plain =
   string | number | bigint | boolean | null | Date | Buffer | readonly Plain[] | { readonly [name: string]: Plain };
 
-/** Whole numbers become int32, others doubles; bigint becomes int64. */
+/** Encodes integers as int32, other numbers as double, and bigint as int64. */
 export function bson(document: { readonly [name: string]: Plain }): Buffer {
   return framed(Object.entries(document).map(([name, value]) => element(name, value)));
 }
@@ -40,10 +40,15 @@ function encoded(value: Plain): [number, Buffer] {
 
 export type Collections = Readonly<Record<string, readonly { readonly [name: string]: Plain }[]>>;
 
-/** Kinds of collections other than plain ones, by name: a view has no documents, those of time series lie in buckets. */
+/**
+ * Special collection types, keyed by name. A view has no documents, and a time series stores its documents in buckets.
+ */
 export type Kinds = Readonly<Record<string, 'view' | 'timeseries'>>;
 
-/** @param collections by "DATABASE.COLLECTION"; documents come in two segments each, those of all collections in turn */
+/**
+ * @param collections keyed by "DATABASE.COLLECTION"; each is written in two segments, interleaved with the other
+ * collections
+ */
 export function mongoArchive(
   collections: Collections,
   { crc = true, kinds = {} }: { crc?: boolean; kinds?: Kinds } = {},
@@ -95,7 +100,7 @@ export function mongoArchive(
   ]);
 }
 
-/** As `mongodump --out FOLDER`, with `--gzip` or without. */
+/** Writes the same layout as `mongodump --out FOLDER`, with or without `--gzip`. */
 export function writeMongoFolder(folder: string, collections: Collections, gzip: boolean, kinds: Kinds = {}): void {
   for (const [name, documents] of Object.entries(collections)) {
     const [db = '', ...rest] = name.split('.');
@@ -115,7 +120,7 @@ export function writeMongoFolder(folder: string, collections: Collections, gzip:
   }
 }
 
-/** CRC-64 of ECMA-182 as Go's hash/crc64 has it, bit by bit. */
+/** Computes the ECMA-182 CRC-64 bit by bit, matching Go's hash/crc64. */
 export function crc64(bytes: Buffer): bigint {
   let value = 0xffffffffffffffffn;
   for (const byte of bytes) {

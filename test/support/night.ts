@@ -1,6 +1,6 @@
 /**
- * A shop whose night goes wrong in four ways: the newest copy is cut off, the port in its system file is wrong, its application
- * needs a role that no dump has, and one step is slow enough for Blackstart to be killed in it.
+ * A shop whose recovery goes wrong in four ways: the latest backup is truncated, the port in its system file is wrong,
+ * the application needs a role that is in no dump, and one step is slow enough for Blackstart to be killed during it.
  */
 import { existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ export const NINA = { name: 'Nina Vogt', passphrase: 'nina opens the shop' };
 export const ROLE_PASSWORD = "the web's own password";
 const HOUR_MS = 3_600_000;
 
-/** Its files are not named from the folder of the runbook: the signature would cover the cache. */
+/** Its paths are not relative to the runbook's folder, because the signature would then cover the cache. */
 const runbookIn = (folder: string): string => `---
 blackstart: 1
 id: shop-restore
@@ -54,7 +54,7 @@ export interface Night {
   cli: CommandFolder;
   port: string;
   copies: { proven: string; cutOff: string };
-  /** Resolves when the slow step has begun; it ends with `finishSlowStep`. */
+  /** Resolves once the slow step has started. Call `finishSlowStep` to let it finish. */
   slowStepBegun(): Promise<void>;
   finishSlowStep(): Promise<void>;
   ask(sql: string): Promise<string>;
@@ -103,7 +103,7 @@ works: { run: [psql, -XAt, --username=shop_web, -c, SELECT count(*) FROM orders]
 `,
   );
   cli.write('shop/shop-restore.runbook.md', runbookIn(cli.folder));
-  // A kill ends the step's own program. The work continues outside it, as a job on a server would.
+  // Killing Blackstart stops the step's program, but the detached work continues, like a job on a remote server.
   const job = 'touch begun; until [ -e go-on ]; do sleep 0.1; done; touch cache';
   const slow = `#!/bin/sh\ncd ${cli.folder}; setsid --fork --wait env -i /bin/sh -c '${job}' > /dev/null 2>&1\n`;
   writeFileSync(at('fill-cache'), slow, { mode: 0o755 });

@@ -1,12 +1,12 @@
-/** A runbook that checks one SQLite backup, for tests of the timer. */
+/** A runbook that checks one SQLite backup, for tests of the nightly run. */
 
 export const ENDLESS_QUERY = 'WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n';
 
 interface Backup {
   query?: string | undefined;
-  /** The source of its passphrase, as YAML. */
+  /** Source of the backup's passphrase, as YAML. */
   key?: string;
-  /** The fields that say where it is, as YAML. */
+  /** Fields that specify the backup's location, as YAML. */
   place?: string;
 }
 

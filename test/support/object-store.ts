@@ -1,4 +1,4 @@
-/** A real object store with Object Lock on loopback: Ceph's gateway over one monitor and one store in memory. */
+/** A real object store with Object Lock on loopback: Ceph's gateway with one monitor and one in-memory OSD. */
 import { execFileSync, spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { CEPH_PROGRAMS, cephEnvironment, startCeph } from './ceph-store.ts';
 export const KEYS = { id: 'drillkey', secret: 'drillsecret1234' } as const;
 const PROGRAMS = [...CEPH_PROGRAMS, 'openssl'];
 
-/** Programs that are not here; a test that needs them says so and is left out. */
+/** Returns the required programs that are not installed, and prints a notice that their tests are skipped. */
 export function missingForObjectStore(): string[] {
   const missing = PROGRAMS.filter((program) => spawnSync('sh', ['-c', 'command -v "$0"', program]).status !== 0);
   if (missing.length > 0)
@@ -26,21 +26,24 @@ export function missingForObjectStore(): string[] {
 export interface ObjectStore {
   endpoint: string;
   tlsEndpoint: string;
-  /** Of the certificate at `tlsEndpoint`. */
+  /** CA of the certificate at `tlsEndpoint`. */
   authority: string;
   port: number;
-  /** What a probe finds as its environment. */
+  /** Environment to pass to a probe. */
   env: Record<string, string>;
-  /** For tests to put things there; the engine has its own. */
+  /** Client for tests to upload objects with. The engine uses its own client. */
   client: S3Client;
   stop(): Promise<void>;
 }
 
-/** A start that stands still this long will not come: a port was taken meanwhile, or the monitor met another one's. */
+/**
+ * A startup that stalls this long will never finish: either a port was taken in the meantime, or the monitor collided
+ * with another store's.
+ */
 const STILL_MS = 40_000;
 const STARTS = 3;
 
-/** Starts it, with other ports when a start does not come. */
+/** Starts the store, and retries with different ports if startup stalls. */
 export async function startObjectStore(): Promise<ObjectStore> {
   for (let start = 1; ; start += 1) {
     try {
@@ -51,7 +54,7 @@ export async function startObjectStore(): Promise<ObjectStore> {
   }
 }
 
-/** Ceph names files of thousands of parts; all lie in one folder that goes with the store. */
+/** Ceph creates files for thousands of parts, so all of them go in one folder that is removed with the store. */
 async function startOnce(): Promise<ObjectStore> {
   const folder = mkdtempSync(join(tmpdir(), 'rgw-'));
   const [monitor, gateway, tls] = [await freePort(), await freePort(), await freePort()];
@@ -129,13 +132,13 @@ async function startOnce(): Promise<ObjectStore> {
   };
 }
 
-/** A real process has no event for "I answer now". */
+/** Polls the gateway, because it does not signal when it is ready. */
 async function answers(url: string, folder: string): Promise<void> {
   for (const deadline = Date.now() + STILL_MS; ; await pause(100)) {
     try {
       if ((await fetch(url)).ok) return;
     } catch {
-      // not yet
+      // Not ready yet.
     }
     if (Date.now() > deadline)
       throw new Error(
@@ -150,7 +153,7 @@ async function answers(url: string, folder: string): Promise<void> {
 async function ended(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   const exit = once(child, 'exit');
-  child.kill('SIGKILL'); // a store in memory has nothing to keep
+  child.kill('SIGKILL'); // An in-memory store has nothing to flush.
   await exit;
 }
 
@@ -169,16 +172,16 @@ function portOf(server: Server): number {
 
 export interface BreakingLine {
   endpoint: string;
-  /** Connections so far. */
+  /** Returns the number of connections so far. */
   connections(): number;
-  /** Ends each further connection once so many bytes of answers came through it; Infinity to let all through. */
+  /** Drops each later connection after this many response bytes. Pass Infinity to disable. */
   breakAfter(bytes: number): void;
-  /** Turns a bit over wherever the store's answer holds these bytes; null to let all through. */
+  /** Flips a bit wherever a response contains these bytes. Pass null to disable. */
   spoil(bytes: Buffer | null): void;
   stop(): Promise<void>;
 }
 
-/** A network that breaks: passes bytes to the store and back, up to a limit. */
+/** Starts a TCP proxy to the store that can drop connections and corrupt responses. */
 export async function breakingLine(port: number): Promise<BreakingLine> {
   let [limit, count] = [Infinity, 0];
   let spoilt: Buffer | null = null;

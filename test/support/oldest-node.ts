@@ -1,4 +1,7 @@
-/** The oldest Node that the README promises. It is no dependency, so that it reaches no installation and no `node_modules/.bin`. */
+/**
+ * The oldest Node version that the README lists as supported. It is not a dependency, which keeps it out of
+ * installations and `node_modules/.bin`.
+ */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
@@ -13,7 +16,7 @@ const SHA512 = {
   'win-x64': 'bDdKB40D0hqsCHl5/1FrJDdLH96dC0DUwOQ3UtGvdLcfm1wkayD4EOY47XnYCrIQHoLg1mGX897CEmV1TC0NiA==',
 };
 
-/** From the package registry, once. @returns its executable */
+/** Downloads that version from the package registry on first use, and returns the path of its executable. */
 export function fetchOldestNode(system: keyof typeof SHA512 = 'linux-x64'): string {
   const folder = join(CACHE, `node-${system}-${OLDEST_NODE}`);
   const name = system === 'win-x64' ? 'node.exe' : 'node';

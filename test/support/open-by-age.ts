@@ -1,10 +1,13 @@
-/** Opens an age file with the `age` program alone. It takes a passphrase from a terminal only, so it gets one. */
+/**
+ * Decrypts an age file using only the `age` program, which runs in a pseudo-terminal because it only reads passphrases
+ * from a TTY.
+ */
 import { spawn } from '@lydell/node-pty';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** What the file holds, as JSON. Rejects with what `age` said when it did not open it. */
+/** Returns the decrypted content parsed as JSON. Rejects with the output of `age` if decryption fails. */
 export async function openedByAge(file: string, passphrase: string): Promise<unknown> {
   const folder = mkdtempSync(join(tmpdir(), 'age-'));
   const out = join(folder, 'opened.json');
@@ -17,7 +20,7 @@ export async function openedByAge(file: string, passphrase: string): Promise<unk
   }
 }
 
-/** Types `line` once the program asks for something. */
+/** Types `line` when the program shows a prompt. */
 export async function runOnTerminal(
   [program = '', ...argv]: readonly string[],
   line: string,

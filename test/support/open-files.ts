@@ -2,7 +2,7 @@ import { readlinkSync } from 'node:fs';
 import { namesInFolder } from '../../electron/engine/base/files/file-access.ts';
 import { attempt } from '../../electron/engine/base/platform/attempt.ts';
 
-/** The files below these folders that this process holds open, deleted ones too. Only Linux tells. */
+/** Returns the files under these folders that this process has open, including deleted ones. Linux only. */
 export function openFilesIn(...folders: string[]): string[] {
   return namesInFolder('/proc/self/fd')
     .flatMap((number) => attempt(() => readlinkSync(`/proc/self/fd/${number}`)) ?? [])

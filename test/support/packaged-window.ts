@@ -1,6 +1,6 @@
 /**
- * Drives a packaged window over Chromium's own protocol. To launch one, Playwright needs the inspector of Electron's main process, which
- * a package has fused off.
+ * Drives a packaged window over the Chrome DevTools Protocol. Playwright cannot launch it, because it needs the
+ * inspector in Electron's main process, which a fuse disables in packaged builds.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -20,16 +20,19 @@ const Reply = z.looseObject({
 
 export interface PackagedWindow {
   process: ChildProcess;
-  /** Where it speaks that protocol. */
+  /** Address of the DevTools endpoint. */
   address: string;
-  /** What it wrote to its standard error. */
+  /** Returns the process's stderr output. */
   said(): string;
-  /** @returns the value of an expression in the page; a promise is awaited; null when no reply came */
+  /** Evaluates an expression in the page, awaiting it if it is a promise. Returns null if no reply arrives. */
   evaluate(expression: string): Promise<unknown>;
   close(): Promise<void>;
 }
 
-/** Not vitest's: this file also serves a program of its own, which runs where the network is cut. */
+/**
+ * Does not use vitest's version, because this file is also used by a standalone program that runs without network
+ * access.
+ */
 async function waitUntil<T>(
   find: () => Promise<T | undefined | false> | T | undefined,
   { timeout, interval }: { timeout: number; interval: number },
@@ -41,7 +44,7 @@ async function waitUntil<T>(
   throw new Error(`the window did not get there within ${timeout / 1000} s`);
 }
 
-/** Reads on for as long as the window lives: a closed pipe would be one more thing that no user has. */
+/** Keeps draining stderr while the window is open, because a closed pipe is a condition that real users do not have. */
 function keepErrors(stderr: Readable): () => string {
   let text = '';
   stderr.on('data', (chunk) => {
@@ -70,10 +73,16 @@ async function pageAddress(port: string): Promise<string> {
   return waitUntil(find, { timeout: 20_000, interval: 100 });
 }
 
-/** A reply that a page's navigation swallowed never comes; the question is put again. */
+/**
+ * A reply can be lost when the page navigates. After this timeout the call resolves to null so that the caller can
+ * retry.
+ */
 const REPLY_MS = 5_000;
 
-/** @param words the executable's arguments @param env its whole environment */
+/**
+ * @param words the executable's arguments
+ * @param env its complete environment
+ */
 export async function openPackagedWindow(
   executable: string,
   words: string[],
@@ -105,13 +114,15 @@ export async function openPackagedWindow(
       },
     };
   } catch (error) {
-    // A window left behind would hold the data folder, and the next one would leave at once.
+    // A leftover window would keep the data folder locked, and the next window would exit immediately.
     await close();
     throw error;
   }
 }
 
-/** Clicks until the First drill runs: by then key material was made and enrolled in children of the engine. */
+/**
+ * Clicks until the demo is running. By then, the engine's child processes have generated and enrolled the key material.
+ */
 export async function startFirstDrill(window: PackagedWindow): Promise<void> {
   await waitUntil(
     async () => {

@@ -1,4 +1,4 @@
-/** Runbooks and runs as far as calendars read them. */
+/** Stub runbooks and runs, with only the fields that the exercise schedule reads. */
 import type { FrontMatter } from '../../electron/contract/front-matter.ts';
 import type { Runbook } from '../../electron/contract/runbook.ts';
 import type { RunSummary } from '../../electron/contract/run/summary.ts';
@@ -31,7 +31,7 @@ export function paperRunbook(id: string, front: Partial<FrontMatter>): Runbook {
   };
 }
 
-/** A rehearsal that succeeded and measured nothing. */
+/** Returns the summary of a successful rehearsal with no measurements. */
 export function paperRunSummary(part: Partial<RunSummary>): RunSummary {
   return {
     id: 'r',

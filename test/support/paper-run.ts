@@ -1,4 +1,7 @@
-/** A run on paper: the rules and the fold without journal, tools or time, for tests that try many histories. */
+/**
+ * A simulated run that uses only the rules and the reducer, with no journal, tools or real time. For tests that try
+ * many event sequences.
+ */
 import { createHash } from 'node:crypto';
 import { readRunEvent, type RunEventBody } from '../../electron/contract/run/events.ts';
 import { applyEvent, createRunState } from '../../electron/contract/run/reduce-run.ts';
@@ -21,19 +24,19 @@ const BLOB = { sha256: 'e'.repeat(64), size: 0 };
 
 export interface PaperRun {
   runState: RunState;
-  /** Every event so far. */
+  /** All events so far. */
   events: RunEventBody[];
-  /** Takes events in, one second after the ones before. */
+  /** Applies events, one second after the previous ones. */
   take(...bodies: RunEventBody[]): void;
-  /** What a person does; its events are taken in when it is allowed. */
+  /** Issues a user command, and applies its events if it is allowed. */
   does(deed: ResolvedCommand, actor?: Actor): CommandDecision;
-  /** Lets everything happen that happens by itself, and gives the effects that may start. */
+  /** Applies all automatic transitions and returns the effects that may start. */
   settle(): NextActions['launch'];
-  /** The effect of a step begins. */
+  /** Starts a step's effect. */
   begins(step: string): void;
-  /** The effect of a step ends. */
+  /** Finishes a step's effect. */
   ends(step: string, ok: boolean): void;
-  /** The clock, in milliseconds. */
+  /** Wall-clock time in milliseconds. */
   wall: number;
 }
 
@@ -165,7 +168,7 @@ function stamped<T extends RunEventBody>(
     up: wall - Date.parse('2026-11-21T00:00:00Z'),
     actor: 'engine',
   };
-  readRunEvent(event); // every event on paper is one that the journal would take
+  readRunEvent(event); // Validate that the journal would accept this event.
   return event;
 }
 

@@ -1,4 +1,4 @@
-/** What people do with the sheets of an escrow: read them, type them, and take a careless photo. */
+/** Simulates how users handle share sheets: reading them, typing them in, and taking a poor photo. */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,10 +23,10 @@ export function typedPage(number: number, html: string): string {
   ].join('\n');
 }
 
-/** With another first digit. */
+/** Changes the first digit. */
 export const withTypo = (groups: string): string => `${groups.startsWith('0') ? '1' : '0'}${groups.slice(1)}`;
 
-/** The page, askew on a table and seen from the side, out of focus, in a shadow, with noise, as a JPEG of four megapixels. */
+/** Renders the page as a poor 4-megapixel JPEG photo: rotated, in perspective, out of focus, shadowed and noisy. */
 export function photograph(pdf: Uint8Array, page: number, path: string, degrees = 11): string {
   const picture = execFileSync('pdftoppm', ['-r', '170', '-gray', '-f', String(page), '-l', String(page), '-'], {
     input: pdf,
@@ -63,7 +63,7 @@ export function photograph(pdf: Uint8Array, page: number, path: string, degrees 
   return path;
 }
 
-/** A restic repository with one snapshot of the file orders.txt. */
+/** Creates a restic repository with one snapshot of orders.txt. */
 export function resticRepository(folder: string, password: string): string {
   const repository = join(folder, 'restic');
   writeFileSync(join(folder, 'orders.txt'), 'twelve lanterns\n');
@@ -77,7 +77,7 @@ export function resticRepository(folder: string, password: string): string {
   return repository;
 }
 
-/** Last night's archive of the file orders.txt, encrypted with age. @returns the identity */
+/** Creates an age-encrypted archive of orders.txt as last night's backup, and returns the identity. */
 export async function ageBackup(folder: string, given?: string): Promise<string> {
   const identity = given ?? (await generateIdentity());
   writeFileSync(join(folder, '..', 'orders.txt'), 'twelve lanterns\n');

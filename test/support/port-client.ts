@@ -1,4 +1,6 @@
-/** The page's client over a real port pair: what crosses it is cloned, as between page and engine. */
+/**
+ * The renderer's client over a real port pair, so messages are cloned as they are between the renderer and the engine.
+ */
 import type { ConnectionState } from '../../electron/contract/bridge.ts';
 import { EngineClient, type EngineTransport } from '../../renderer/src/engine-client.ts';
 

@@ -1,4 +1,4 @@
-/** Dumps of a real PostgreSQL, made by the real pg_dump. */
+/** Creates dumps of a real PostgreSQL server with the real pg_dump. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import {
@@ -9,11 +9,11 @@ import type { Bench } from './probe.ts';
 
 export interface Source {
   server: ScratchPostgres;
-  /** Runs pg_dump on the source with these options and returns what it writes. */
+  /** Runs pg_dump on the source with these options and returns its output. */
   dump(options: readonly string[]): Buffer;
 }
 
-/** A server filled with `sql`; stop `server` when done. */
+/** Starts a server and populates it with `sql`. The caller must stop `server`. */
 export async function startSource(bench: Bench, sql: string): Promise<Source> {
   const server = await startScratchPostgres(bench.context(), { database: 'ampora' });
   await server.query(sql);

@@ -1,4 +1,4 @@
-/** A probe's context over real parts: real tools, real files, a real redactor; the wall clock can be moved. */
+/** Builds a probe context with real tools, real files and a real redactor. The wall clock can be adjusted. */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { isAbsolute, join } from 'node:path';
@@ -14,7 +14,7 @@ import { toolEnvironment } from '../../electron/engine/base/tool/environment.ts'
 import { runTool } from '../../electron/engine/base/tool/run-tool.ts';
 import type { ProbeContext } from '../../electron/engine/proof/readiness/probe.ts';
 
-/** A literal `as const` may be given where the format has arrays. */
+/** Allows `as const` literals where the format expects arrays. */
 type Written<T> = T extends readonly (infer One)[]
   ? readonly Written<One>[]
   : T extends object
@@ -23,13 +23,13 @@ type Written<T> = T extends readonly (infer One)[]
 
 export interface Bench {
   folder: string;
-  /** Runs a probe written as in a runbook; paths are relative to `folder`. */
+  /** Runs a probe given in runbook syntax. Paths are relative to `folder`. */
   probe(probe: Written<z.input<typeof Probe>>, more?: Partial<ProbeContext>): Promise<ProbeResult>;
   context(more?: Partial<ProbeContext>): ProbeContext;
   remove(): void;
 }
 
-/** A folder of its own with a data folder in it, and everything to run probes there. */
+/** Creates a temporary folder with a data folder in it, and everything needed to run probes there. */
 export function makeBench(secrets: Readonly<Record<string, string>> = {}): Bench {
   const folder = mkdtempSync(join(tmpdir(), 'probe-'));
   const [dataDir, scratchDir] = [join(folder, 'data'), join(folder, 'data', 'scratch')];
@@ -60,13 +60,13 @@ export function makeBench(secrets: Readonly<Record<string, string>> = {}): Bench
   };
 }
 
-/** The system's clock with the wall moved by so many seconds. */
+/** Returns the system clock with the wall time shifted by `seconds`. */
 export function clockAhead(seconds: number): Clock {
   const clock = systemClock();
   return { ...clock, now: () => clock.now() + seconds * 1000 };
 }
 
-/** The clock standing still at an instant. */
+/** Returns a clock whose wall time is frozen at `instant`. */
 export function clockAt(instant: string): Clock {
   return { ...systemClock(), now: () => Date.parse(instant) };
 }

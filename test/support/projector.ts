@@ -1,10 +1,10 @@
-/** Whether the participants' window shows all of its text. */
+/** Checks that no text is clipped in the participants' window. */
 import type { Page } from 'playwright';
 import { expect } from 'vitest';
 import { type LaunchedConsole, SIZES } from './electron.ts';
 import { resizeWindow } from './look.ts';
 
-/** Lines of text that lie outside of the window, or of every page of the box that holds them. */
+/** Returns the lines of text that are outside the window, or outside every page of their container. */
 function findCutText(wall: Page): Promise<string[]> {
   return wall.evaluate(() => {
     const cut: string[] = [];
@@ -31,7 +31,7 @@ function findCutText(wall: Page): Promise<string[]> {
   });
 }
 
-/** At each size that the window is tested in. */
+/** Runs the check at each tested window size. */
 export async function expectNothingCut(app: LaunchedConsole['app'], wall: Page): Promise<void> {
   for (const { width, height } of SIZES.toSorted((a, b) => b.width - a.width)) {
     await resizeWindow(app, wall, width, height);

@@ -1,9 +1,12 @@
-/** Property tests get the same input in every usual run, so that they fail only after a change. The long run looks for new input. */
+/**
+ * The default test run uses a fixed seed, so property tests only fail after a code change. `test:long` uses random
+ * seeds.
+ */
 import fc from 'fast-check';
 
 export const isLongRun = process.env['BLACKSTART_LONG_TESTS'] === '1';
 
-/** A failure prints its seed; BLACKSTART_SEED brings it back. */
+/** A failure prints its seed. Set BLACKSTART_SEED to that value to reproduce it. */
 const seed = process.env['BLACKSTART_SEED'] ?? (isLongRun ? undefined : '1');
 
 fc.configureGlobal(seed === undefined ? {} : { seed: Number(seed) });

@@ -1,4 +1,4 @@
-/** A proof that counts what came back, in this process. */
+/** Runs an in-process restore test that counts the restored data. */
 import type { BackupEngine } from '../../electron/contract/check.ts';
 import type { Bench } from './probe.ts';
 import {
@@ -7,7 +7,7 @@ import {
   type BackupResult,
 } from '../../electron/engine/backup/verify/verify-backup.ts';
 
-/** @returns also `rows`, by "table" or "database/table" */
+/** @returns the result plus `rows`, keyed by "table" or "database/table" */
 export async function proveCounting(
   bench: Bench,
   engine: BackupEngine,

@@ -1,4 +1,4 @@
-/** One backup, recognised and proven in the test's own process. */
+/** Detects the format of a single backup and tests it in-process. */
 import { join } from 'node:path';
 import type { BackupEngine } from '../../electron/contract/check.ts';
 import { detectContent } from '../../electron/engine/backup/copies/detect-content.ts';

@@ -1,4 +1,4 @@
-/** `blackstart prove --json`, read. */
+/** Runs `blackstart prove --json` and parses its output. */
 import { z } from 'zod';
 import { BackupProof } from '../../electron/contract/prove.ts';
 import { commandFolder, type CommandFolder } from './command-folder.ts';
@@ -17,7 +17,7 @@ export async function proveIn(place: CommandFolder, ...words: string[]): Promise
   return { ...answer, status: result.status, proof: answer.proofs[0] };
 }
 
-/** Over a data folder of its own. */
+/** Like `proveIn`, but with a temporary data folder. */
 export function proveOnce(env: Readonly<Record<string, string>>, ...words: string[]): Promise<ProveAnswer> {
   const place = commandFolder(env);
   return proveIn(place, ...words).finally(() => place.remove());

@@ -1,7 +1,8 @@
 /**
- * A runbook as a reader has it before them, as text: title and front matter, prose, the blocks with their fields, the people and the
- * messages beside it. It comes in places, each of which is what a reader would point at: `front`, `introduction`, `section/TITLE`,
- * `step/ID`, `check/ID`, `symptom/ID`, `audience/ID`, `inject/ID`, `finding/ID`. A place is one line a paragraph, row or field.
+ * Renders a runbook to the text that a reader sees: the title and front matter, the prose, the blocks with their
+ * fields, and the associated people and messages.
+ * The text is split into sections, keyed by `front`, `introduction`, `section/TITLE`, `step/ID`, `check/ID`,
+ * `symptom/ID`, `audience/ID`, `inject/ID` or `finding/ID`. Each section has one line per paragraph, row or field.
  */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -42,7 +43,10 @@ function lines(...parts: readonly string[]): string {
 
 const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', '#x27': "'", '#39': "'" };
 
-/** What the page makes of Markdown, without its tags: a line a paragraph, item or row, cells with `|` between them. */
+/**
+ * Renders Markdown as the UI does and strips the tags. Returns one line per paragraph, list item or row, with cells
+ * separated by `|`.
+ */
 function proseText(markdown: string): string {
   const marked = renderToStaticMarkup(<Prose text={markdown} />)
     .replace(/\s+/gu, ' ')
@@ -71,7 +75,7 @@ function peopleOf({ people }: Audience, beside: string): string {
   return (contacts[group] ?? []).map((person) => `reached: ${inline(person)}`).join('\n');
 }
 
-/** `field: value`, one line a field; of a list of mappings, and of a mapping of mappings, one line each. */
+/** Formats one `field: value` line per field. Lists of mappings and nested mappings get one line per entry. */
 function fieldLines(fields: object): string {
   return Object.entries(fields)
     .flatMap(([name, value]: [string, unknown]) => (value === undefined ? [] : fieldOf(name, value)))
@@ -97,7 +101,10 @@ function isMapping(value: unknown): boolean {
 
 const COMMANDS: ReadonlySet<string> = new Set(['run', 'stop']);
 
-/** In one line: a command with blanks between its words and `|` between its programs, other lists and mappings with commas. */
+/**
+ * Formats a value on one line. Command arguments are separated by spaces, pipeline stages by `|`, and other lists and
+ * mappings by commas.
+ */
 function inline(value: unknown, name = ''): string {
   if (Array.isArray(value))
     return value

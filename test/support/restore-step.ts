@@ -1,4 +1,4 @@
-/** Runs of a runbook with `restore` steps, by the command line. */
+/** Runs runbooks with `restore` steps through the CLI. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -14,7 +14,7 @@ const Line = z.looseObject({ type: z.string(), data: z.record(z.string(), z.unkn
 
 export type RestoreRun = z.infer<typeof Answer>['run'] & {
   status: CommandResult['status'];
-  /** Why the run did not succeed. */
+  /** Reason why the run did not succeed. */
   why: string;
   events(type: string): Record<string, unknown>[];
 };
@@ -33,7 +33,7 @@ export class RestoreBench {
     return join(this.cli.folder, name);
   }
 
-  /** @param steps one without a kind is a restore */
+  /** @param steps a step without a `kind` defaults to a restore step */
   write(system: object, steps: readonly object[], more = ''): void {
     const whole = steps.map((step) =>
       'kind' in step ? step : { id: 'restore', kind: 'restore', point_of_no_return: true, ...step },
@@ -55,7 +55,7 @@ export class RestoreBench {
     return this.#carry('resume', 'last', '--retry');
   }
 
-  /** The result of one check. */
+  /** Runs the readiness checks and returns the result of the one with this ID. */
   async check(id: string, ...more: string[]): Promise<{ outcome: string; summary: string } | undefined> {
     const said = await this.cli.run('ready', 'whole', '--runbooks', this.runbooks, '--json', ...more);
     if (said.stdout === '') throw new Error(said.stderr);
@@ -64,7 +64,7 @@ export class RestoreBench {
     return checks.find((one) => one.id === id);
   }
 
-  /** What lies in the folder for plain data. */
+  /** Lists the contents of the temporary folder for decrypted data. */
   staged(): string[] {
     const scratch = join(this.cli.data, 'scratch');
     return existsSync(scratch) ? readdirSync(scratch) : [];

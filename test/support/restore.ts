@@ -1,4 +1,4 @@
-/** `blackstart restore` for tests. */
+/** Test helpers for `blackstart restore`. */
 import { execFileSync } from 'node:child_process';
 import { BackupRestore } from '../../electron/contract/restore.ts';
 import type { CommandFolder } from './command-folder.ts';
@@ -12,6 +12,6 @@ export async function restoreIn(
   return { ...BackupRestore.parse(result.json()), status: result.status };
 }
 
-/** @returns what the script prints */
+/** @returns the script's output */
 export const shellIn = ({ folder }: CommandFolder, script: string): string =>
   execFileSync('sh', ['-ec', script], { cwd: folder, stdio: 'pipe', encoding: 'utf8' }).trim();

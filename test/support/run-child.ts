@@ -1,6 +1,6 @@
 /**
- * A process that carries a run, to be killed: `run-child.ts DATA BOOK start|resume`. Each acknowledged event is a line
- * `seq type step` on stdout, written before anything else happens.
+ * Executes a run in a separate process so that a test can kill it: `run-child.ts DATA BOOK start|resume`. Each
+ * acknowledged event is printed to stdout as `seq type step` before anything else happens.
  */
 import { writeSync } from 'node:fs';
 import { systemClock } from '../../electron/engine/base/platform/clock.ts';

@@ -1,4 +1,4 @@
-/** A data folder of its own with a real journal, in which runbooks written in a test are run. */
+/** A temporary data folder with a real journal, for running runbooks that are defined in a test. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,15 +22,15 @@ import type { LiveRun } from '../../electron/engine/recovery/run/manager/live-ru
 import type { StartRequest } from '../../electron/engine/recovery/run/manager/start.ts';
 
 export interface LabOptions {
-  /** A folder that exists already, to open it a second time. */
+  /** An existing folder to reopen. */
   folder?: string;
   clock?: Clock;
   processEnv?: Record<string, string | undefined>;
   signature?: 'signed' | 'unsigned';
   readiness?: 'READY' | 'NOT_READY';
-  /** What readiness found wrong with backups before. */
+  /** Backup faults found by earlier readiness checks. */
   faults?: (ObservedFault & { check: string })[];
-  /** Where runbooks are looked up; default: those that the test writes. */
+  /** Resolves a runbook. Defaults to the runbooks that the test has written. */
   findRunbook?: (idOrPath: string) => Runbook;
   stock?: () => readonly Inject[];
 }
@@ -41,9 +41,9 @@ export interface RunLab {
   journal: Journal;
   people: People;
   runs: RunManager;
-  /** Writes `ID.runbook.md` and gives its path; `front` goes into the front matter. */
+  /** Writes `ID.runbook.md` and returns its path. `front` is added to the front matter. */
   write(body: string, front?: string, id?: string): string;
-  /** Runs to the end, or to where a person is needed. */
+  /** Runs until the run ends or needs user input. */
   drive(
     body: string,
     given?: Partial<StartRequest> & { front?: string; answers?: unknown; env?: Record<string, string> },
@@ -171,7 +171,7 @@ export async function finish(
   };
 }
 
-/** One step as a runbook writes it. */
+/** Returns the Markdown for one step. */
 export function step(id: string, fields: string, prose = ''): string {
   return `### Step ${id}\n\n${prose}\n\n\`\`\`yaml step\nid: ${id}\n${fields}\n\`\`\`\n\n`;
 }

@@ -1,4 +1,4 @@
-/** A finished rehearsal as the engine would show it: for the tests of what is made from a view. */
+/** Builds the engine's view of a finished rehearsal, for testing code that consumes run views. */
 import { RunView, StepView } from '../../electron/contract/run.ts';
 import { Runbook } from '../../electron/contract/runbook.ts';
 

@@ -1,7 +1,7 @@
 /**
- * A stand-in for an object store: plain HTTP, and just as much of S3 as replication speaks. It is not S3: nobody is asked
- * for keys, and its locks are words. It is for what a real store does not do when a test wants it: heed `If-None-Match`,
- * break off at a chosen object, or have a bucket whose content is other than what was sent.
+ * A mock object store over plain HTTP that implements only the S3 calls used by replication. It does not authenticate
+ * requests or enforce locks. It covers what the real store cannot do on demand: honour `If-None-Match`, drop the
+ * connection at a chosen object, or hold content that differs from what was uploaded.
  */
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -20,20 +20,20 @@ interface StoredVersion {
 export interface S3StandIn {
   endpoint: string;
   versions: StoredVersion[];
-  /** Requests that came, as `PUT /bucket/key`. */
+  /** Received requests, in the form `PUT /bucket/key`. */
   requests: string[];
-  /** Headers of the objects that were put. */
+  /** Request headers of the uploaded objects. */
   headers: IncomingMessage['headers'][];
-  /** The connection is cut at the put with this number, from 1; 0 for none. */
+  /** 1-based number of the PUT at which the connection is dropped, or 0 for none. */
   cutAt: number;
-  /** Answered to every request instead, as `STATUS Code`. */
+  /** If set, every request fails with this error, in the form `STATUS Code`. */
   refusal: string | null;
   /** Whether buckets have Object Lock. */
   locks: boolean;
   stop(): Promise<void>;
 }
 
-/** @param onAnswered called when a request has had its effect, before its sender can know */
+/** @param onAnswered called after a request has taken effect, but before the client receives the response */
 export async function startS3StandIn(onAnswered: () => void = () => undefined): Promise<S3StandIn> {
   const store: S3StandIn = {
     endpoint: '',
@@ -107,7 +107,7 @@ function answer(store: S3StandIn, request: IncomingMessage, response: ServerResp
   const version = all.find(({ id }) => id === url.searchParams.get('versionId'));
   if (version === undefined) return refuse(response, '404 NoSuchKey');
   const { lock } = version;
-  if (url.searchParams.has('retention')) return refuse(response, '404 NoSuchObjectLockConfiguration'); // only asked where a look told none
+  if (url.searchParams.has('retention')) return refuse(response, '404 NoSuchObjectLockConfiguration'); // Only requested if no lock was reported.
   response.writeHead(200, {
     etag: etagOf(version.body),
     'content-length': version.body.length,

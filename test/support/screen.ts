@@ -1,9 +1,9 @@
-/** Screens without a monitor for the end-to-end suite, one a worker. */
+/** Starts virtual X displays for the e2e suite, one per worker. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 
-/** @returns the number that Xvfb chose; it writes it once it accepts windows */
+/** @returns the display number that Xvfb chose, which it writes once it accepts connections */
 async function displayNumber(pipe: Readable): Promise<string> {
   let text = '';
   for await (const chunk of pipe.setEncoding('utf8')) {
@@ -13,7 +13,7 @@ async function displayNumber(pipe: Readable): Promise<string> {
   throw new Error('Xvfb ended before it offered a display; is the package xvfb installed?');
 }
 
-/** A screen of its own, to be taken away while something is shown on it. */
+/** Starts a separate display that a test can stop while a window is open on it. */
 export async function startScreen(): Promise<{ display: string; stop(): Promise<void> }> {
   const screen = spawn('Xvfb', ['-displayfd', '3', '-screen', '0', '2560x1600x24', '-nolisten', 'tcp'], {
     stdio: ['ignore', 'ignore', 'ignore', 'pipe'],
@@ -34,7 +34,7 @@ export async function startScreen(): Promise<{ display: string; stop(): Promise<
   };
 }
 
-/** Windows on one screen would take the keyboard from each other, so every worker has its own. */
+/** Each worker has its own display, because windows on a shared display would steal keyboard focus from each other. */
 const SCREENS = 'BLACKSTART_TEST_SCREENS';
 
 interface Project {
@@ -51,7 +51,7 @@ export async function setup(project?: Project): Promise<() => Promise<void>> {
   };
 }
 
-/** In a worker: its own screen of those that the suite was given. */
+/** Called in a worker to select its own display from those started for the suite. */
 export function takeOwnScreen(): void {
   const screens = process.env[SCREENS]?.split(' ') ?? [];
   const own = screens[(Number(process.env['VITEST_POOL_ID'] ?? 1) - 1) % screens.length];

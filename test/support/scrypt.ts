@@ -1,6 +1,6 @@
 /**
- * scrypt is slow on purpose, and tests open the same key with the same passphrase again and again. In a test worker,
- * each answer is computed once, by Node and at its full cost, and then remembered.
+ * scrypt is slow by design, and tests repeatedly unlock the same key with the same passphrase. Within a test worker,
+ * each result is computed once by Node at full cost and then cached.
  */
 import crypto, { type BinaryLike, type ScryptOptions } from 'node:crypto';
 import { syncBuiltinESMExports } from 'node:module';
@@ -11,8 +11,9 @@ const answers = new Map<string, Buffer>();
 let isStandIn = false;
 
 /**
- * For a file that needs many people with passphrases and tests something else: scrypt at a small cost. Keys that are
- * sealed so open in no other process. Tests of people, device keys, credentials and released data keep the real cost.
+ * Switches to a low scrypt cost, for test files that need many people with passphrases but test something else. Keys
+ * encrypted this way cannot be decrypted in another process. Tests of people, device keys, credentials and released
+ * data keep the real cost.
  */
 export function useCheapScryptStandIn(): void {
   isStandIn = true;
@@ -31,7 +32,7 @@ function rememberingScrypt(
   if (isStandIn) return scrypt(password, salt, length, { ...cost, N: 256 }, done);
   const question = JSON.stringify([hash('sha256', password), hash('sha256', salt), length, cost]);
   const known = answers.get(question);
-  // Copies, since callers overwrite a key when they have used it.
+  // Return a copy, because callers wipe the key after use.
   if (known !== undefined) return void setImmediate(done, null, Buffer.from(known));
   scrypt(password, salt, length, cost, (error, key) => {
     if (error === null) answers.set(question, Buffer.from(key));

@@ -1,9 +1,9 @@
-/** A secret in a database that only one key opens, for proofs of backups. */
+/** An encrypted database value for restore tests, which only one key can decrypt. */
 
 export const KEY = 'correct horse battery staple';
-/** "canary: the lantern burns", sealed by python-cryptography with the key above. */
+/** "canary: the lantern burns", encrypted by python-cryptography with the key above. */
 export const SEALED = 'enc:v1:AAECAwQFBgcICQoLdKyyMh7U2Mq__N34Kcv6yQMAjpKTNGUUy71d3LQcDSrRscEK2Z5z-Eo';
-/** How a check opens it. */
+/** The settings that a check uses to decrypt it. */
 export const ANSWER = {
   kind: 'aead',
   alg: 'aes-256-gcm',

@@ -1,17 +1,17 @@
-/** Where a secret must not be, and a sample that only a secret opens. */
+/** Helpers for finding leaked secrets, and for creating a sample that only a secret can decrypt. */
 import { createCipheriv, createHash, randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from 'playwright';
 
-/** Everything of the page that could hold a text: its tree, and what its fields hold. */
+/** Returns all text in the page: the DOM and the values of its input fields. */
 export function wholePage(page: Page): Promise<string> {
   return page.evaluate<string>(
     `[document.documentElement.outerHTML, ...[...document.querySelectorAll('input, textarea')].map((field) => field.value)].join('\\n')`,
   );
 }
 
-/** Files of a folder that hold any spelling of a secret. */
+/** Returns the files in a folder that contain the secret in any encoding. */
 export function filesWith(folder: string, secret: string): string[] {
   const forms = [
     secret,
@@ -22,12 +22,12 @@ export function filesWith(folder: string, secret: string): string[] {
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name))
     .filter((path) => {
-      const bytes = existsSync(path) ? readFileSync(path) : Buffer.alloc(0); // the browser's own files come and go
+      const bytes = existsSync(path) ? readFileSync(path) : Buffer.alloc(0); // Chromium's own files can disappear at any time.
       return forms.some((form) => bytes.includes(form));
     });
 }
 
-/** A sealed value that only the key opens. */
+/** Returns an encrypted value that only this key can decrypt. */
 export function sealedSample(key: string): string {
   const nonce = randomBytes(12);
   const cipher = createCipheriv('aes-256-gcm', createHash('sha256').update(key).digest(), nonce);

@@ -1,10 +1,10 @@
-/** A clock that tests set by hand; `sleep` ends at once and moves it. */
+/** A fake clock that tests set manually. `sleep` resolves immediately and advances the clock. */
 import type { Clock } from '../../electron/engine/base/platform/clock.ts';
 
 export interface SetClock extends Clock {
-  /** Both clocks move on. */
+  /** Advances both the wall clock and the monotonic clock. */
   pass(ms: number): void;
-  /** Someone sets the wall clock. */
+  /** Sets only the wall clock. */
   setWall(ms: number): void;
   reboot(id: string, up?: number): void;
 }

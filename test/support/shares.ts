@@ -1,4 +1,4 @@
-/** Shares made by the real programs and libraries that people use, never by our own code. */
+/** Creates shares with real third-party tools and libraries, never with Blackstart's own code. */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -6,14 +6,17 @@ import { split } from 'shamir-secret-sharing';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 
-/** As Vault prints them. */
+/** Returns shares in the format that Vault prints. */
 export async function vaultShares(secret: Uint8Array, n: number, t: number): Promise<Buffer[]> {
   return (await split(new Uint8Array(secret), n, t)).map((share) =>
     Buffer.from(`${Buffer.from(share).toString('base64')}\n`),
   );
 }
 
-/** Debian's `ssss-split`, one line a share. @param options further ones, such as -D, -x, -w TOKEN, -s BITS */
+/**
+ * Runs Debian's `ssss-split` and returns one line per share.
+ * @param options extra options, such as -D, -x, -w TOKEN or -s BITS
+ */
 export function ssssShares(secret: string, n: number, t: number, options: readonly string[] = []): Buffer[] {
   const printed = execFileSync('ssss-split', ['-t', String(t), '-n', String(n), '-Q', ...options], {
     input: `${secret}\n`,
@@ -26,7 +29,7 @@ export function ssssShares(secret: string, n: number, t: number, options: readon
     .map((line) => Buffer.from(`${line}\n`));
 }
 
-/** What `ssss-combine` makes of shares. */
+/** Runs `ssss-combine` on the shares and returns its output. */
 export function ssssCombine(shares: readonly Buffer[], options: readonly string[] = []): string {
   const said = execFileSync(
     'sh',
@@ -37,8 +40,8 @@ export function ssssCombine(shares: readonly Buffer[], options: readonly string[
 }
 
 /**
- * The npm package `slip39`, in a process of its own: it adds to the prototypes of strings and arrays.
- * @param groups per group its threshold and count of members
+ * Runs the `slip39` npm package in a separate process, because it modifies the String and Array prototypes.
+ * @param groups threshold and member count of each group
  */
 export function slip39Shares(
   secret: Uint8Array,
@@ -61,7 +64,7 @@ export function slip39Shares(
   return groupsOfWords.map((mnemonics) => mnemonics.map((words) => Buffer.from(`${words}\n`)));
 }
 
-/** Parts that the program horcrux made; see the fixtures' README. */
+/** Reads a part created by the horcrux program. See the README in the fixtures folder. */
 export function horcruxFixture(name: string): Buffer {
   return readFileSync(new URL(`../fixtures/escrow/horcrux/${name}`, import.meta.url));
 }
@@ -69,7 +72,7 @@ export function horcruxFixture(name: string): Buffer {
 export const horcruxParts = (): Buffer[] =>
   [1, 2, 3, 4, 5].map((index) => horcruxFixture(`vault-key_${index}_of_5.horcrux`));
 
-/** A share of Vault that still reads, with another content. */
+/** Returns a Vault share that still parses but has different content. */
 export function anotherContent(share: Uint8Array): Buffer {
   return Buffer.from(`${flipped(Buffer.from(Buffer.from(share).toString(), 'base64'), 8).toString('base64')}\n`);
 }

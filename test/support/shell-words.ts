@@ -1,6 +1,9 @@
-/** A command line as a document prints it for a shell, taken apart into the words of each program of its pipe. */
+/** Splits a shell command line from a document into the argv of each program in its pipeline. */
 
-/** Quotes are removed, `\` joins lines, `$(…)` and everything in it stays in its word, `# …` ends a line. Nothing is expanded. */
+/**
+ * Removes quotes, joins lines that end in `\`, keeps `$(…)` within its word, and strips `# …` comments. Nothing is
+ * expanded.
+ */
 export function shellWords(text: string): string[][] {
   const stages: string[][] = [[]];
   let word: string | null = null;
@@ -42,7 +45,7 @@ function endOfLine(text: string, from: number): number {
   return found < 0 ? text.length : found;
 }
 
-/** What stands at a place of a word, without its quotes, and where the next piece begins. */
+/** Returns the unquoted piece of a word that starts at `at`, and the offset of the next piece. */
 function pieceAt(text: string, at: number): [string, number] {
   const here = text[at] ?? '';
   if (text.startsWith('$(', at)) return substitutionAt(text, at);
@@ -71,7 +74,7 @@ function doubleQuoted(text: string, from: number): [string, number] {
   return [inside, at + 1];
 }
 
-/** From `$(` to the bracket that closes it, quotes and brackets inside included. */
+/** Reads from `$(` to the matching parenthesis, including nested quotes and parentheses. */
 function substitutionAt(text: string, at: number): [string, number] {
   let depth = 0;
   let quote: string | null = null;

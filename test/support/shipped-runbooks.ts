@@ -1,4 +1,4 @@
-/** The runbooks that ship, as the engine reads them. */
+/** Loads the built-in runbooks as the engine does. */
 import { join } from 'node:path';
 import type { Runbook } from '../../electron/contract/runbook.ts';
 import { listRunbooks } from '../../electron/engine/runbooks/format/library.ts';
@@ -10,7 +10,7 @@ export function shippedParts(): Runbook[] {
   return listRunbooks([SHIPPED]).flatMap(({ parts }) => parts ?? []);
 }
 
-/** @throws when one of them cannot be read, or two have one id */
+/** @throws if a runbook cannot be read, or if two have the same ID */
 export function shippedRunbooks(): Runbook[] {
   return listRunbooks([SHIPPED]).map(({ runbook, path, error }) => {
     if (runbook === null) throw new Error(`${path}: ${error?.message ?? 'cannot be read'}`);

@@ -1,6 +1,6 @@
 /**
- * Real filesystems of a few megabytes, which root may mount: a tmpfs that a test can fill and empty, and an ext4 that a test
- * can let fail as a dying disk does, so that the kernel turns it read-only under open files.
+ * Mounts real file systems of a few megabytes, which requires root. A test can fill and empty the tmpfs, or make the
+ * ext4 fail like a dying disk, so that the kernel remounts it read-only while files are open.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, statfsSync, truncateSync, writeFileSync } from 'node:fs';
@@ -9,14 +9,14 @@ import { join } from 'node:path';
 
 export interface SmallDisk {
   path: string;
-  /** Leaves no byte free. */
+  /** Uses up all free space. */
   fill(): void;
-  /** Gives the room back. */
+  /** Frees the space again. */
   empty(): void;
   unmount(): void;
 }
 
-/** Whether this machine lets us mount one; a test that cannot says so by being skipped with its name. */
+/** True if this machine allows mounting. Otherwise the tests that need it are reported as skipped. */
 export const mayMount = canMount(() => mountSmallDisk().unmount());
 export const mayMountImage = canMount(() => mountFailingDisk().remove());
 
@@ -54,9 +54,9 @@ export function mountSmallDisk(size = '6m'): SmallDisk {
 
 export interface FailingDisk {
   path: string;
-  /** The kernel gives the filesystem up: read-only from here on, also for files that are open. */
+  /** Makes the kernel abort the file system. It becomes read-only, even for files that are already open. */
   fail(): void;
-  /** What a person does then: takes it out, checks it, puts it back. */
+  /** Unmounts, checks and remounts the file system, as an administrator would. */
   repair(): void;
   remove(): void;
 }

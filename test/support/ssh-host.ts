@@ -1,4 +1,4 @@
-/** Real OpenSSH servers that a test starts itself, with their own settings, keys and home folders. Only root can. */
+/** Starts real OpenSSH servers for a test, each with its own configuration, keys and home folder. Requires root. */
 import { type ChildProcess, execFileSync, spawn, type StdioOptions } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,27 +16,27 @@ export const CAN_RUN_SSHD = process.getuid?.() === 0 && existsSync(SSHD);
 export interface SshHost {
   address: string;
   port: number;
-  /** As `known_hosts` and the answers file name it. */
+  /** Host name as it appears in `known_hosts` and the answers file. */
   name: string;
-  /** Of whoever logs in. */
+  /** Home folder of the login user. */
   home: string;
-  /** Words before a command that runs in the host's network, and with its mounts. */
+  /** Argv prefix that runs a command in the host's network and mount namespaces. */
   inside: readonly string[];
   fingerprint(): string;
-  /** `TYPE KEY`. */
+  /** Returns the host key as `TYPE KEY`. */
   publicKey(): string;
   logins(): number;
-  /** Ends the server's side of every connection, and leaves the programs running. */
+  /** Closes every connection on the server side, but leaves the programs running. */
   dropConnections(): void;
-  /** Starts the server again with a new host key. */
+  /** Restarts the server with a new host key. */
   rebuild(): Promise<void>;
 }
 
 export interface JumpedHost {
   jump: SshHost;
-  /** Only the jump host has a route to it. */
+  /** Only reachable through the jump host. */
   host: SshHost;
-  /** Takes the cable between the two out, or puts it back. Nobody is told. */
+  /** Brings the link between the two hosts up or down without notifying either side. */
   setLink(state: 'up' | 'down'): void;
 }
 
@@ -56,14 +56,14 @@ export async function freePort(): Promise<number> {
   return port;
 }
 
-/** A laptop's home folder with a key, and the hosts that let this key in as root. */
+/** A laptop's home folder with an SSH key, and the hosts that accept this key for root. */
 export class SshLab {
   readonly folder = mkdtempSync(join(tmpdir(), 'ssh-lab-'));
   /** `HOME` for Blackstart. */
   readonly home = join(this.folder, 'laptop');
   readonly identity = join(this.home, '.ssh', 'key');
   readonly knownHosts = join(this.home, '.ssh', 'known_hosts');
-  /** Everything that the lab starts carries this, so that nothing is left of it. */
+  /** Set in the environment of every process that the lab starts, so that cleanup can find all of them. */
   readonly #mark = `SSH_LAB=${this.folder}`;
   readonly #servers: SshServer[] = [];
 
@@ -73,7 +73,10 @@ export class SshLab {
     this.configure(`IdentityFile ${this.identity}`);
   }
 
-  /** Writes the laptop's `~/.ssh/config`. OpenSSH ignores `HOME`, so the real account's keys and hosts are kept out by name. */
+  /**
+   * Writes the laptop's `~/.ssh/config`. OpenSSH ignores `HOME`, so the real account's keys and known hosts are
+   * excluded explicitly.
+   */
   configure(...lines: string[]): void {
     const own = [`UserKnownHostsFile ${this.knownHosts}`, 'GlobalKnownHostsFile none', 'IdentityFile none'];
     writeFileSync(join(this.home, '.ssh', 'config'), [...own, ...lines, ''].join('\n'), { mode: 0o600 });
@@ -88,8 +91,9 @@ export class SshLab {
   }
 
   /**
-   * Two networks with mounts of their own, joined by a cable. The jump host's door is a port on this machine's loopback, which is the only
-   * thing here that changes: its sessions run in the first network, and the host lives in the second.
+   * Creates two network namespaces with their own mounts, connected by a veth pair. The jump host's sessions run in the
+   * first, and the target host runs in the second. The only change on this machine is the jump host's listening port on
+   * loopback.
    */
   async behindJumpHost(): Promise<JumpedHost> {
     const [near, far] = [await this.#startNetwork(), await this.#startNetwork()];
@@ -151,7 +155,10 @@ export class SshLab {
   }
 }
 
-/** On loopback, each connection is handed to an `sshd -i`, which may live in another network. Elsewhere `sshd` listens itself. */
+/**
+ * On loopback, each connection is passed to an `sshd -i`, which may run in another network namespace. On other
+ * addresses, `sshd` listens directly.
+ */
 class SshServer {
   readonly #argv: readonly string[];
   readonly #log: string;

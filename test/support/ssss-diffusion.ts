@@ -1,4 +1,7 @@
-/** The layer that ssss puts over a secret. The product only takes it off; tests that make shares need to put it on. */
+/**
+ * Implements the ssss diffusion layer. The product only needs to remove it, but tests that create shares need to apply
+ * it.
+ */
 const ROUNDS = 32;
 const DELTA = 0x9e3779b9;
 const PASSES = 40;
@@ -9,7 +12,7 @@ export function diffuse(value: Buffer): void {
   fromSlices(slices, value);
 }
 
-/** ssss exports its number in 16-bit words, the least significant first and each big-endian; an odd top byte comes last. */
+/** ssss exports its number as big-endian 16-bit words, least significant word first. An odd top byte comes last. */
 function toSlices(value: Buffer): Buffer {
   const slices = Buffer.alloc(value.length);
   for (let at = 0; at + 1 < value.length; at += 2) {
@@ -31,7 +34,7 @@ function fromSlices(slices: Buffer, value: Buffer): void {
 
 type Pair = [number, number];
 
-/** Eight bytes from `at` on, around the end. */
+/** Transforms the eight bytes that start at `at`, wrapping around at the end. */
 function onSlice(bytes: Buffer, at: number, change: (pair: Pair) => Pair): void {
   const place = (offset: number): number => (at + offset) % bytes.length;
   const word = (offset: number): number =>

@@ -1,4 +1,4 @@
-/** The way from Home into a run, by keyboard: every window test that needs a run takes it. */
+/** Starts a run from Home by keyboard. Every e2e test that needs a run uses this. */
 import type { Locator, Page } from 'playwright';
 import { expect } from 'vitest';
 import type { Mode } from '../../electron/contract/vocabulary.ts';
@@ -9,17 +9,17 @@ import { enterUntil, goAnywhere, tabTo } from './drive-console.ts';
 import { choose, press, write } from './fill-in.ts';
 
 export interface StartAnswers {
-  /** Words of which the first match is meant, such as its id. */
+  /** Search text whose first match is the runbook, such as its ID. */
   runbook: string;
   mode: Mode;
-  /** In UTC; a live run needs it. */
+  /** Incident start in UTC. Required for a live run. */
   outage?: string;
   operator?: string;
-  /** By the name of the parameter, folded or not. */
+  /** Parameter values keyed by name, including parameters in collapsed sections. */
   values?: Readonly<Record<string, string>>;
 }
 
-/** Answers the questions, and stops before the start. @returns the screen */
+/** Fills in the start form without submitting it, and returns the screen's locator. */
 export async function answerStart(
   page: Page,
   { runbook, mode, outage, operator, values = {} }: StartAnswers,
@@ -45,7 +45,7 @@ export async function answerStart(
   return screen;
 }
 
-/** Confirms the values where the runbook asks for that, and starts. */
+/** Confirms the parameters if the runbook requires that, and starts the run. */
 export async function submitStart(page: Page): Promise<void> {
   const screen = page.locator('.startpage');
   await screen.locator('.start-actions').waitFor();
@@ -63,7 +63,7 @@ export async function startRun(page: Page, answers: StartAnswers): Promise<void>
   await submitStart(page);
 }
 
-/** From the Home of a new laptop. */
+/** Starts the demo from Home on a fresh installation. */
 export async function startFirstDrill(page: Page): Promise<void> {
   const start = page.getByRole('button', { name: FIRST_STEPS.drill.action });
   await start.waitFor();
@@ -71,7 +71,7 @@ export async function startFirstDrill(page: Page): Promise<void> {
   await page.locator('.clocks').waitFor({ timeout: 60_000 });
 }
 
-/** From the Home of a new laptop, which keeps them out. */
+/** Turns on the examples from Home on a fresh installation, where they are hidden by default. */
 export async function showExamples(page: Page): Promise<void> {
   await press(page, page.locator('.home-examples > summary'));
   const hide = page.getByLabel(EXAMPLES.hide);

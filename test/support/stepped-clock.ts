@@ -1,12 +1,12 @@
-/** A clock that stands until a test moves it; `sleep` ends when its time has come. */
+/** A fake clock that only moves when a test advances it. `sleep` resolves when its deadline is reached. */
 import type { Clock } from '../../electron/engine/base/platform/clock.ts';
 
 export interface SteppedClock extends Clock {
-  /** Both clocks move on, and whoever slept until then wakes, in order. */
+  /** Advances both clocks and resolves the sleeps that are due, in order. */
   pass(ms: number): Promise<void>;
-  /** The laptop sleeps: both clocks move on, and timers stand still, as Node's do. */
+  /** Simulates suspend: both clocks advance, but timers are paused, as they are in Node. */
   suspend(ms: number): void;
-  /** Somebody sets the wall clock. */
+  /** Shifts only the wall clock. */
   jump(ms: number): void;
 }
 
@@ -38,7 +38,7 @@ export function steppedClock(at = Date.parse('2026-12-10T14:00:00.000Z')): Stepp
     jump: (ms) => void (state.wall += ms),
     async pass(ms) {
       const end = state.up + ms;
-      await settle(); // whoever is about to sleep does so before time passes
+      await settle(); // Let pending code call `sleep` before time advances.
       for (;;) {
         const next = [...sleepers].filter(({ until }) => until <= end).sort((a, b) => a.until - b.until)[0];
         const step = (next?.until ?? end) - state.up;
@@ -52,7 +52,7 @@ export function steppedClock(at = Date.parse('2026-12-10T14:00:00.000Z')): Stepp
   };
 }
 
-/** Whoever woke does what it slept for. */
+/** Flushes microtasks so that woken sleepers can run. */
 async function settle(): Promise<void> {
   for (let turn = 0; turn < 50; turn += 1) await Promise.resolve();
 }

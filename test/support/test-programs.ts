@@ -1,6 +1,6 @@
 /**
- * Programs that tests start by the hundred, to kill them or to let their disk fail. They are bundled as the engine is:
- * from its sources, such a program spends most of its life loading them.
+ * Programs that tests spawn hundreds of times, to kill them or to inject disk faults. They are bundled like the engine,
+ * because they would otherwise spend most of their run time loading sources.
  */
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,7 +21,7 @@ const SOURCES = {
   'write-vault': 'test/fixtures/programs/write-vault.ts',
 };
 export type TestProgram = keyof typeof SOURCES;
-/** What they import from the tests. */
+/** Test helpers that these programs import. */
 const HELPERS = [
   'test/support/s3-stand-in.ts',
   'test/support/stepped-clock.ts',
@@ -31,7 +31,7 @@ const HELPERS = [
 ];
 
 const ENGINE = join(BUILD, 'engine');
-/** As deep as the engine's own folder, so that relative paths lead to the same files. */
+/** At the same depth as the engine's build folder, so that relative paths resolve to the same files. */
 const OUT = join(BUILD, 'test-programs');
 
 async function bundle(): Promise<void> {
@@ -58,5 +58,5 @@ await withLock('test-programs', async () => {
   writeFileSync(stamp, state);
 });
 
-/** The file for Node to start. */
+/** Returns the path of the bundled script to run with Node. */
 export const testProgram = (name: TestProgram): string => join(OUT, `${name}.mjs`);

@@ -1,25 +1,31 @@
-/** The rules for texts that people read: whole sentences, the words of the glossary, no inner names, and what to do next. */
+/** Style rules for user-facing messages: complete sentences, glossary terms, no internal names, and a next step. */
 import { z } from 'zod';
 import { ErrorEnvelope } from '../../electron/contract/errors.ts';
 import { RETIRED_TEXTS } from '../../scripts/plain-words.mjs';
 
-/** With these a message begins in its middle; any other word in lower case may be a name. */
+/** A message that starts with one of these words is a sentence fragment. Any other lower-case word may be a name. */
 const MIDDLE =
   /^(?:an?|the|its?|this|that|these|those|there|no|not|nothing|nobody|only|all|every|some|one|several|of|in|on|for|with|without|to|from|as|at|by|if|when|you|your|cannot|could|is|was|has|expected|invalid|unexpected|unknown|missing|too|required)(?= )/u;
-/** A sentence ends, or what it introduces does: "To see all runs, run: blackstart runs" */
+/**
+ * A message must end with punctuation or with the text that it introduces, as in "To see all runs, run: blackstart
+ * runs".
+ */
 const WHOLE =
   /[.!?…][)"”’']*(?: \(and \d+ more\))?(?: \[[\w/-]+\])?$|\b(?:run|with|example|like this|Add this|as|of|add|set|quotes): \S.*$/u;
 const INNER =
   /\b(?:undefined|[A-Z]\w+Error)\b|\[object \w+\]|\b(?:received|expected) (?:string|number|object|array|undefined)\b/u;
-/** A name with a line below is the program's own, unless the text says that it is a name. */
+/** A name with an underscore counts as internal, unless the message identifies it as a name. */
 const SNAKE = /(?<!\bSet )\b(?!BLACKSTART_|AWS_|DBUS_)[A-Za-z]+_\w+\b(?!:)/gu;
 const NAMING = /\b(?:field|option|variable|secret|parameter|program|column|key|value)s?\b/iu;
 
-/** What a text says in names, which follow no rule: quotations, words of other programs in brackets, commands, options, paths and files. */
+/**
+ * Parts of a message that are exempt from the rules: quotations, other programs' output in parentheses, commands,
+ * options, paths and file names.
+ */
 const NAMES =
   /"[^"]*"|\([^)]*\)|“[^”]*”|`[^`]*`|'[^']*'|\b(?:blackstart|npm|aws|sqlite3)(?: \S+)+|--[\w-]+|\S*[/\\]\S*|\S+\.\w+\S*/gu;
 
-/** @returns what is wrong with the words alone, which also holds for half a sentence */
+/** @returns only the vocabulary problems, so it also works on sentence fragments */
 function faultsOfWords(text: string): string[] {
   const plain = text.replace(NAMES, '…');
   return [
@@ -30,7 +36,7 @@ function faultsOfWords(text: string): string[] {
   ];
 }
 
-/** @returns what is wrong with a message, a hint or a result, one entry for each fault */
+/** @returns one entry for each problem in a message, hint or result */
 export function faultsOfText(text: string): string[] {
   return [
     ...(MIDDLE.test(text) ? ['it begins in the middle of a sentence'] : []),
@@ -39,7 +45,7 @@ export function faultsOfText(text: string): string[] {
   ].map((fault) => `${fault}: ${text}`);
 }
 
-/** A refusal also says what to do next, in its hint or in a second sentence. A fault of ours may be without. */
+/** An error must also give a next step, in its hint or in a second sentence. Internal errors are exempt. */
 export function faultsOfError({ code, message, hint }: ErrorEnvelope): string[] {
   const isHelpful = code === 'internal' || hint !== undefined || /[.!?:] \S/u.test(message);
   return [
@@ -49,7 +55,7 @@ export function faultsOfError({ code, message, hint }: ErrorEnvelope): string[] 
   ];
 }
 
-/** Of what a command wrote to stderr. Indented lines are commands, answers and what programs said. */
+/** Checks a command's stderr. Indented lines are skipped, because they hold commands, answers and program output. */
 export function faultsOfOutput(stderr: string): string[] {
   const lines = stderr.split('\n');
   return lines.flatMap((line, index) => {
@@ -62,7 +68,7 @@ export function faultsOfOutput(stderr: string): string[] {
   });
 }
 
-/** For those who start the command line: throws when what it wrote to stderr breaks a rule. */
+/** Throws if the CLI's stderr output breaks a rule. Called by the helpers that run the CLI. */
 export function requireGoodTexts(stderr: string, argv: readonly string[]): void {
   const faults = faultsOfOutput(stderr);
   if (faults.length > 0) throw new Error(`blackstart ${argv.join(' ')} wrote texts with faults:\n${faults.join('\n')}`);

@@ -1,4 +1,4 @@
-/** Sentences of the product that more than one test looks for: better words change one line of the tests. */
+/** Product messages that more than one test expects, so that rewording one only changes one line here. */
 import { ENROL } from '../../renderer/src/screens/people/texts.ts';
 import { FIELDS, FORM } from '../../renderer/src/components/texts.ts';
 import { VERIFICATION } from '../../renderer/src/screens/record/texts.ts';

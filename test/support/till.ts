@@ -1,4 +1,4 @@
-/** A small system of one's own, whose backup is a SQLite file. */
+/** A small user-defined system whose backup is an SQLite file. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
@@ -68,7 +68,11 @@ export function openFolder({ data }: CommandFolder, clock = systemClock()): Data
   return folder;
 }
 
-/** Each night writes the backup again, and checks it. @param sales how many it holds each night; the last is `daysAgo` */
+/**
+ * Simulates a series of nightly runs, each of which rewrites the backup and tests it. The last run is `daysAgo` days
+ * ago.
+ * @param sales number of sales in each night's backup
+ */
 export async function proveNights(cli: CommandFolder, sales: readonly number[], daysAgo = 0): Promise<void> {
   const path = join(cli.folder, 'backups/till.sqlite');
   for (const [night, count] of sales.entries()) {

@@ -1,4 +1,7 @@
-/** A request for a tool with everything that a test does not care about, and a sink that keeps what was stored. */
+/**
+ * Builds tool requests with defaults for everything that a test does not care about, and a sink that keeps output in
+ * memory.
+ */
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -25,7 +28,10 @@ export function memorySink(): MemorySink {
   };
 }
 
-/** A tool is started by the engine itself until its spawner is ready, and by that from then on; both must be the same. */
+/**
+ * The engine spawns tools directly until its spawner process is ready, and through the spawner after that. Both must
+ * behave the same.
+ */
 export const WAYS: readonly (readonly [string, { node?: string }])[] = [
   ['as a child of the engine', {}],
   ['as a child of the spawner', { node: process.execPath }],
@@ -36,7 +42,7 @@ export async function whenReady({ node }: { node?: string }): Promise<void> {
 }
 
 let count = 0;
-/** No two requests of all test processes share a marker. */
+/** Returns a marker that is unique across all test processes. */
 export function newMarker(): string {
   count += 1;
   return `test-${process.pid}-${count}-${process.hrtime.bigint()}/step/1`;
@@ -59,12 +65,12 @@ export function fixtureProgram(name: string): string {
   return fileURLToPath(new URL(`../fixtures/programs/${name}`, import.meta.url));
 }
 
-/** Counted without any code of the engine: processes with the marker in their environment that have not ended. */
+/** Returns the running processes that have the marker in their environment, without using any engine code. */
 export function livingWithMarker(marker: string): number[] {
   return livingWith(`BLACKSTART_STEP=${marker}`);
 }
 
-/** Processes with this `NAME=value` in their environment that have not ended. */
+/** Returns the running processes that have this `NAME=value` in their environment. */
 export function livingWith(setting: string): number[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/u.test(name))

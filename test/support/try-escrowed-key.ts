@@ -1,9 +1,9 @@
-/** Enrols a passphrase in a new data folder, and tries it on a place. */
+/** Enrolls a passphrase in a new data folder and tests it against a backup location. */
 import { z } from 'zod';
 import { SampleProof } from '../../electron/contract/escrow-register.ts';
 import { commandFolder } from './command-folder.ts';
 
-/** @param place the words after `--backups` */
+/** @param place the arguments after `--backups` */
 export async function tryEscrowedKey(
   passphrase: string,
   place: readonly string[],

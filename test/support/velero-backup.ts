@@ -1,6 +1,7 @@
 /**
- * A stand-in for Velero, which cannot be had here: writes a backup as Velero 1.13 lays it out in its store. It knows nothing
- * of Kubernetes; the objects are given. Source: Velero documentation, "Output file format", and pkg/persistence/object_store_layout.go.
+ * A stand-in for Velero, which is not available here. It writes a backup in the Velero 1.13 storage layout from the
+ * given objects, without using Kubernetes.
+ * Sources: "Output file format" in the Velero documentation, and pkg/persistence/object_store_layout.go.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,17 +17,17 @@ export interface KubernetesObject {
 
 export interface VeleroBackup {
   name: string;
-  /** RFC 3339. */
+  /** Completion time in RFC 3339 format. */
   completed: string;
   objects: readonly KubernetesObject[];
   phase?: string;
   errors?: number;
-  /** Objects that the resource list names, and the tarball lacks. */
+  /** Objects that are in the resource list but missing from the tarball. */
   lost?: readonly KubernetesObject[];
   volumes?: number;
 }
 
-/** Of a kind, as the API server names its resource. */
+/** Maps each kind to its API resource name. */
 const RESOURCES: Readonly<Record<string, string>> = {
   Deployment: 'deployments.apps',
   Secret: 'secrets',
@@ -34,7 +35,10 @@ const RESOURCES: Readonly<Record<string, string>> = {
   Namespace: 'namespaces',
 };
 
-/** @param backups the folder `backups` of a store @returns the folder of this backup */
+/**
+ * @param backups the store's `backups` folder
+ * @returns the folder of this backup
+ */
 export async function writeVeleroBackup(backups: string, backup: VeleroBackup): Promise<string> {
   const { name, completed, phase = 'Completed', errors = 0, objects, lost = [], volumes = 0 } = backup;
   const folder = join(backups, name);

@@ -1,4 +1,4 @@
-/** Programs on the system that runs the tests. The only program here is Node. */
+/** Tests running programs on the current operating system, using only Node. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The installer itself needs tools from GitHub, so only its configuration is tested here. */
+/** Building the installer requires tools from GitHub, so only its configuration is tested here. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -10,6 +10,6 @@ it('the installer for Windows is told to add no elevate.exe to the signed folder
   const schema: unknown = JSON.parse(readFileSync(join(MODULES, 'app-builder-lib', 'scheme.json'), 'utf8'));
   expect(schema).toHaveProperty('definitions.NsisOptions.properties.packElevateHelper');
   expect(config).toHaveProperty('nsis.packElevateHelper', false);
-  // For an installation for all accounts, electron-builder ignores the option.
+  // electron-builder ignores the option for a per-machine installation.
   expect(config).not.toHaveProperty('nsis.perMachine', true);
 });

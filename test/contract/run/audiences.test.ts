@@ -33,7 +33,7 @@ function paper(audiences: readonly unknown[], options: PaperOptions = {}): Paper
 }
 
 function at(run: PaperRun, minutes: number): void {
-  run.wall = BEGUN + minutes * 60_000 - 1000; // the next event comes a second later
+  run.wall = BEGUN + minutes * 60_000 - 1000; // The next event adds one second.
 }
 
 function seen(run: PaperRun, minutes: number, wanted: boolean | null = null): AudienceView[] {

@@ -6,7 +6,10 @@ import { paperRun } from '../../support/paper-run.ts';
 const MINUTE = 60_000;
 type Moment = { passed: number; onClock: number; boot?: string; isRestored?: true };
 
-/** Minutes of recovery time, and whether they meet an hour. Each moment is minutes after the one before. */
+/**
+ * Returns the recovery time in minutes and whether it meets a one-hour RTO. Each moment is given in minutes since the
+ * previous one.
+ */
 function measure(...moments: Moment[]) {
   const paper = paperRun([{ id: 'work', kind: 'run', run: ['true'] }], { front: { targets: { rto: '1h' } } });
   paper.settle();

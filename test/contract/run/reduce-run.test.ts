@@ -128,13 +128,13 @@ describe('the state of a run', () => {
 describe('the clocks', () => {
   it('keep the time of tools, of people and of third parties apart', () => {
     const paper = paperRun([ask('a'), run('b')]);
-    paper.settle(); // waits from second 1
+    paper.settle(); // Waiting since t = 1 s.
     paper.wall += 9_000;
-    paper.does({ do: 'block', step: 'a', reason: 'the provider' }); // second 11
+    paper.does({ do: 'block', step: 'a', reason: 'the provider' }); // t = 11 s
     paper.wall += 19_000;
-    paper.does({ do: 'unblock', step: 'a' }); // second 31
+    paper.does({ do: 'unblock', step: 'a' }); // t = 31 s
     paper.settle();
-    paper.does({ do: 'confirm', step: 'a', evidence: [] }); // second 33
+    paper.does({ do: 'confirm', step: 'a', evidence: [] }); // t = 33 s
     paper.settle();
     paper.begins('b');
     paper.wall += 4_000;
@@ -150,11 +150,11 @@ describe('the clocks', () => {
   it('count lanes that run side by side once', () => {
     const paper = paperRun([run('a'), run('b', { needs: [] })]);
     paper.settle();
-    paper.begins('a'); // second 1
-    paper.begins('b'); // second 2
+    paper.begins('a'); // t = 1 s
+    paper.begins('b'); // t = 2 s
     paper.wall += 7_000;
-    paper.ends('a', true); // second 10
-    paper.ends('b', true); // second 11
+    paper.ends('a', true); // t = 10 s
+    paper.ends('b', true); // t = 11 s
     expect(view(paper).clocks.tool_s).toBe(10);
     expect(view(paper).steps.map(({ tool_s }) => tool_s)).toEqual([9, 9]);
   });

@@ -42,7 +42,7 @@ function stamp<T extends RunEventBody>(body: T, seq: number, wall: number, boot 
   return { ...body, seq, wall: new Date(wall).toISOString(), boot, up: wall - BEGUN + 1000, actor: 'engine' };
 }
 
-/** The paper run as another laptop takes it up, an hour after it began. */
+/** Returns the state of the simulated run after another laptop takes it over, one hour after it started. */
 function takenUp(paper: PaperRun): RunState {
   const entries: RunEvent[] = paper.events.map((body, index) => stamp(body, index + 1, BEGUN + index * 1000));
   const created = stamp(
@@ -85,7 +85,7 @@ describe('a run that is taken up on another laptop', () => {
     expect(step(runState, 'b').reason).toBe(
       'This step was running on the other laptop (device/far). Its outcome is unknown, and it may still run there',
     );
-    expect(runClockMs(runState, 'tool', { wall: BEGUN + 3_600_000, boot: 'here', up: 1 })).toBe(2000); // one second each, none of the hour between
+    expect(runClockMs(runState, 'tool', { wall: BEGUN + 3_600_000, boot: 'here', up: 1 })).toBe(2000); // 1 s each; the gap is excluded.
     expect(inheritedStepEvents(paper.runState, TAKEN).map(({ data }) => data)).toEqual(
       [
         ['a', 'succeeded'],
@@ -165,7 +165,7 @@ describe('a run that is taken up on another laptop', () => {
     expect(follows(runState)).toEqual({ events: [], launch: [] });
     expect(
       runClockMs(runState, 'human', { wall: BEGUN + 3_660_000, boot: 'here', up: 3_661_000 }),
-    ).toBeGreaterThanOrEqual(60_000); // it stands halted here
+    ).toBeGreaterThanOrEqual(60_000); // The run is halted on this laptop.
   });
 
   it('offers what was deferred once more, and starts a service again only when a person says so', () => {

@@ -1,4 +1,4 @@
-/** Nobody dials a real number because a drill showed it; and what is no number stays readable. */
+/** Exercises must never show a real number that someone could dial. Text that is not a number must stay readable. */
 import { describe, expect, it } from 'vitest';
 import { markTabletopDraft, maskContacts, MASKED_CONTACT } from '../../../electron/contract/tabletop/mask-contacts.ts';
 

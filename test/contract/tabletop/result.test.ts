@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Rating } from '../../../electron/contract/tabletop/plan.ts';
 import { judgeExercise, type JudgedExercise } from '../../../electron/contract/tabletop/result.ts';
 
-/** Four expected actions of ten points each, or none. */
+/** Builds an exercise with four expected actions worth ten points each, or with none if `given` is null. */
 function exercise(ratings: (Rating | null)[], given: { points: number; scored: number } | null): JudgedExercise {
   return {
     plan: { pass_percent: 75 },

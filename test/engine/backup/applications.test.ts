@@ -1,4 +1,4 @@
-/** The layouts here are imitations: Gitea's after a dump of 1.25.5, the others after what their makers write. */
+/** The layouts here are synthetic. Gitea's is modelled on a 1.25.5 dump, and the others on vendor documentation. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** A backup includes what it depends on: earlier archives, earlier bundles, and Git LFS objects. */
+/** Tests that a backup includes its dependencies: earlier archives, earlier bundles and Git LFS objects. */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { commandFolder } from '../../support/command-folder.ts';
 import { proveIn } from '../../support/prove.ts';
@@ -9,14 +9,14 @@ const day = (age: number): string => new Date(Date.now() - age * 86_400_000).toI
 const [FULL, SECOND, THIRD, LAST] = [4, 3, 2, 1].map((age) => `www-${day(age)}.tar.gz`);
 let count = 0;
 
-/** `pack` waits so that file times differ from the time in the snapshot file. */
+/** `pack` sleeps so that file mtimes differ from the timestamp in the snapshot file. */
 const TOOLS = `export HOME=${place.folder} GIT_AUTHOR_NAME=a GIT_COMMITTER_NAME=a EMAIL=a@example.org
   pack() { to=$1; shift; sleep 0.02; mkdir -p "$(dirname nas/$to)"; tar -g state "$@" -caf nas/$to www; sleep 0.02; }
   site() { mkdir -p www/pages www/old; for n in 1 2 3 4 5 6; do seq $n 900 > www/pages/$n.txt; done; echo old > www/old/a.txt; }
   cut() { truncate -s $(($(stat -c %s $1) * 2 / 3)) $1; }
   commit() { echo $1 >> work/$1.txt; git -C work add .; git -C work commit -qm $1; }`;
 
-/** @returns the folder in which the script has run */
+/** @returns the folder that the script ran in */
 function make(script: string, from?: string): string {
   const folder = `case${(count += 1)}`;
   shellIn(

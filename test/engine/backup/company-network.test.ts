@@ -1,4 +1,7 @@
-/** A company that signs its own certificates and has a proxy with a password: everything that Blackstart starts must find its way there. */
+/**
+ * Simulates a corporate network with a private CA and an authenticating proxy. Every program that Blackstart starts
+ * must be able to connect.
+ */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:https';
@@ -19,7 +22,7 @@ const bench = makeBench();
 const AUTHORITY = join(bench.folder, 'house.crt');
 let server: Server;
 let url: string;
-/** Nothing of the machine's own ways: the test is about those that it sets. */
+/** Drops the host's network variables so that only those set by the test apply. */
 const OWN = Object.fromEntries(Object.entries(process.env).filter(([name]) => !isNetworkVariable(name)));
 
 beforeAll(async () => {
@@ -92,7 +95,7 @@ describe('one list of what leads to a network', () => {
 
 it('the password in a proxy’s address is masked in all that a run keeps', async () => {
   const lab = openLab({ processEnv: { ...OWN, HTTPS_PROXY: 'http://kim:br%40ss-lantern@proxy.example:3128' } });
-  // As written, as meant, and as it is sent to the proxy.
+  // Print the password URL-encoded, decoded, and in the Base64 form that is sent to the proxy.
   const shown =
     'pair=$(printf "%s" "$HTTPS_PROXY" | sed -E "s/%40/@/; s,.*//(.*)@proxy.*,\\1,"); printf "%s\\n" "$HTTPS_PROXY" "$pair"; printf "%s" "$pair" | base64';
   const { run, step: stepOf } = await lab.drive(

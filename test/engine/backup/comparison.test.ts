@@ -1,4 +1,4 @@
-/** What counts as a change between two copies, and what an ordinary month brings. */
+/** Tests which differences between two backups are flagged, and which are normal over a month. */
 import { randomBytes } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
@@ -18,7 +18,7 @@ function database(rows: Record<string, number>, isLoose = false, name = ''): Cou
   return { name, parts: [], database: { units: { group: 'table', item: 'row' }, isLoose, tables } };
 }
 
-/** @param folders how many files each has */
+/** @param folders number of files in each folder */
 async function archive(folders: Record<string, number>, parts: Counts[] = []): Promise<Counts> {
   const list = Object.entries(folders)
     .flatMap(([folder, count]) =>

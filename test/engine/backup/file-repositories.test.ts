@@ -1,4 +1,4 @@
-/** What the conformance suite does not ask of Borg, Duplicity, git and plain folders. */
+/** Tests for Borg, Duplicity, git and plain folders that the conformance suite does not cover. */
 import {
   appendFileSync,
   cpSync,
@@ -92,7 +92,7 @@ describe('a Borg repository without a key, inside an archive', () => {
     const borg = (...words: string[]): string =>
       runIn(at('app'), ['borg', ...words], { BORG_UNKNOWN_UNENCRYPTED_REPO_ACCESS_IS_OK: 'yes' });
     borg('init', '-e', 'none', at('open'));
-    // Borg lists whole seconds. The later archive of the same second is the newer one.
+    // Borg lists times with one-second resolution. Within the same second, the archive listed later is newer.
     const second = Math.floor(Date.now() / 1000) - 60;
     const madeAt = (time: number): string => {
       utimesSync(made('clock'), time, time);
@@ -114,7 +114,7 @@ describe('a backup that has lost its main files, among the sound files of an arc
   const MANIFEST = 'duplicity-full.20260101T020000Z.manifest';
   const ID = 'ab'.repeat(32);
 
-  // Only the names of the files can tell what is missing.
+  // Missing files can only be detected from the file names.
   it.each([
     ['srv/chain', [MANIFEST], 'fail'],
     ['srv/duply_shop', [`${MANIFEST}.gpg`], 'fail'],

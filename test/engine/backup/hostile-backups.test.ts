@@ -32,7 +32,7 @@ const PROOF =
 const CIPHER =
   'cipher: { secret: archive_key, answer: { kind: openssl-enc, cipher: aes-256-cbc, kdf: pbkdf2, digest: sha256, iterations: 10000 } }';
 const TENANTS = "assert: [{ query: 'SELECT count(*) FROM tenants', number: { min: 1 } }]";
-/** None of them in the order of the cases; the first is never meant. */
+/** The symptoms are deliberately not in test case order, and the first one is never the expected match. */
 const SYMPTOMS = `
 \`\`\`yaml symptoms
 - { id: tired-operator, see: A typing error, cause: It is three in the morning, fix: Ask the second person }
@@ -87,7 +87,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Runs the one check of a runbook, from its bytes to the state of the runbook. */
+/** Parses a runbook, runs its only check, and returns the readiness report. */
 async function judge(
   check: string,
   { secrets = {}, env = {} }: { secrets?: Record<string, string>; env?: Record<string, string> } = {},

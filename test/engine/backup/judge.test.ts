@@ -1,4 +1,4 @@
-/** Verdicts from trees that are written out here: `judge` needs no file and no server. */
+/** Tests verdicts on inline trees, since `judge` needs no files or server. */
 import { describe, expect, it } from 'vitest';
 import { DAY_MS, HOUR_MS } from '../../../electron/contract/wording.ts';
 import { unknown } from '../../../electron/engine/backup/core/outcome.ts';

@@ -1,4 +1,4 @@
-/** Snapshots of Redis and etcd that their servers write here, and one that a Vault wrote. */
+/** Tests Redis and etcd snapshots written by local servers, and a fixture written by Vault. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ const run = (program: string, args: readonly string[]): Buffer =>
   execFileSync(program, args, { cwd: bench.folder, stdio: 'pipe' });
 const NO_PROGRAMS = { env: { PATH: at('nowhere') } };
 
-/** @returns the name of the changed copy */
+/** @returns the name of the modified copy */
 function changed(name: string, change: (bytes: Buffer) => Buffer): string {
   writeFileSync(at(`changed-${name}`), change(readFileSync(at(name))));
   return `changed-${name}`;

@@ -1,4 +1,7 @@
-/** The replica of 0.5 was written by Litestream 0.5.10. That of 0.3 is laid out by our code, from files that SQLite writes. */
+/**
+ * The 0.5 replica was written by Litestream 0.5.10. The 0.3 replica is assembled by test code from files that SQLite
+ * writes.
+ */
 import { cpSync, readdirSync, rmSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -20,7 +23,7 @@ function proveChanged(name: string, change: (folder: string) => void): Promise<F
 }
 
 describe('a replica of Litestream 0.3', () => {
-  /** Three of each of two WALs. */
+  /** Three segments for each of the two WALs. */
   let segments: string[];
   beforeAll(() => {
     segments = writeLitestreamReplica(at('old'), bench.folder, 3);
@@ -60,7 +63,7 @@ describe('a replica of Litestream 0.5', () => {
     });
   });
 
-  // Debian has no package of it.
+  // Debian does not package Litestream.
   it.runIf(findProgramPath('litestream', bench.context().env) !== null)('is restored by its program', async () => {
     expect(await proveAs(bench, 'litestream', 'new')).toMatchObject({ outcome: 'pass', rows: { t: 4 } });
     for (const size of [50, 150, 210])

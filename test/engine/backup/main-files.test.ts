@@ -1,4 +1,4 @@
-/** The main files of a backup must be what they claim to be. */
+/** Tests that the content of a backup's main files matches their claimed type. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';

@@ -17,7 +17,7 @@ function unpack(name: string): string {
   return at(name);
 }
 
-/** The server has a password that no proof knows. */
+/** The server has a password that the restore test is never given. */
 beforeAll(async () => {
   bench = makeBench();
   const source = await startMariaDbSource();

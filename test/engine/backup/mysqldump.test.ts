@@ -20,7 +20,7 @@ const PROOF = {
   answer: ANSWER,
 } as const;
 
-/** As mysqldump of MySQL 8 writes it with --all-databases, --source-data and --apply-replica-statements, shortened. */
+/** Abridged MySQL 8 mysqldump output with --all-databases, --source-data and --apply-replica-statements. */
 const MYSQL8 = String.raw`-- MySQL dump 10.13  Distrib 8.4.3, for Linux (x86_64)
 --
 -- Host: localhost    Database: 
@@ -226,7 +226,7 @@ describe('a dump of MariaDB', () => {
         'cut-off',
       );
     }
-    // nobody can tell the end of this one
+    // A --compact dump has no end marker, so truncation cannot be detected.
     expect(
       await bench.probe({
         ...probe,
@@ -343,7 +343,7 @@ describe('a dump of MariaDB', () => {
     expect(found.summary).toContain(TEXTS.contentAsExpected);
     expect(found.summary).toMatch(/MariaDB [\d.]+ stood in for MySQL 8\.4\. It left out 1 index/u);
     expect(found.outcome).toBe('pass');
-    // a timer that goes on would hold the command after its answer
+    // A leftover timer would keep the process alive after the command has finished.
     expect(process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length).toBeLessThanOrEqual(timers);
   });
 

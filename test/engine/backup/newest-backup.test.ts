@@ -17,7 +17,7 @@ afterEach(() => {
   bench.remove();
 });
 
-/** `2026-12-17 03:00:00`, as the writer's clock shows it. */
+/** Formats a time as `2026-12-17 03:00:00` in the writer's local time zone. */
 function clockTime(at: number): string {
   const pad = (value: number): string => String(value).padStart(2, '0');
   const date = new Date(at);
@@ -175,7 +175,7 @@ describe('one file', () => {
     );
     expect(await judge('torn.sql', `${dump(1)}INSERT INTO \`pages\` VALUES (7,'lan`)).toContain('cut off');
     expect(await judge('grants.sql', `${dump(1)}GRANT SELECT ON wiki.* TO reader;\n`)).toMatch(/^pass/u);
-    // the text of a routine may speak of dumps
+    // The body of a stored routine may contain text that looks like a dump header.
     expect(
       await judge(
         'routine.sql',

@@ -1,4 +1,4 @@
-/** A file that stays open keeps its space after it is deleted, and on Windows it can keep its folder. */
+/** An open file still uses disk space after it is deleted, and on Windows it can block the removal of its folder. */
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +10,7 @@ import { makeBench } from '../../support/probe.ts';
 
 const bench = makeBench();
 afterAll(() => bench.remove());
-/** More than a stream reads ahead. */
+/** Larger than a stream's read-ahead buffer. */
 const LARGE = randomBytes(6 * 1024 * 1024);
 
 it.each([

@@ -29,7 +29,7 @@ let target = '';
 let laterSegment = '';
 const repository = (name = 'repo'): string => join(home, name);
 
-/** Runs a program where PostgreSQL's own programs may run, with the environment of the source server. */
+/** Runs a program under the PostgreSQL account, with the source server's environment. */
 function run(program: string, args: readonly string[]): string {
   const [file = '', ...rest] = runAsAccount(account, [program, ...args]);
   return execFileSync(file, rest, {
@@ -51,7 +51,10 @@ const backrest = (...args: string[]): string =>
   run('pgbackrest', [`--config=${join(home, 'c.conf')}`, '--stanza=ampora', ...args]);
 const sql = (text: string): string => run('psql', ['-XAtqd', 'ampora', '-c', text]).trim();
 
-/** A primary that archives into a sealed repository: 1,000 tenants at the backup, 200 more, then all deleted by accident. */
+/**
+ * Sets up a primary that archives to an encrypted repository. It has 1,000 tenants at backup time and gains 200 more,
+ * and then all are deleted by accident.
+ */
 beforeAll(() => {
   bench = makeBench({ repository_key: PASSPHRASE });
   chmodSync(bench.folder, 0o755);
@@ -205,7 +208,8 @@ describe('a pgBackRest repository', () => {
     const afterTarget = (seconds: number) => ({
       clock: clockAt(new Date(Date.parse(target) + seconds * 1000).toISOString()),
     });
-    // The backup ended more than a second before the target, and the last commit came more than a second after it.
+    // The backup finished more than a second before the recovery target, and the last commit came more than a second
+    // after it.
     expect(await bench.probe(listed, afterTarget(3601))).toMatchObject({ outcome: 'pass' });
     expect(await bench.probe(listed, afterTarget(7300))).toMatchObject({
       outcome: 'fail',

@@ -24,7 +24,7 @@ import { proveOnce, rowsOf } from '../../support/prove.ts';
 const account = serverAccount();
 let bench: Bench;
 let [home, programs, parcelsFile, indexFile, routesFile] = ['', '', '', '', ''];
-/** The segments that hold the two deliveries after the backups, and the one that creates a tablespace. */
+/** The WAL segments with the two deliveries made after the backups, and the segment that creates a tablespace. */
 const later: string[] = [];
 let lastCommitMs = 0;
 const at = (...names: string[]): string => join(home, ...names);
@@ -37,7 +37,7 @@ function run(program: string, ...args: string[]): string {
 const sql = (...texts: string[]): string => run('psql', '-XAtqd', 'depot', ...texts.flatMap((text) => ['-c', text]));
 const barman = (...args: string[]): string => run('barman', '-c', at('barman.conf'), ...args);
 
-/** Its files are second names of the original's, so replace a file instead of writing into it. */
+/** The copy uses hard links, so replace a file instead of modifying it in place. */
 function copyOf(name: string): string {
   const copy = at(`copy-${readdirSync(home).length}`);
   execFileSync('cp', ['-al', at(name), copy]);
@@ -53,8 +53,8 @@ const flip = (offset: number) => (bytes: Buffer) => bytes.fill((bytes[offset] ??
 const walFile = (server: string, name = ''): string => join(server, 'wals', name.slice(0, 16), name);
 
 /**
- * A server without a role `postgres`, with page checksums, a tablespace, a prepared transaction that locks a table, and settings
- * that must never be used. It has 500 parcels at the backups and 700 at its end.
+ * Sets up a server with page checksums, a tablespace, a prepared transaction that locks a table, settings that must
+ * never be applied, and no `postgres` role. It has 500 parcels at backup time and 700 at the end.
  */
 beforeAll(() => {
   bench = makeBench();
@@ -87,7 +87,7 @@ archiver=on\nimmediate_checkpoint=true\ncompression=gzip\npath_prefix=${programs
     );
     const fileOf = (name: string): string => sql(`SELECT pg_relation_filepath('${name}')`);
     [parcelsFile, indexFile, routesFile] = [fileOf('parcels'), fileOf('parcels_pkey'), fileOf('routes')];
-    run('sh', '-c', 'tar -cf volume.tar live || test $? = 1'); // 1: a file changed meanwhile
+    run('sh', '-c', 'tar -cf volume.tar live || test $? = 1'); // Exit code 1 means a file changed while being read.
     run('pg_basebackup', '-c', 'fast', '-N', '-D', 'plain');
     sql(
       `CREATE TABLESPACE annex LOCATION '${at('annex')}'`,

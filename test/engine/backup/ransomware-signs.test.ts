@@ -1,4 +1,4 @@
-/** Which changes between two nights are signs of ransomware, and which are ordinary. */
+/** Tests which changes between two nightly backups are signs of ransomware and which are normal. */
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { compareCopies, examineFirstCopy } from '../../../electron/engine/backup/comparison/compare-copies.ts';
@@ -17,7 +17,7 @@ const prose = text('An ordinary line of text.\n'.repeat(20));
 const photo: Content = (name) => Buffer.concat([Buffer.from([0xff, 0xd8, 0xff]), noise(name)]);
 const NOTE = text('All your files have been encrypted. Pay 2 BTC to get them back.');
 
-/** @param pattern `#` stands for the number of the file */
+/** @param pattern file name, where `#` is replaced with the file's number */
 function files(pattern: string, count: number, content: Content = prose, from = 0): SampledFile[] {
   return Array.from({ length: count }, (_, index) => pattern.replace('#', String(from + index))).map((name) => ({
     name,

@@ -1,4 +1,4 @@
-/** Backups behind servers that rclone runs here, on ports that the system chooses. */
+/** Tests remote backups against local rclone servers on ephemeral ports. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { copyFileSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ const env = { HOME: bench.folder, PASSPHRASE, NO_PROXY: '127.0.0.1' };
 const servers: ChildProcess[] = [];
 let sftp: string;
 
-/** @returns its port */
+/** @returns the server's port */
 function serve(kind: string, ...options: string[]): Promise<string> {
   const words = ['serve', kind, at('nas'), '--addr=127.0.0.1:0', '--read-only', '--dir-cache-time=0', ...options];
   const server = spawn('rclone', words, { env: { PATH: process.env['PATH'], ...env } });

@@ -54,7 +54,7 @@ afterAll(() => {
   bench.remove();
 });
 
-/** A copy of the repository, damaged in the largest file of one of its folders. */
+/** Copies the repository and corrupts the largest file in one of its folders. */
 function spoilt(name: string, folder: string, spoil: (bytes: Buffer) => Buffer | null): string {
   cpSync(at('repo'), at(name), { recursive: true });
   const files = readdirSync(at(name, folder), { recursive: true, withFileTypes: true })
@@ -150,7 +150,7 @@ describe('a restic repository', () => {
   it.each<[string, string, (bytes: Buffer) => Buffer | null, string]>([
     ['a flipped bit in a pack', 'data', (bytes) => flipped(bytes, 300), 'intact'],
     ['a pack cut off', 'data', (bytes) => bytes.subarray(0, -100), 'intact'],
-    // restic asks for a lost file again and again, for most of a minute
+    // restic retries a missing file for almost a minute.
     ...(process.env['BLACKSTART_LONG_TESTS'] === '1'
       ? [
           ['a lost pack', 'data', () => null, 'intact'] satisfies [
@@ -173,7 +173,7 @@ describe('a restic repository', () => {
     expect(factsOf(found.evidence).rungs?.find(({ ok }) => ok === false)?.level).toBe(rung);
   });
 
-  // restic asks for the lost bytes again and again, for most of a minute
+  // restic retries the missing bytes for almost a minute.
   it.runIf(process.env['BLACKSTART_LONG_TESTS'] === '1')(
     'with all packs cut fails; no network is blamed',
     async () => {

@@ -1,4 +1,4 @@
-/** How an object store is reached, and what it says of archived objects. A small store on loopback answers as S3 does. */
+/** Tests object store access and the handling of archived objects, against a small S3 mock on loopback. */
 import { chmodSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import { once } from 'node:events';
@@ -10,7 +10,7 @@ import { makeBench, type Bench } from '../../support/probe.ts';
 
 const restored = (days: number): string =>
   `ongoing-request="false", expiry-date="${new Date(Date.now() + days * 86_400_000).toUTCString()}"`;
-/** Headers of the one object that each bucket holds. */
+/** Response headers for the single object in each bucket. */
 const BUCKETS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   plain: {},
   instant: { 'x-amz-storage-class': 'GLACIER_IR' },
@@ -25,7 +25,7 @@ const BUCKETS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
 let bench: Bench;
 let store: Server;
 let endpoint = '';
-/** The key that signed each request. */
+/** The access key that signed each request. */
 const signers: string[] = [];
 
 beforeAll(async () => {
@@ -117,7 +117,7 @@ describe('the keys to S3', () => {
   });
 });
 
-/** Nothing is sent: the handler only notes where a request would go. */
+/** Returns where a request would be sent. The handler only records the destination and sends nothing. */
 async function sentTo(
   place: { endpoint: string | undefined; credentials: string | undefined },
   context: Parameters<Bench['context']>[0],

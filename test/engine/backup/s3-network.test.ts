@@ -1,4 +1,4 @@
-/** The way to an object store: its region, a proxy, and a store that says nothing. */
+/** Tests connecting to an object store: region selection, proxies and an unresponsive store. */
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';

@@ -64,7 +64,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
       { kind: 'backup', engine: 'tar', level: 'restored', at: 's3://kit/tar/', endpoint: store.endpoint, ...more },
       { credentialsEnv: store.env, ...context },
     );
-  /** The store's clock counts seconds; what is newer has to be so by one. */
+  /** The store's timestamps have one-second resolution, so a newer object must be at least one second newer. */
   const nextSecond = async (): Promise<void> => {
     for (const start = Math.floor(Date.now() / 1000); Math.floor(Date.now() / 1000) <= start;)
       await put('clock/tick', Buffer.from('x'));
@@ -247,7 +247,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
         evidence: { path: 's3://kit/velero/backups/nightly-20260424', backup: 'nightly-20260424', level: 'intact' },
       });
     }
-    // It was uploaded a moment ago, but its name dates it.
+    // The backup was just uploaded, but its age is taken from its name.
     const aged = await probe({ engine: 'velero', at: 's3://kit/velero', level: 'listed', max_age: '1h' });
     expect(aged.evidence).toMatchObject({ fault: 'too-old', dated_by: 'its name' });
     expect(
@@ -354,7 +354,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
         `lock-path=${home}/lock`,
         `spool-path=${home}/spool`,
         'start-fast=y',
-        // Without bundles there are a thousand objects, and the store takes a minute for them.
+        // Without bundling there are about 1,000 objects, which take the store a minute to process.
         ...(isLongRun ? [] : ['repo1-bundle=y']),
         '[ampora]',
         `pg1-path=${home}/data`,
@@ -452,7 +452,7 @@ describe.skipIf(missing.length > 0)('a backup in a real object store', () => {
       outcome: 'fail',
       evidence: { fault: 'deleted' },
     });
-    // retention: the oldest goes
+    // Simulate retention deleting the oldest backup.
     await put('tar/3.tar.gz', archive, 'versioned');
     await store.client.send(new DeleteObjectCommand({ Bucket: 'versioned', Key: 'tar/1.tar.gz' }));
     expect(await probe({ at: 's3://versioned/tar/' })).toMatchObject({ outcome: 'pass' });

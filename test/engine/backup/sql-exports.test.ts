@@ -1,4 +1,7 @@
-/** The files in sql-exports/ were written by Adminer 4.8.1 and by `gitea dump` 1.25.5. Of Gitea's tables, two are kept. */
+/**
+ * The files in sql-exports/ were written by Adminer 4.8.1 and by `gitea dump` 1.25.5. Only two of Gitea's tables are
+ * kept.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
@@ -29,7 +32,7 @@ describe.each([
 
   it('by Adminer is restored into the database that it names and does not create', async () => {
     const found = await proveCounting(bench, engine, pathOf(`adminer-${server}.sql`));
-    // for PostgreSQL, this version starts a sequence at the last number that is taken
+    // For PostgreSQL, this version restarts a sequence at the last value already in use.
     expect(found).toMatchObject({ outcome: server === 'mysql' ? 'pass' : 'warn', rows: { lamps: 2 } });
   });
 

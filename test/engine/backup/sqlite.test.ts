@@ -44,7 +44,7 @@ beforeAll(() => {
       .run(number, `keeper ${number}`, Buffer.from([number & 255]));
   database.prepare('INSERT INTO credentials VALUES (?), (NULL)').run(SEALED);
   database.exec(`VACUUM INTO '${at('backup.db')}'`);
-  // a copy taken together with its write-ahead log, as a snapshot of the volume takes it
+  // Copy the database together with its write-ahead log, as a volume snapshot would.
   copyFileSync(at('live.db'), at('snapshot.db'));
   copyFileSync(at('live.db-wal'), at('snapshot.db-wal'));
   database.close();
@@ -140,7 +140,7 @@ describe('an SQLite backup', () => {
     expect(readFileSync(at('torn.db-journal')).equals(journal)).toBe(true);
     const alone = await bench.probe({ ...all, at: 'torn-alone.db' });
     expect(alone).toMatchObject({ outcome: 'fail' });
-    // SQLite removes the common file of several databases that a journal names, wherever it lies
+    // SQLite deletes the super-journal file that a rollback journal names, wherever that file is.
     writeFileSync(at('data/victim'), '');
     const name = Buffer.from(at('data/victim'));
     const end = Buffer.alloc(16);

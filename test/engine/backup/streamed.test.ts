@@ -1,4 +1,6 @@
-/** A streamed proof gives what a restore gives, and needs no room for the files. */
+/**
+ * Tests that a streamed restore test gives the same result as a full restore, without needing disk space for the files.
+ */
 import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { linkSync, mkdirSync, readdirSync, readFileSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs';
@@ -51,7 +53,7 @@ beforeAll(() => {
   write('site/.env', 'KEY=1\n');
   linkSync(at('site/uploads/7.txt'), at('site/uploads/seven.txt'));
   symlinkSync('/etc/hostname', at('site/host'));
-  // Only its first bytes tell that it is a database.
+  // This database has no extension, so it can only be identified by its header.
   run('sqlite3', 'state', LAMPS_SQL);
   mkdirSync(at('work'));
   run('git', 'clone', '--bare', '--template=', commitDocuments(at('work')), 'code.git');
@@ -172,7 +174,7 @@ describe('a streamed proof', () => {
     write('large/uploads/film', randomBytes(24_000_000));
     write('large/version', '2.4\n');
     execFileSync('tar', ['-cf', at('large.tar'), '-C', at('large'), '.']);
-    // 256 MiB always stay free for the record.
+    // 256 MiB is always reserved for the audit log.
     const small = mountSmallDisk('270m');
     try {
       const disk = { dataDir: small.path, scratchDir: small.path };

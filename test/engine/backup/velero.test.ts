@@ -55,7 +55,7 @@ afterAll(() => {
   bench.remove();
 });
 
-/** A copy of the newest backup, damaged. */
+/** Creates a corrupted copy of the latest backup. */
 function spoilt(name: string, spoil: (folder: string, file: (part: string) => string) => void): string {
   const folder = at('spoilt', name);
   cpSync(at('store', 'backups', 'nightly-20260425010000'), folder, { recursive: true });

@@ -54,7 +54,7 @@ describe('a damaged tar archive', async () => {
   writer.finalize();
   const archive = await buffer(writer);
 
-  /** @returns the sizes of its files, or null when it has no end */
+  /** @returns the sizes of the archive's files, or null if the end marker is missing */
   async function read(bytes: Buffer, size: number): Promise<number[] | null> {
     const files: { stored: number; given: number }[] = [];
     const { ended } = await readMembers(new ByteSource(streamOf(bytes, size)), ({ type, stored }) => {
@@ -67,7 +67,7 @@ describe('a damaged tar archive', async () => {
     return ended ? files.map(({ stored }) => stored) : null;
   }
 
-  /** So that the fields of a damaged header are read at all. */
+  /** Recomputes the header checksums so that the parser reaches the corrupted fields. */
   function withChecksums(damage: Buffer): Buffer {
     const bytes = Buffer.from(damage);
     for (const block of chunksOf(bytes, 512)) {

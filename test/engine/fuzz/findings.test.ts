@@ -1,4 +1,4 @@
-/** What the fuzz tests have found, each with the smallest input that shows it. */
+/** Regression tests for bugs found by fuzzing, each with a minimal input. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -79,7 +79,7 @@ describe('a dump in directory format is not whole', () => {
 describe('a dump in custom format', () => {
   it('is not whole when it ends before its large objects', async () => {
     const dump = readFileSync(join(SAMPLES, 'harbour.dump'));
-    // Before the number of the object stand the kind of its block and the number of its entry.
+    // The block type and the entry ID precede the object's OID.
     const end = dump.lastIndexOf(Buffer.from([0, 4711 % 256, 4711 >> 8, 0, 0])) - 6;
     await expect(read('', dump.subarray(0, end))).rejects.toThrow('the large object 4711 is missing');
   });

@@ -55,7 +55,7 @@ async function inspect(engine: BackupEngine, path: string): Promise<BackupInspec
   return found;
 }
 
-/** Only comments follow the last semicolon. */
+/** Matches if only comments follow the last semicolon. */
 const WHOLE_LAST_STATEMENT = /;(?:\s|(?:--|#|\\)[^\n]*(?:\n|$)|\/\*[^;]*?\*\/)*$/u;
 
 describe('a damaged backup with checksums', () => {
@@ -72,7 +72,7 @@ describe('a damaged backup with checksums', () => {
 
   it.each(['zip', '7z'] as const)('is intact only with all its bytes: %s', async (type) => {
     const sample = readSample(`files.${type}`);
-    // In a zip, no checksum covers the name or the kind of an entry.
+    // Zip checksums do not cover an entry's name or type.
     const sizesIn = async (bytes: Buffer): Promise<number[] | null> => {
       const path = write(type, bytes);
       if ((await inspect(type, path)).intact?.ok !== true) return null;
@@ -87,7 +87,7 @@ describe('a damaged backup with checksums', () => {
   });
 
   it('is intact only with all its values: vault', async () => {
-    // Inside the compression, whose own checksum would find all damage first.
+    // Corrupt the uncompressed data, or the gzip checksum would catch everything first.
     const sample = gunzipSync(readSample('../vault.snap'));
     const read = (bytes: Buffer) => inspect('vault', write('vault', gzipSync(bytes)));
     const sound = await read(sample);
@@ -165,7 +165,7 @@ describe('damaged SQL text', () => {
 
 it('a damaged page of etcd is read to an end, or refused', () => {
   const sample = readSample('etcd.db');
-  // The rest of a page is mostly empty.
+  // Only use the start of each page, because the rest is mostly empty.
   const heads = Array.from(
     { length: sample.length >> 12 },
     (_, page) => [page << 12, sample.subarray(page << 12, (page << 12) + 200)] as const,
@@ -214,7 +214,7 @@ it('a log of SQLite has lost commits when a byte before its last frame is change
 
 it.each(['gnu', '0.1', '1.0'])('a damaged sparse file in a tar (%s) gives whole places inside its size', (form) => {
   const sample = readSample(`sparse-${form}.tar`);
-  // The numbers of the map are a small part of the archive, and must keep their length.
+  // Target the digits of the sparse map, because they are a small part of the archive and must keep their length.
   const digits = [...sample.toString('latin1').matchAll(/\d/gu)].map(({ index }) => index);
   const mistyped = fc
     .tuple(fc.noBias(fc.constantFrom(...digits)), fc.constantFrom(...'09.-ex \n,'))

@@ -20,7 +20,7 @@ async function socketPair(): Promise<[Socket, Socket]> {
   return [near.on('error', () => {}), far.on('error', () => {})];
 }
 
-/** What the server gets. The bridge closes the connection after any error, and so does this. */
+/** Returns what the server receives. Like the bridge, it closes the connection after any error. */
 async function passOn(login: Buffer): Promise<Buffer> {
   const [[client, application], [server, database]] = [await socketPair(), await socketPair()];
   database.write(GREETING);

@@ -75,7 +75,7 @@ it('a data folder of PostgreSQL with a damaged version, label or pg_control give
 });
 
 describe('a chain of files in which one name has another character', () => {
-  /** Never the last name: nothing shows that the end of a chain is missing. */
+  /** Never changes the last name, because a missing file at the end of a chain cannot be detected. */
   const renamed = (names: readonly string[]): fc.Arbitrary<string[]> =>
     fc
       .tuple(fc.nat(names.length - 2), fc.noBias(fc.nat(1000)), fc.constantFrom(...'0129aF_'))

@@ -1,4 +1,4 @@
-/** Files that people write: systems, scenarios, settings, and pages that they import. */
+/** Fuzzes user-written files: system files, scenarios, settings and imported pages. */
 import { hash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -40,7 +40,7 @@ it.each(['postgres', 'wordpress', 'compose'])('a damaged system file is judged i
   });
 });
 
-/** A title or a question is saved with single blanks. */
+/** Whitespace in titles and questions is collapsed on save. */
 const withPlainBlanks = (scenario: object): string =>
   JSON.stringify(scenario, (_, value: unknown) => (typeof value === 'string' ? value.replace(/\s+/gu, ' ') : value), 1);
 

@@ -27,7 +27,7 @@ describe('a key on paper with typos is the same key, or is refused without a quo
     expect(sound).toMatchObject({ authentic: true });
     return fuzz(damaged(sample, TYPOS), { rounds: 100 }, (bytes) => {
       const key = openBorgKey(bytes);
-      // The id of the repository has only one byte of checksum.
+      // The repository ID is only protected by a one-byte checksum.
       if (typeof key === 'string') expectComplaint(key);
       else expect(sound).toHaveProperty('material', key.material);
     });
@@ -57,7 +57,7 @@ it('a typed sheet with typos gives only lines that were printed', () => {
     lines.map((line, at) => `${prefix}${at + 1} ${inPieces(line, 4).join(' ')} ${checkGroupOf(line)}`);
   const sample = Buffer.from(['Share number 2', ...type('', share), ...type('W', wrapped)].join('\n'));
   expect(readSheet(sample)).toMatchObject({ share: `2-${share.join('')}` });
-  // No check group covers the numbers of the sheet and its lines: the register's commitment does.
+  // The check groups do not cover the sheet and line numbers. The public hash in the register covers those.
   const printed = new RegExp(String.raw`^(?:\d+-)?(?:${[...share, ...wrapped].join('|')})*$`, 'u');
   return fuzz(damaged(sample, TYPOS), { rounds: 100 }, (bytes) => {
     const sheet = readSheet(bytes);

@@ -28,7 +28,10 @@ async function collect(items: DumpItems): Promise<{ statements: string[]; rows: 
   return found;
 }
 
-/** Null when it is no archive, or its table of contents, which has no checksum, says that these are not compressed rows of COPY. */
+/**
+ * Returns null if this is not an archive, or if its table of contents (which has no checksum) says that the data is not
+ * compressed COPY rows.
+ */
 async function rowsOf(path: string, bytes: Buffer | null): Promise<string | null> {
   const archive = await openArchive(path, bytes === null ? null : streamOf(bytes, 700), bench.context());
   if (archive === null) return null;
@@ -62,7 +65,7 @@ describe('a damaged dump of pg_dump', () => {
     const files = readdirSync(folder)
       .sort()
       .map((name): [string, Buffer] => [name, sample('harbour', name)]);
-    // The same file twice is sound gzip, and loses nothing.
+    // A gzip file concatenated with itself is still valid and loses no data.
     const changes = oneDamaged(files, ['../', '.', '/']).filter(
       ([name, bytes]) => bytes.lastIndexOf(sample('harbour', name)) <= 0,
     );

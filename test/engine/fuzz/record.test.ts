@@ -62,13 +62,13 @@ describe('a damaged bundle is verified only when its files are whole', async () 
   const folder = mkdtempSync(join(tmpdir(), 'fuzz-'));
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  /** Notes pass over the signature of a key that nobody knows, so of the manifest only the text counts. */
+  /** Signed notes ignore signatures from unknown keys, so only the manifest's text is compared. */
   const signed = (all: Map<string, Buffer>) => ({
     ...Object.fromEntries(all),
     MANIFEST: readSignedText(all.get('MANIFEST') ?? Buffer.alloc(0))?.text,
   });
 
-  /** @returns its files when it is verified */
+  /** @returns the bundle's files, or null if verification fails */
   async function verified(bytes: Buffer): Promise<Map<string, Buffer> | null> {
     const path = join(folder, 'evidence.zip');
     writeFileSync(path, bytes);
@@ -78,7 +78,7 @@ describe('a damaged bundle is verified only when its files are whole', async () 
   }
 
   it('in its zip', async () => {
-    // Packed again, it has no seal that would tell any change at once.
+    // Repack the bundle to remove the seal, which would otherwise catch every change immediately.
     const unsealed = await zipOf(files);
     expect(await verified(unsealed)).toEqual(files);
     await fuzz(oneDamaged([readFileSync(sample), unsealed].entries()), { rounds: 40 }, async ([, bytes]) => {

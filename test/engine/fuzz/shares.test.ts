@@ -14,7 +14,7 @@ import { fuzz, oneDamaged } from '../../support/fuzz.ts';
 import { horcruxFixture, horcruxParts } from '../../support/shares.ts';
 
 const SECRET = Buffer.from('the key of the harbour');
-// Two of four. Written down, because splitting is random and a fixed seed must damage the same bytes.
+// A 2-of-4 set. It is hard-coded because splitting is random, and a fixed seed must always corrupt the same bytes.
 const VAULT = [
   'sfhnjL98xaIfKp054EYnN/phsE083Bk=',
   'GbVrSXEqYIMkmT6M/Yw17o0LaoGRFU8=',
@@ -35,7 +35,10 @@ const GFSPLIT = [
 ];
 const WORDS = ['-', '=', ':', '#', '"', ',', 'Unseal Key 1: ', '-- BODY --\n', 'academic ', 'O', 'l', '00', '65536'];
 
-/** As a ceremony goes: a share that is unreadable or does not belong to the set is left out. Null when they give no key. */
+/**
+ * Reconstructs the key as a ceremony does, skipping shares that are unreadable or not part of the set. Returns null if
+ * no key can be reconstructed.
+ */
 async function rebuild<S extends Share>(
   scheme: ShareSchemeReader<S>,
   given: readonly Buffer[],
@@ -60,7 +63,7 @@ async function rebuild<S extends Share>(
   return typeof secret === 'string' ? null : secret;
 }
 
-/** The set has shares to spare, or a checksum: one damaged share can always be noticed. */
+/** The set must have spare shares or a checksum, so that a single corrupt share is always detectable. */
 async function fuzzSet<S extends Share>(
   scheme: ShareSchemeReader<S>,
   { shares, secret, threshold = null }: { shares: Buffer[]; secret: Buffer; threshold?: number | null },
@@ -83,7 +86,9 @@ function slip39Vector(number: number): { shares: Buffer[]; secret: Buffer } {
   return { shares: shares.map((share) => Buffer.from(share)), secret: Buffer.from(secret, 'hex') };
 }
 
-/** Words with the three of a checksum that holds (RS1024 of SLIP-0039), so that the code behind it is reached. */
+/**
+ * Appends the three words of a valid SLIP-0039 RS1024 checksum, so that the input gets past the checksum validation.
+ */
 function withChecksum(values: readonly number[]): Buffer {
   const generator = [
     0xe0e040, 0x1c1c080, 0x3838100, 0x7070200, 0xe0e0009, 0x1c0c2412, 0x38086c24, 0x3090fc48, 0x21b1f890, 0x3f3f120,

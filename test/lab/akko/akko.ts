@@ -1,6 +1,7 @@
 /**
- * AKKO in the lab's cluster: its database server with the databases that a rehearsal needs, Superset's part of it (an application that is
- * ready only while its table can be read), dumps on the server, in the bucket and in the kit, and the break-glass kit.
+ * Sets up AKKO in the lab cluster: the database server with the databases that a rehearsal needs, a Superset stand-in
+ * that is only ready while its table is readable, the break-glass kit, and dumps on the server, in the bucket and in
+ * the kit.
  */
 import { randomBytes } from 'node:crypto';
 import { chmodSync, copyFileSync, mkdirSync } from 'node:fs';
@@ -20,9 +21,9 @@ export const DASHBOARDS = 50_000;
 
 export interface Akko {
   place: RehearsalPlace;
-  /** Folder of the break-glass kit: kubeconfig, credentials, dumps. */
+  /** Folder of the break-glass kit, with the kubeconfig, credentials and dumps. */
   kit: string;
-  /** Host folder that the pod sees as /backups. */
+  /** Host folder that is mounted in the pod at /backups. */
   backups: string;
 }
 
@@ -31,8 +32,8 @@ export function akkoOf(place: RehearsalPlace): Akko {
 }
 
 /**
- * The cluster with a server that is ready and empty, the bucket, and a kit that leads to both.
- * @param volumes more host folders that the server sees, by their place in it
+ * Starts an empty database server in the cluster, creates the bucket, and writes a kit with access to both.
+ * @param volumes extra host folders to mount in the server, keyed by mount path
  */
 export async function startAkko(place: RehearsalPlace, volumes: Readonly<Record<string, string>> = {}): Promise<Akko> {
   const akko = akkoOf(place);
@@ -76,7 +77,7 @@ export function sql({ place }: Akko, statements: string, database = 'postgres'):
   return sqlInPod(place, { namespace: NAMESPACE, name: POD }, statements, database);
 }
 
-/** `superset_metadata` with its dashboards and its log, owned by the account of the application. */
+/** Creates `superset_metadata` with its dashboards and log, owned by the application's account. */
 export function fillSuperset(akko: Akko, password: string): void {
   sql(akko, `CREATE ROLE superset LOGIN PASSWORD '${password}'`);
   sql(akko, 'CREATE DATABASE superset_metadata OWNER superset');
@@ -89,7 +90,7 @@ export function fillSuperset(akko: Akko, password: string): void {
   );
 }
 
-/** Superset holds a connection all the time, and says that it is ready only while its dashboards can be read. */
+/** Superset keeps a connection open, and only reports ready while its dashboards are readable. */
 export async function startSuperset(akko: Akko): Promise<string> {
   const password = randomBytes(12).toString('hex');
   fillSuperset(akko, password);
@@ -139,7 +140,10 @@ export async function startSuperset(akko: Akko): Promise<string> {
   return password;
 }
 
-/** As the backup job does it: on the server, in the bucket, and (what the operators do) in the kit. Returns the moment after it, a whole second. */
+/**
+ * Writes a dump to the server and the bucket like the backup job, and copies it to the kit like the operators. Returns
+ * the first whole second after the dump.
+ */
 export async function dump(akko: Akko, database: string, kind: 'pg' | 'pg-data' = 'pg'): Promise<string> {
   const file = `${database}_${new Date().toISOString().slice(0, 19).replaceAll(/[-:]/gu, '')}.sql.gz`;
   kubectl(akko.place, [
@@ -156,13 +160,14 @@ export async function dump(akko: Akko, database: string, kind: 'pg' | 'pg-data' 
   const copy = join(akko.kit, 'dumps', kind, file);
   copyFileSync(join(akko.backups, file), copy);
   giveToLab(copy);
-  // Backups carry whole seconds at best: the moment of trust is the second after the newest of them.
+  // Backup timestamps have one-second resolution at best, so the last trusted time is the second after the latest
+  // backup.
   const after = Math.floor(Date.now() / 1000) * 1000 + 1000;
   await until('the second of the dump is over', () => Date.now() > after, 5000);
   return `${new Date(after).toISOString().slice(0, 19)}Z`;
 }
 
-/** Somebody drops the table. Returns when, RFC 3339 UTC. */
+/** Drops the dashboards table and returns the time (RFC 3339, UTC). */
 export function dropDashboards(akko: Akko): string {
   sql(akko, 'DROP TABLE dashboards', 'superset_metadata');
   return new Date().toISOString();

@@ -1,4 +1,7 @@
-/** The backups that AKKO's chart declares, each run once: real jobs in the cluster, uploads to the bucket, copies in the kit, a Velero schedule. */
+/**
+ * Runs each backup declared in AKKO's chart once: real jobs in the cluster, uploads to the bucket, copies in the kit
+ * and a Velero schedule.
+ */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { chmodSync, copyFileSync, mkdirSync, readdirSync } from 'node:fs';
@@ -18,7 +21,7 @@ interface Job {
   name: string;
   schedule: string;
   script: string;
-  /** Which of its files go where in the bucket, and into the kit. */
+  /** Matches the job's files that are copied to the kit and uploaded to the bucket under `prefix`. */
   files: RegExp;
   prefix: 'pg' | 'pg-data' | 'keycloak';
 }
@@ -44,11 +47,11 @@ const JOBS: readonly Job[] = [
   },
 ];
 
-/** A server whose data outlive its pod, archives its WAL, and holds Keycloak's and the functional databases. */
+/** Starts a server with persistent data and WAL archiving, which holds the Keycloak and functional databases. */
 export async function startArchivingAkko(place: RehearsalPlace): Promise<Akko> {
   const data = join(place.folder, 'server');
   mkdirSync(data);
-  // The account of PostgreSQL in the image.
+  // 999 is the PostgreSQL account in the image.
   execFileSync('chown', ['999:999', data]);
   chmodSync(data, 0o755);
   const akko = await startAkko(place, { '/var/lib/postgresql': data });
@@ -89,7 +92,7 @@ function fill(akko: Akko): void {
   );
 }
 
-/** Declares the jobs, runs each of them once, and takes what they wrote to where the chart says. */
+/** Creates the jobs, runs each once, and copies their output to the destinations in the chart. */
 export async function runBackupJobs(akko: Akko): Promise<void> {
   const { place } = akko;
   const password = randomBytes(12).toString('hex');
@@ -128,7 +131,7 @@ function cronJob(job: Job, host: string, akko: Akko): object {
   };
 }
 
-/** As the controller would start it now. */
+/** Returns the Job that the CronJob controller would create now. */
 function onceNow(job: Job, host: string, akko: Akko): object {
   return {
     apiVersion: 'batch/v1',
@@ -164,7 +167,7 @@ function work({ script }: Job, host: string, { backups }: Akko): object {
   };
 }
 
-/** Velero with its schedule, and one backup of it. */
+/** Installs Velero, creates its schedule and takes one backup from it. */
 export function backUpNamespace(akko: Akko): void {
   const { place } = akko;
   installVelero(place, { bucket: BUCKET, prefix: 'velero', credentials: join(akko.kit, 's3-credentials') });

@@ -1,4 +1,4 @@
-/** Somebody is inside AKKO as akko-admin: what they logged in with, what they left behind, and what they took away. */
+/** Simulates a compromise of akko-admin: the attacker's credentials, what they left behind and what they removed. */
 import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import { NAMESPACE, type Akko } from './akko.ts';
 
 export const AUDIT_BUCKET = 'akko-audit-cold';
 export const SUSPECT = 'akko-admin';
-/** What they made in the namespace, beside the token that comes with the account. */
+/** Resources that the attacker created in the namespace, in addition to the service account's token. */
 export const LEFT_BEHIND = [
   'serviceaccount/metrics-agent',
   'secret/metrics-agent-target',
@@ -20,7 +20,10 @@ export const LEFT_BEHIND = [
 ];
 const ACTIONS = ['login', 'table.drop', 'serviceaccount.create', 'secret.read'];
 
-/** Keycloak with the identity, and the login of another administrator in the kit. Its password is a week old, and it has three sessions. */
+/**
+ * Adds the identity to Keycloak, with a week-old password and three sessions, and puts another administrator's login in
+ * the kit.
+ */
 export function identityIn({ place, kit }: Akko): void {
   const password = randomBytes(12).toString('hex');
   const salt = randomBytes(8).toString('hex');
@@ -41,7 +44,7 @@ export function identityIn({ place, kit }: Akko): void {
   giveToLab(login);
 }
 
-/** Host folder that the server's pod sees as /receipts. */
+/** Creates the host folder that is mounted in the server's pod at /receipts. */
 export function receiptsIn(place: RehearsalPlace): string {
   const folder = join(place.folder, 'receipts');
   mkdirSync(folder, { recursive: true });
@@ -53,14 +56,17 @@ export function receiptsIn(place: RehearsalPlace): string {
   return folder;
 }
 
-/** Waits for a new second, so that what came before is older by the cluster's clock; returns that moment. */
+/** Waits for the next whole second and returns it, so that earlier events have an older timestamp in the cluster. */
 export async function newSecond(): Promise<string> {
   const at = Math.floor(Date.now() / 1000) * 1000 + 1000;
   await until('a new second', () => Date.now() >= at, 5000);
   return `${new Date(at).toISOString().slice(0, 19)}Z`;
 }
 
-/** They make an account for later, with rights and a secret. The audit trail knows it, in the logs layer, on its disk and in cold storage. */
+/**
+ * Creates the attacker's backdoor account with a role binding and a secret. The audit trail records this in the logs
+ * layer, on its disk and in cold storage.
+ */
 export async function breakIn(akko: Akko): Promise<void> {
   const { place } = akko;
   const [account, secret, binding] = LEFT_BEHIND.map((name) => ({
@@ -104,7 +110,7 @@ function entries(): Record<string, string>[] {
   return [old, ...theirs, ...others];
 }
 
-/** What of theirs is still there. */
+/** Returns the attacker's resources that still exist. */
 export function leftInCluster(place: RehearsalPlace): string[] {
   return LEFT_BEHIND.filter(
     (name) => kubectl(place, ['--namespace', NAMESPACE, 'get', name, '--ignore-not-found', '--output=name']) !== '',

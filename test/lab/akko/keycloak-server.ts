@@ -1,6 +1,8 @@
 /**
- * A stand-in for Keycloak, which is not to be had: the part of its Admin API that suspends an identity, ends its sessions and changes its
- * password. Usage: keycloak-server.ts STATE_FILE PORT. Each change is in the file before it is answered.
+ * A stand-in for Keycloak, which is not available here. It implements the parts of the Admin API that suspend an
+ * identity, end its sessions and change its password. Each change is written to the state file before the response is
+ * sent.
+ * Usage: keycloak-server.ts STATE_FILE PORT
  */
 import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
@@ -41,7 +43,7 @@ function logIn(body: string): Answer {
 
 const shown = ({ id, username, enabled }: KeycloakUser): object => ({ id, username, enabled });
 
-/** `rest` is what follows the user's id. */
+/** `rest` is the part of the path after the user ID. */
 async function aboutUser(method: string, id: string, rest: string, request: IncomingMessage): Promise<Answer> {
   const state = read();
   const user = state.users.find((known) => known.id === id);

@@ -1,4 +1,4 @@
-/** What the stand-in for Keycloak knows. */
+/** State of the Keycloak stand-in. */
 import { z } from 'zod';
 
 const User = z.strictObject({
@@ -8,7 +8,7 @@ const User = z.strictObject({
   sessions: z.int().min(0),
   salt: z.string(),
   passwordHash: z.string(),
-  /** Milliseconds since 1970. */
+  /** Unix time in milliseconds. */
   passwordAt: z.int(),
 });
 export type KeycloakUser = z.infer<typeof User>;

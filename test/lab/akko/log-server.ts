@@ -1,6 +1,8 @@
 /**
- * A stand-in for the logs layer: the query endpoint of VictoriaLogs for the words that the runbook uses, `field:*`, `field:value`,
- * `field:"value"` and `_time:72h`, joined by AND. Anything else it refuses, as VictoriaLogs does. Usage: log-server.ts ENTRIES_FILE PORT.
+ * A stand-in for the logs layer. It implements the VictoriaLogs query endpoint for the filters that the runbook uses
+ * (`field:*`, `field:value`, `field:"value"` and `_time:72h`, joined by AND), and rejects anything else, as
+ * VictoriaLogs does.
+ * Usage: log-server.ts ENTRIES_FILE PORT
  */
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -11,7 +13,7 @@ const Entry = z.record(z.string(), z.string());
 type Entry = z.infer<typeof Entry>;
 const UNITS: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3600, d: 86_400 };
 
-/** Throws on a word that is not understood. */
+/** Throws if the filter is not supported. */
 function conditionOf(word: string): (entry: Entry) => boolean {
   const span = /^_time:(\d+)([smhd])$/u.exec(word);
   if (span !== null) {

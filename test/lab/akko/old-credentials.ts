@@ -1,11 +1,14 @@
-/** What every backup holds and an attacker may know: the enabled account with its old password, and the old secret of a client. */
+/**
+ * Credentials that are in every backup and that an attacker may know: the enabled account with its old password, and an
+ * old client secret.
+ */
 import { applyObjects } from '../kubernetes/cluster.ts';
 import { NAMESPACE, POD, sql, type Akko } from './akko.ts';
 import { SUSPECT } from './compromise.ts';
 
 const OLD_SECRET = 'known-to-the-attacker';
 
-/** Tables and columns are named as Keycloak names them. Another realm has a user of the same name. */
+/** Uses Keycloak's table and column names. A second realm has a user with the same name. */
 export function addOldCredentials(akko: Akko): void {
   sql(
     akko,
@@ -22,7 +25,7 @@ export function addOldCredentials(akko: Akko): void {
 const ask = (query: string): string =>
   `"$(kubectl --namespace ${NAMESPACE} exec ${POD} -- psql -X -At --username=postgres --dbname=keycloak --command="${query}")"`;
 
-/** Lines of the post-deployment tests. */
+/** Extra lines for the post-deployment tests. */
 export const OLD_CREDENTIALS_ARE_USELESS = [
   `check "suspended accounts" ${ask('SELECT id FROM user_entity WHERE NOT enabled')} admin`,
   `check "new passwords" ${ask('SELECT user_id FROM credential WHERE created_date > 0')} admin`,

@@ -1,6 +1,7 @@
 /**
- * The AKKO repository as a kit holds it: a chart with the database server and what uses it, and the programs of the release, with the sums of
- * all. The programs do in the lab what those of the release do: make a cluster, install from the chart, test.
+ * Builds the kit's copy of the AKKO repository: a chart with the database server and its consumers, the release
+ * scripts, and checksums for all of them. The scripts are lab equivalents of the real ones, which create a cluster,
+ * install the chart and run tests.
  */
 import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -10,7 +11,7 @@ import { BUSYBOX, POSTGRES } from '../kubernetes/images.ts';
 import { MINIO_PORTS } from '../units/minio.ts';
 import { NAMESPACE } from './akko.ts';
 
-/** One application for each database: ready only while it can read its table, with an account of its own. */
+/** One application per database. Each has its own account and is only ready while it can read its table. */
 export interface Consumer {
   name: string;
   kind: 'Deployment' | 'StatefulSet';
@@ -56,9 +57,9 @@ const JOBS: Readonly<Record<string, string>> = {
 };
 
 export interface Site {
-  /** Host folders that the database server sees, by their place in it. */
+  /** Host folders to mount in the database server, keyed by mount path. */
   volumes?: Readonly<Record<string, string>>;
-  /** More lines of the post-deployment tests: `check TITLE FOUND EXPECTED`. They see the cluster before the teardown does. */
+  /** Extra post-deployment test lines, in the form `check TITLE FOUND EXPECTED`. They run before the teardown. */
   tests?: readonly string[];
 }
 
@@ -139,7 +140,8 @@ function cronJob([name, schedule]: [string, string]): object {
     apiVersion: 'batch/v1beta1',
     kind: 'CronJob',
     metadata: { name, namespace: NAMESPACE },
-    // Helm resumes a suspended job when the chart names the field, and leaves it alone otherwise: the lab has both.
+    // Helm resumes a suspended job if the chart sets this field, and leaves it suspended otherwise. The lab covers both
+    // cases.
     spec: {
       schedule,
       ...(name === 'akko-minio-replicate' ? {} : { suspend: false }),
@@ -166,7 +168,7 @@ function servers(volumes: Readonly<Record<string, string>>): object[] {
   ];
 }
 
-/** A pod in the host's network, so that a tunnel to its service ends at the lab's object storage. */
+/** The pod uses the host network, so a port-forward to its service reaches the lab's object storage. */
 function objectStore(): object[] {
   const [metadata, labels] = [{ name: 'akko-minio', namespace: NAMESPACE }, { app: 'akko-minio' }];
   const containers = [{ name: 'store', image: BUSYBOX, imagePullPolicy: 'Never' }];
@@ -190,13 +192,14 @@ function secret(password: string): object {
 const ACCOUNTS = CONSUMERS.map(({ database }) => database).join(' ');
 const programs = (tests: readonly string[]): Record<string, string> => ({
   'scripts/rotate-secrets.sh': readFileSync(join(import.meta.dirname, 'repository/scripts/rotate-secrets.sh'), 'utf8'),
-  // The lab has one cluster: a new one is the old one, emptied.
+  // The lab has only one cluster, so creating a new one empties the existing one.
   'helm/scripts/k3d-create.sh': `#!/bin/sh
 set -eu
 kubectl delete namespace ${NAMESPACE} velero --ignore-not-found --timeout=240s
 exec k3d cluster create "$CLUSTER_NAME"
 `,
-  // The program stands for a hook that makes the accounts only at an installation, and for the cloud that gives the balancer its address.
+  // This script also simulates a hook that creates the accounts only on first install, and the cloud provider that
+  // assigns the load balancer's address.
   'helm/scripts/deploy-from-harbor.sh': `#!/bin/sh
 set -eu
 if [ "$(kubectl --namespace ${NAMESPACE} get cronjob akko-minio-replicate --ignore-not-found --output=jsonpath='{.spec.suspend}')" = false ]; then

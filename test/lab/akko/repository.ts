@@ -1,4 +1,4 @@
-/** The kit's copy of AKKO's repository: the programs that the playbook names, with their checksums. */
+/** Copies AKKO's repository into the kit, with the scripts that the playbook refers to and their checksums. */
 import { createHash } from 'node:crypto';
 import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

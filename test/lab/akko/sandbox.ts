@@ -1,4 +1,4 @@
-/** What a team writes into AKKO's system file to rehearse on a sandbox of its own: here, the lab. */
+/** The system file settings that a team would add to rehearse AKKO in its own sandbox, which here is the lab. */
 import { join } from 'node:path';
 import type { Prepared, RehearsalPlace } from '../rehearsal.ts';
 import { S3_ENDPOINT } from '../s3/client.ts';
@@ -30,7 +30,7 @@ export function akkoSandbox(place: RehearsalPlace): NonNullable<Prepared['system
     deploy_program: join(repository, 'helm/scripts/deploy-from-harbor.sh'),
     rotate_program: join(repository, 'scripts/rotate-secrets.sh'),
     validate_program: join(repository, 'tests/post-deploy/run-all.sh'),
-    // The lab's one server also stands for the second server and for the pods that hold evidence.
+    // The lab's only server also acts as the second server and as the pods that hold evidence.
     ...Object.fromEntries(['data_pod', 'logs_pod', 'receipts_pod'].map((name) => [name, POD])),
     ...Object.fromEntries(['pg_service', 'data_service'].map((name) => [name, `pod/${POD}`])),
     logs_path: '/backups',
@@ -41,7 +41,7 @@ export function akkoSandbox(place: RehearsalPlace): NonNullable<Prepared['system
     dns_port: 15_353,
   };
   const cluster = { kubernetes: 'current', kubeconfig, namespace: NAMESPACE };
-  // No check may ask the example's own addresses, whichever values it takes.
+  // Override the live values too, so that no check ever contacts the example's own addresses.
   const live = Object.fromEntries(Object.entries(addresses).map(([name, url]) => [name, { default: url }]));
   const rehearsal = { values, places: { cluster, 'new-cluster': cluster } };
   return { name: 'akko', fields: { values: live, rehearsal } };

@@ -1,4 +1,7 @@
-/** AKKO's warehouse: a replica that is locked for a year, as its playbook says, and the empty bucket of a new cluster, which has no lock. */
+/**
+ * Sets up AKKO's warehouse: a replica that is locked for one year, as the playbook specifies, and the empty, unlocked
+ * bucket of a new cluster.
+ */
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +12,7 @@ import { minioUrl, unit as minio } from '../units/minio.ts';
 import type { Akko } from './akko.ts';
 
 const [REPLICA, WAREHOUSE] = ['akko-warehouse-replica', 'akko-warehouse'];
-/** The kit is older than the disaster: its alias leads to AKKO's front door, where no object storage answers. */
+/** The kit predates the disaster, so its alias points to AKKO's public endpoint, where no object storage responds. */
 const LOST_STORE = 'http://127.0.0.1:17488';
 const FILES = 12;
 const FILE_BYTES = 4096;
@@ -28,7 +31,7 @@ export async function startWarehouse({ kit }: Akko): Promise<void> {
     await putObject(REPLICA, `facts/data/part-${index}.parquet`, randomBytes(FILE_BYTES), replica());
 }
 
-/** The replication has passed on what the attacker did: one file overwritten, one deleted, one added. */
+/** Simulates replicated attacker changes: one file overwritten, one deleted and one added. */
 export async function damageReplica(): Promise<void> {
   for (const key of ['facts/data/part-0.parquet', 'ransom.txt'])
     await putObject(REPLICA, key, Buffer.from('pay'), replica());
@@ -43,7 +46,7 @@ export async function findWarehouseFaults(): Promise<string[]> {
   ];
 }
 
-/** Nobody can delete what is locked, so the servers start again without their data. */
+/** Locked objects cannot be deleted, so the servers are restarted with empty storage. */
 export async function endWarehouse(place: LabPlace): Promise<void> {
   await minio.down(place);
   await minio.up(place);

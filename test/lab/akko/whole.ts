@@ -1,4 +1,4 @@
-/** The whole of AKKO in the lab's cluster, with a day of backups, and then without its cluster. */
+/** Deploys all of AKKO in the lab cluster with a day of backups, and then simulates the loss of the cluster. */
 import { randomBytes } from 'node:crypto';
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -22,17 +22,17 @@ import { DOMAIN } from './sandbox.ts';
 import { endWarehouse, startWarehouse } from './warehouse.ts';
 
 export const ROWS = 400;
-/** Where the names lead before the disaster. */
+/** Address that the DNS names resolve to before the disaster. */
 const OLD_ADDRESS = '127.0.0.9';
 const SCHEDULE = 'akko-velero-ns-akko';
 
-/** PATH of a run, and of what the lab itself does with the release's programs. */
+/** Returns the PATH for runs, and for the lab's own calls to the release scripts. */
 export function akkoEnv(place: RehearsalPlace): Record<string, string> {
   const folders = [minioPrograms, toolFolder, veleroFolder, binFolder].map((folderOf) => folderOf(place));
   return { PATH: `${folders.join(':')}:/usr/local/bin:/usr/bin:/bin` };
 }
 
-/** It runs, is filled, and has backups of everything; returns the moment up to which they are trusted. */
+/** Starts AKKO, populates it and backs up everything. `lastGood` is the time up to which the backups are trusted. */
 export async function startWhole(place: RehearsalPlace, site: Site = {}): Promise<{ akko: Akko; lastGood: string }> {
   const akko = akkoOf(place);
   await makeKit(akko, site);
@@ -98,14 +98,14 @@ function fill(akko: Akko, database: string, table: string): void {
   );
 }
 
-/** What Velero's schedule does every night, in the cluster that will be lost. */
+/** Takes the backup that Velero's nightly schedule would take in the cluster that is about to be lost. */
 function storeObjects({ place, kit }: Akko): void {
   installVelero(place, { bucket: BUCKET, prefix: 'velero', credentials: join(kit, 's3-credentials') });
   velero(place, 'schedule', 'create', SCHEDULE, '--schedule=0 1 * * *', `--include-namespaces=${NAMESPACE}`);
   velero(place, 'backup', 'create', `--from-schedule=${SCHEDULE}`, '--wait');
 }
 
-/** The cluster is gone, which here is: both namespaces and Velero's kinds. Returns when, RFC 3339 UTC. */
+/** Simulates losing the cluster by deleting both namespaces and Velero's CRDs. Returns the time (RFC 3339, UTC). */
 export function loseCluster(place: RehearsalPlace): string {
   const outageAt = new Date().toISOString();
   deleteNamespace(place, NAMESPACE);

@@ -1,4 +1,7 @@
-/** The fresh cluster of a live run: a stand-in for cert-manager, and an overlay whose pod knows its database only from ampora-secrets. */
+/**
+ * Prepares a fresh cluster for a live run, with a cert-manager stand-in and an overlay whose pod gets its database
+ * settings only from ampora-secrets.
+ */
 import { copyFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { startDaemon, stopDaemon } from '../daemon.ts';
@@ -15,7 +18,7 @@ const NAME = 'ampora-web';
 const CERTIFICATES = 'certificates.cert-manager.io';
 
 /**
- * Once the restore has begun, somebody switches the current context to an address that is no cluster.
+ * Once the restore has started, a background script switches the current context to an address that is not a cluster.
  * @returns the run's kubeconfig
  */
 export function prepareCluster(place: RehearsalPlace, dataFolder: string, noCluster: string): string {
@@ -33,7 +36,7 @@ export function prepareCluster(place: RehearsalPlace, dataFolder: string, noClus
   return kubeconfig;
 }
 
-/** As with cert-manager, there is no certificate before there is an Ingress. */
+/** As with cert-manager, the certificate is only issued after the Ingress exists. */
 const EVENTS = `until [ -d "$1" ]; do sleep 0.2; done
 kubectl config set-cluster other --server="$2"
 kubectl config set-context other --cluster=other
@@ -96,7 +99,7 @@ const DEPLOYMENT = {
     selector: { matchLabels: { app: NAME } },
     template: {
       metadata: { labels: { app: NAME } },
-      // The restored server listens on loopback only.
+      // The restored server only listens on loopback.
       spec: { hostNetwork: true, terminationGracePeriodSeconds: 1, containers: [CONTAINER] },
     },
   },

@@ -1,8 +1,9 @@
 /**
- * The Ampora lab of a test: a real PostgreSQL 15 with a real, encrypted pgBackRest repository, an accident, and nothing left of the primary but
- * its backups, plus the kit. Everything is on loopback and below one temporary folder, so that tests need no other part of the lab.
+ * Self-contained Ampora lab for a test: a real PostgreSQL 15 with an encrypted pgBackRest repository, and an accident
+ * that leaves only the primary's backups and the kit. Everything runs on loopback under one temporary folder, so tests
+ * need no other part of the lab.
  *
- * `startAmporaLab()` takes about 15 seconds; `lab.remove()` ends what it started and deletes the folder.
+ * `startAmporaLab()` takes about 15 seconds. `lab.remove()` stops its processes and deletes the folder.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -51,7 +52,7 @@ import {
 export { REHEARSAL_PORT, TENANTS } from './ampora-site.ts';
 
 const STANZA = 'ampora';
-/** Nothing listens on it over TCP: it is only the name of the socket. */
+/** Only used in the socket name. Nothing listens on this TCP port. */
 const SOCKET_PORT = 5432;
 
 export interface AmporaLab extends Accident {
@@ -59,24 +60,30 @@ export interface AmporaLab extends Accident {
   kit: string;
   healthUrl: string;
   answers: string;
-  /** Whole environment for the command line and the tools. */
+  /** Complete environment for the CLI and the tools. */
   env: Record<string, string>;
-  /** The runbook's parameters for this lab. */
+  /** Runbook parameters for this lab. */
   values: Readonly<Record<string, string>>;
   run(argv: readonly string[], input?: string): string;
-  /** Another kit with its own repository, in which something may be changed; its values are the lab's but for the kit. */
+  /**
+   * Copies the kit and its repository so that a test can modify them. The returned parameters are the lab's, but point
+   * to the copy.
+   */
   copyKit(change?: (kit: string) => void): { kit: string; values: Readonly<Record<string, string>> };
   remove(): Promise<void>;
 }
 
-/** Which programs the lab needs and this machine lacks. */
+/** Returns the programs that the lab needs but that are not installed. */
 export function missingForLab(): string[] {
   const programs = [`${PG_BIN}/initdb`, '/usr/bin/pgbackrest', '/usr/bin/openssl'];
   const kubectl = ['/usr/bin/kubectl', '/usr/local/bin/kubectl'].some((path) => existsSync(path)) ? [] : ['kubectl'];
   return [...programs.filter((path) => !existsSync(path)), ...kubectl];
 }
 
-/** One at a time: the runbook fixes the port of a rehearsal, and unit tests run beside window tests. */
+/**
+ * Only one lab can run at a time, because the runbook uses a fixed rehearsal port and unit tests run in parallel with
+ * e2e tests.
+ */
 export async function startAmporaLab(): Promise<AmporaLab> {
   const release = await takeLock('ampora-lab');
   const site = makeTemporarySite();
@@ -156,13 +163,16 @@ function copyKit(site: Site, change?: (kit: string) => void): string {
   return kit;
 }
 
-/** Without its last two segments, the archive ends at the last backup: before the newest 50 tenants and the accident. */
+/**
+ * Removes the last two WAL segments, so the archive ends at the last backup, before the latest 50 tenants and the
+ * accident.
+ */
 export function removeNewestWal(kit: string): void {
   const segments = globSync(join(kit, 'repo/archive/*/*/*/*.zst')).sort();
   for (const file of segments.slice(-2)) rmSync(file);
 }
 
-/** Values as options of `run` and `ready`. */
+/** Converts parameter values to options for `run` and `ready`. */
 export function paramOptions(values: Readonly<Record<string, string>>): string[] {
   return Object.entries(values).flatMap(([name, value]) => ['--param', `${name}=${value}`]);
 }
@@ -172,7 +182,7 @@ export interface HealthServer {
   end(): Promise<void>;
 }
 
-/** Ampora's health endpoints on a port of their own; they judge the database on this port of this machine. */
+/** Serves Ampora's health endpoints on a separate port, backed by the local database on `port`. */
 export async function startHealthServer(site: Site, port: number): Promise<HealthServer> {
   const [endpoints, ports] = [join(site.folder, 'home', 'endpoints.json'), join(site.folder, 'home', 'ports')];
   writeFileSync(endpoints, JSON.stringify({ 0: healthOf(site, port) }), { mode: 0o600 });

@@ -1,4 +1,7 @@
-/** An Ampora as its recovery finds it: a database with backups and an accident, and the kit of a break-glass laptop. */
+/**
+ * The state of Ampora at the start of a recovery: a database with backups and an accident, and the kit of a break-glass
+ * laptop.
+ */
 import { randomBytes } from 'node:crypto';
 import { copyFileSync, cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,37 +15,37 @@ import { makeAgentPki, makeKubeconfig, makeServerTls } from '../lab-certificates
 import { writePhoto } from '../write-photo.ts';
 
 const HERE = fileURLToPath(new URL('.', import.meta.url));
-/** Where the runbook's rehearsal puts the restored server. */
+/** Port of the restored server in the runbook's rehearsal. */
 export const REHEARSAL_PORT = 55439;
 export const HOSTNAME = 'ampora.acme.test';
 export const TENANTS = 1250;
 const DATABASE = 'ampora';
-/** The lab's schema for the runbook's optional tests. */
+/** Queries against the lab's schema, for the runbook's optional tests. */
 export const QUERIES = {
   sample_query: 'SELECT secret FROM agent_credentials ORDER BY id DESC LIMIT 1',
   agent_ca_query: "SELECT certificate FROM pki_authorities WHERE purpose = 'agents'",
 };
-/** Debian keeps these files in /etc, so a backup of the data folder does not hold them. */
+/** Debian keeps these files in /etc, so a backup of the data folder does not include them. */
 const WITHOUT_SETTINGS = ['postgresql.conf', 'pg_hba.conf', 'pg_ident.conf'].map((name) => `--exclude=${name}`);
 
 export interface Site {
   folder: string;
   kit: string;
-  /** Whole environment for the command line and the tools. */
+  /** Complete environment for the CLI and the tools. */
   env: Record<string, string>;
   password: string;
   masterKey: string;
 }
 
-/** The server that holds the database, and its archive. */
+/** The database server and its archive. */
 export interface Primary {
   sql(text: string, database?: string): string;
   pgbackrest(...words: string[]): string;
-  /** The archive's configuration, as the kit carries it. */
+  /** The archive configuration, as stored in the kit. */
   config: string;
 }
 
-/** Folders, keys and passwords; everything belongs to the lab's account. */
+/** Creates the folders, keys and passwords, all owned by the lab account. */
 export function makeSite(folder: string): Site {
   const kit = join(folder, 'kit');
   for (const part of ['kit', 'home', 'log']) mkdirSync(join(folder, part), { recursive: true, mode: 0o700 });
@@ -69,7 +72,7 @@ export function dropDatabase(primary: Pick<Primary, 'sql'>): void {
   primary.sql('DROP ROLE IF EXISTS ampora;', 'postgres');
 }
 
-/** A full and a differential backup, and rows that only the archived WAL holds. */
+/** Takes a full and a differential backup, then adds rows that exist only in the archived WAL. */
 export function fillAndBackUp(site: Site, primary: Primary): void {
   createDatabase(site, primary);
   const pki = makeAgentPki(site.folder, (argv, input) => inSite(site, argv, input));
@@ -95,13 +98,13 @@ export function fillAndBackUp(site: Site, primary: Primary): void {
 }
 
 export interface Accident {
-  /** The moment to restore to, in the form that PostgreSQL reads: a whole second. */
+  /** Recovery target in PostgreSQL's timestamp format, on a whole second. */
   restoreTo: string;
-  /** When the accident happened, RFC 3339 UTC. */
+  /** Time of the accident (RFC 3339, UTC). */
   outageAt: string;
 }
 
-/** Somebody deletes everything, and the WAL of it is archived. */
+/** Deletes all data and archives the resulting WAL. */
 export function accident(primary: Primary): Accident {
   const lastLine = (query: string): string => primary.sql(query, DATABASE).split('\n').pop() ?? '';
   const restoreTo = lastLine(
@@ -116,7 +119,7 @@ export function accident(primary: Primary): Accident {
   return { restoreTo, outageAt };
 }
 
-/** @param issuer folder of the authority that issues the server's certificate; without it one is made */
+/** @param issuer folder of the CA that issues the server certificate; a new CA is created if omitted */
 export async function makeKit(
   site: Site,
   primary: Pick<Primary, 'config'>,
@@ -143,7 +146,10 @@ export async function makeKit(
   return { answers };
 }
 
-/** As copied from /etc: they name paths of the lost machine, and an empty folder, which a kit does not carry. */
+/**
+ * Writes settings as if copied from /etc. They refer to paths on the lost machine, and to an empty folder, which a kit
+ * does not preserve.
+ */
 function writeDebianSettings(site: Site): void {
   const [folder, lost] = [join(site.kit, 'postgresql'), join(site.folder, 'lost-machine')];
   const settings = [
@@ -159,7 +165,7 @@ function writeDebianSettings(site: Site): void {
   writeFileSync(join(folder, 'pg_hba.conf'), 'host all all 127.0.0.1/32 scram-sha-256\n');
 }
 
-/** One agent of a peer, whose sealed value its own key opens. */
+/** Adds one agent to a peer, with a value encrypted under the peer's own key. */
 export function fillPeer(site: Site, primary: Pick<Primary, 'sql'>): void {
   createDatabase(site, primary);
   primary.sql(
@@ -168,7 +174,10 @@ export function fillPeer(site: Site, primary: Pick<Primary, 'sql'>): void {
   );
 }
 
-/** Ampora's documented endpoints for the database on this port of this machine: does it hold tenants, does the kit's key open its newest value? */
+/**
+ * Returns Ampora's documented endpoints for the local database on `port`. They check that it contains tenants and that
+ * the kit's key decrypts its latest value.
+ */
 export function healthOf(site: Site, port: number): EndpointInput[] {
   const server = { host: '127.0.0.1', port, user: 'ampora', database: DATABASE, password: site.password };
   return [
@@ -190,7 +199,7 @@ export function healthOf(site: Site, port: number): EndpointInput[] {
   ];
 }
 
-/** What the people answer while a peer serves, with this one for the handover. */
+/** Writes the answers file for the case where a peer takes over, with the given handover decision. */
 export function peerAnswers(site: Site, handover: 'move' | 'stay'): string {
   const folder = join(site.kit, handover);
   mkdirSync(folder, { recursive: true });

@@ -1,6 +1,7 @@
 /**
- * Ampora's total loss as a live run on the lab's cluster, because a rehearsal deploys nothing. The kit lacks the newest WAL. The primary and its
- * archive are this run's own: a new timeline in the lab's shared archive would mislead other restores.
+ * Runs Ampora's total-loss runbook live on the lab cluster, because a rehearsal deploys nothing. The kit is missing the
+ * latest WAL. The run has its own primary and archive, because a new timeline in the lab's shared archive would affect
+ * other restores.
  */
 import { appendFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -69,12 +70,15 @@ export function liveAmpora(scope: Scope): Rehearsal {
   };
 }
 
-/** It has the socket folder of the lost primary, which the archive's settings name. */
+/** Reuses the lost primary's socket folder, because the archive settings refer to it. */
 function restoredServer({ folder }: AmporaLab): PostgresServer {
   return { ...serverIn(folder, 'primary', REHEARSAL_PORT), data: join(folder, 'restored') };
 }
 
-/** @returns a folder with an `aws` that knows only the lab's store: Debian's takes the address from no file or variable */
+/**
+ * @returns a folder with an `aws` wrapper for the lab's store, because Debian's version cannot read the endpoint from a
+ * file or variable
+ */
 async function uploadRepository(place: RehearsalPlace, lab: AmporaLab): Promise<string> {
   const tools = join(place.folder, 'bin');
   mkdirSync(tools);
@@ -87,12 +91,12 @@ exec /usr/bin/aws --endpoint-url=${S3_ENDPOINT} --region=${S3_REGION} "$@"
   giveToLab(tools);
   await removeBucket(BUCKET);
   await makeBucket(BUCKET);
-  const filters = ['--exclude=*/pg_data/*', '--no-follow-symlinks']; // the kit has these thousand files already
+  const filters = ['--exclude=*/pg_data/*', '--no-follow-symlinks']; // The kit already has these 1,000 or so files.
   lab.run([join(tools, 'aws'), 's3', 'sync', '--only-show-errors', ...filters, join(lab.kit, 'repo'), STORE]);
   return tools;
 }
 
-/** Its server settings archive into production's repository, as the lost server's did. */
+/** Creates a kit whose server settings archive to the production repository, as the lost server's did. */
 function makeStaleKit(lab: AmporaLab): AmporaLab['values'] {
   const { data, sockets } = restoredServer(lab);
   const config = join(lab.folder, 'archive.conf');

@@ -1,7 +1,7 @@
 /**
- * The lab of a test of a federated Ampora whose other region is lost: one healthy peer, which is a real PostgreSQL of its own with the health
- * endpoints before it, and the kit with this side's federation client certificate. Everything is on loopback and below one temporary
- * folder; `startPeerLab()` takes a few seconds.
+ * Lab for a federated Ampora that has lost its other region. It has one healthy peer (a real PostgreSQL behind the
+ * health endpoints) and a kit with this side's federation client certificate. Everything runs on loopback under one
+ * temporary folder. `startPeerLab()` takes a few seconds.
  */
 import { rmSync } from 'node:fs';
 import { createServer as createListener } from 'node:net';
@@ -18,9 +18,9 @@ export interface PeerLab {
   kit: string;
   peerUrl: string;
   env: Record<string, string>;
-  /** Answers of the people, with this one for the handover. */
+  /** Writes an answers file with the given handover decision. */
   answers(handover: 'move' | 'stay'): string;
-  /** Ends the peer's database; its health endpoints go on answering. */
+  /** Stops the peer's database. Its health endpoints keep responding. */
   loseDatabase(): void;
   remove(): Promise<void>;
 }

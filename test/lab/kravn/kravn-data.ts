@@ -1,4 +1,7 @@
-/** A database of Kravn 0.1.91 as SQL: its tables, sealed credentials, and an audit log of two replicas whose chains fork once. */
+/**
+ * Generates a Kravn 0.1.91 database as SQL: its tables, encrypted credentials, and an audit log from two replicas whose
+ * hash chains fork once.
+ */
 import { createHash } from 'node:crypto';
 import { sealValue } from '../../../electron/engine/console/drill/seal-value.ts';
 
@@ -6,7 +9,7 @@ export type Dialect = 'postgres' | 'mysql' | 'sqlite';
 
 export const USERS = 40;
 export const AUDIT_ENTRIES = 3000;
-/** The second replica is restored from the first one's data here, so two entries follow the same one. */
+/** At this entry the second replica is restored from the first one's data, so two entries have the same predecessor. */
 const FORK_AT = 2000;
 const FIELD_SEPARATOR = '\u001f';
 
@@ -23,7 +26,9 @@ CREATE TABLE audit_log (seq bigint PRIMARY KEY, id varchar(64), ts varchar(40), 
   actor_role varchar(32), resource_type varchar(64), resource_id varchar(191), outcome varchar(16), ip varchar(64), details text, prev_hash varchar(64), hash varchar(64));
 `;
 
-/** The whole database. MySQL takes backslashes as they stand, as the other two do. */
+/**
+ * Returns the SQL for the entire database. MySQL is set to treat backslashes literally, like the other two dialects.
+ */
 export function kravnSql(dialect: Dialect, secret: string, newest: Date): string {
   const rows = [...state(secret), ...auditLog(newest).map((entry): [string, Value[]] => ['audit_log', entry])];
   const begin = dialect === 'mysql' ? "SET sql_mode = 'STRICT_ALL_TABLES,NO_BACKSLASH_ESCAPES';\nBEGIN;" : 'BEGIN;';
@@ -40,7 +45,10 @@ function literal(value: Value): string {
   return value === null ? 'NULL' : typeof value === 'number' ? String(value) : `'${value.replaceAll("'", "''")}'`;
 }
 
-/** What eight kinds of state there are but the audit log. Credentials stand bare in one column and inside JSON in another. */
+/**
+ * Returns rows for Kravn's eight kinds of state, except the audit log. Encrypted credentials are stored directly in one
+ * column and inside JSON in another.
+ */
 function state(secret: string): [string, Value[]][] {
   const seal = (plain: string): string => sealValue(plain, Buffer.from(secret));
   return [
@@ -57,7 +65,9 @@ function state(secret: string): [string, Value[]][] {
   ];
 }
 
-/** Entries every half minute up to `newest`, written in turn by two replicas; each replica's chain is its own. */
+/**
+ * Returns one entry every 30 seconds up to `newest`, alternating between two replicas that each have their own chain.
+ */
 function auditLog(newest: Date): Value[][] {
   const heads: [string, string] = ['genesis', 'genesis'];
   return Array.from({ length: AUDIT_ENTRIES }, (_, index) => {
@@ -74,7 +84,10 @@ function auditLog(newest: Date): Value[][] {
   });
 }
 
-/** With what text goes wrong on: a missing actor, letters beyond ASCII, quotes, a backslash, a tab, a line break. */
+/**
+ * Includes values that commonly break text handling: a missing actor, non-ASCII letters, quotes, a backslash, a tab and
+ * a newline.
+ */
 function entryFields(seq: number, at: Date): (string | null)[] {
   const actor = seq % 5 === 0 ? null : `u${seq % USERS}`;
   const details = JSON.stringify({ n: seq, text: 'it\'s "ünïcode" \\ and 界' });

@@ -1,4 +1,7 @@
-/** The kit of Kravn: a backup of each engine made by that engine's own tool, the key and a canary, the chart and its values. */
+/**
+ * Builds Kravn's kit: a backup for each database engine made with its native tool, the key and a canary, and the chart
+ * with its values.
+ */
 import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -24,7 +27,7 @@ export interface KravnKit {
   chart: string;
 }
 
-/** Everything for one engine. The newest row is a little older than the dump, as after a quiet hour. */
+/** Builds the kit for one database engine. The latest row is slightly older than the dump, as after an idle hour. */
 export function makeKravnKit(place: LabPlace, folder: string, engine: Dialect, newest: Date): KravnKit {
   const kit = join(folder, 'kit');
   const backups = join(kit, 'backup', engine);
@@ -75,12 +78,12 @@ function backUpMysql(place: LabPlace, file: string, sql: string): string {
   mariadb(place, `DROP DATABASE IF EXISTS ${SOURCE}; CREATE DATABASE ${SOURCE} CHARACTER SET utf8mb4`);
   mariadb(place, sql, SOURCE);
   mariadbDump(place, SOURCE, file);
-  // The old database stays on the server and has changed since: a restore that follows the dump's USE line undoes this.
+  // Change the old database after the dump. A restore that follows the dump's USE statement would revert this change.
   mariadb(place, "UPDATE users SET role = 'changed'", SOURCE);
   return file;
 }
 
-/** As a snapshot of the volume has it: the data is committed, but still in the write-ahead log. */
+/** Mimics a volume snapshot, where the data is committed but still in the write-ahead log. */
 function backUpSqlite(file: string, sql: string): string {
   const source = `${file}.source`;
   const snapshot = ['', '-wal'].map((ending) => `.shell cp ${source}${ending} ${file}${ending}`);
@@ -90,7 +93,7 @@ function backUpSqlite(file: string, sql: string): string {
   return file;
 }
 
-/** As sha256sum writes them; names are relative to the list. */
+/** Writes checksums in sha256sum format, with paths relative to the checksum file. */
 function writeSums(list: string, files: readonly string[]): void {
   writeFileSync(
     list,

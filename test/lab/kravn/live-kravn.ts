@@ -1,4 +1,7 @@
-/** Kravn's restore as a live run on the lab's cluster, because a rehearsal without a sandbox leaves out every step that changes a cluster. */
+/**
+ * Runs Kravn's restore live on the lab cluster, because a rehearsal without a sandbox skips every step that changes a
+ * cluster.
+ */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +18,7 @@ import { nameImage } from './name-image.ts';
 import { DATABASE, KRAVN_PORT, kravnRehearsal, serveKravn } from './rehearse-kravn.ts';
 
 const NAMESPACE = 'kravn';
-/** The chart adds its own name to that of this release. */
+/** The chart appends its own name to the release name. */
 const [RELEASE, NAME] = ['gateway', 'gateway-kravn'];
 const VOLUME = `${NAME}-data`;
 const OLD_FILES = ['kravn.sqlite', 'kravn.sqlite-wal'];
@@ -24,7 +27,9 @@ const OLD_URL = Buffer.from('the address of the old database').toString('base64'
 const OWNER = { name: 'Ingrid Solberg', roles: ['service-owner'], credentialEnv: 'LAB_OWNER' };
 const LIVE = ['--acknowledge-unsigned', 'This is the lab.', '--proceed-not-ready', 'This is the lab.'];
 
-/** With MySQL the cluster has no namespace yet; with SQLite it still holds the old database and a newer key. */
+/**
+ * With MySQL, the namespace does not exist yet. With SQLite, the cluster still has the old database and a newer key.
+ */
 export function liveKravn(engine: 'mysql' | 'sqlite'): Rehearsal {
   const base = kravnRehearsal(engine);
   return {
@@ -32,7 +37,7 @@ export function liveKravn(engine: 'mysql' | 'sqlite'): Rehearsal {
     variant: engine === 'mysql' ? 'MariaDB, live in a new cluster' : 'SQLite, live over old data',
     isLive: true,
     units: [...base.units, 'kubelet'],
-    // The real curl, but what it asks is the lab's endpoint and not Kravn.
+    // curl is real, but it calls the lab's endpoint instead of Kravn.
     programs: { ...base.programs, kubectl: 'real', echo: 'real', curl: 'stand-in' },
     people: [{ name: 'Operator of the lab', roles: ['operator', 'dba'], credentialEnv: 'LAB_OPERATOR' }, OWNER],
     async prepare(place) {
@@ -68,7 +73,7 @@ export function liveKravn(engine: 'mysql' | 'sqlite'): Rehearsal {
       switchContext(place);
     },
     async check(place, run) {
-      // A live run has no teardown; without IF EXISTS this also shows that the restored database was still there.
+      // A live run has no teardown. Omitting IF EXISTS also checks that the restored database still exists.
       if (engine === 'mysql') mariadb(place, `DROP DATABASE ${DATABASE}`);
       return [
         ...((await base.check?.(place, run)) ?? []),
@@ -85,7 +90,7 @@ export function liveKravn(engine: 'mysql' | 'sqlite'): Rehearsal {
 
 const volumeOf = (place: RehearsalPlace): string => join(place.folder, 'volume');
 
-/** A command that follows the current context now reaches the lab's endpoint, which is no cluster, and fails. */
+/** Points the current context at the lab's HTTP endpoint, so any command that relies on the current context fails. */
 function switchContext(place: RehearsalPlace): void {
   const config = ['config', `--kubeconfig=${join(place.folder, 'kubeconfig')}`];
   for (const words of [
@@ -105,13 +110,14 @@ function leaveOldData(place: RehearsalPlace): void {
   const path = volumeOf(place);
   mkdirSync(path);
   for (const name of OLD_FILES) writeFileSync(join(path, name), `old ${name}`);
-  // The kubelet does not give a host folder to the pod's account.
+  // The kubelet does not change the ownership of a host folder to the pod's user.
   for (const name of ['.', ...OLD_FILES]) chmodSync(join(path, name), 0o777);
   const claim = { namespace: NAMESPACE, name: VOLUME };
   const [access, size] = [{ accessModes: ['ReadWriteOnce'], storageClassName: '' }, { storage: '1Gi' }];
   applyObjects(place, [
     namespaceOf(NAMESPACE),
-    // Kravn's chart gives the shared store and its jobs the labels of Kravn's own pods. They stay when Kravn stops.
+    // Kravn's chart gives the shared store and its jobs the same labels as Kravn's own pods. They keep running when
+    // Kravn stops.
     application({
       namespace: NAMESPACE,
       name: 'kravn-dragonfly',

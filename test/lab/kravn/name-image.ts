@@ -3,7 +3,10 @@ import { join } from 'node:path';
 import { labEnv } from '../daemon.ts';
 import type { LabPlace } from '../unit.ts';
 
-/** Gives an image on the lab's node another name, by tag and by digest, so that nothing is pulled. Returns the name by digest. */
+/**
+ * Adds another name, by tag and by digest, to an image on the lab node so that nothing is pulled. Returns the digest
+ * reference.
+ */
 export function nameImage(place: LabPlace, image: string, name: string, tag: string): string {
   const node = ['--address', join(place.state, 'kubelet', 'c.sock'), '--namespace', 'k8s.io'];
   const images = (...words: string[]): string =>

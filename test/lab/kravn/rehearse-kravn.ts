@@ -1,4 +1,7 @@
-/** Kravn's rehearsal, once for each engine that a laptop can restore: a dump, its key, the whole audit log, into a scratch place. */
+/**
+ * Rehearses Kravn once for each database engine that a laptop can restore. A dump, its key and the full audit log are
+ * restored into a sandbox.
+ */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { filesWith } from '../../support/secret-traces.ts';
@@ -22,7 +25,10 @@ const UNIT_OF: Readonly<Record<Dialect, readonly string[]>> = {
 
 const READY = { path: '/readyz', good: { body: { status: 'ok' } }, bad: { status: 503, body: { status: 'error' } } };
 
-/** Readiness checks ask these also in a rehearsal. Where the lab has no such server, its endpoint refuses them. */
+/**
+ * Readiness checks contact these hosts even in a rehearsal. If the lab has no such server, its endpoint rejects the
+ * request.
+ */
 const LAB_VALUES = {
   ...Object.fromEntries(
     ['pg', 'mysql', 'sqlserver', 'store'].map((name) => [`${name}_host`, { default: '127.0.0.1' }]),
@@ -59,7 +65,7 @@ export function kravnRehearsal(engine: Dialect): Rehearsal {
     async prepare(place) {
       const outageAt = new Date();
       const made = makeKravnKit(place, place.folder, engine, new Date(outageAt.getTime() - 45 * 60_000));
-      // No step calls a cluster or Kravn, but readiness checks may.
+      // No step contacts a cluster or Kravn, but readiness checks may.
       serve(place, KRAVN_PORT, [READY]);
       aimKubectlAt(`http://127.0.0.1:${KRAVN_PORT}`, join(place.folder, 'home'));
       return {
@@ -89,7 +95,9 @@ export function kravnRehearsal(engine: Dialect): Rehearsal {
   };
 }
 
-/** Kravn's documented answers; without the restored users it asks for its first-time setup. */
+/**
+ * Serves Kravn's documented responses. If the users were not restored, it reports that first-time setup is required.
+ */
 export function serveKravn(place: RehearsalPlace, engine: 'mysql' | 'sqlite', sqliteFile: string): void {
   const restored: ProbeInput = { kind: 'number', min: USERS, ...countUsers(place, engine, sqliteFile) };
   const answer = (setupRequired: boolean) => ({
@@ -145,7 +153,7 @@ function writeAnswers(place: RehearsalPlace, engine: Dialect, photo: string): st
   return path;
 }
 
-/** No spelling of a secret may stand in anything that the run wrote. */
+/** Checks that no secret appears, in any encoding, in the files that the run wrote. */
 function secretsIn(place: RehearsalPlace): string[] {
   const names = ['kravn-secret', 'pg-password', 'mysql-password', 'database-url'];
   return names.flatMap((name) => {

@@ -1,4 +1,4 @@
-/** Kredete's applications in the lab's cluster. Each keeps the database address that it started with. */
+/** Deploys Kredete's applications in the lab cluster. Each keeps using the database address that it started with. */
 import { randomBytes } from 'node:crypto';
 import { applyObjects, deleteNamespace, kubectl } from '../kubernetes/cluster.ts';
 import { BUSYBOX, POSTGRES } from '../kubernetes/images.ts';
@@ -9,16 +9,16 @@ import { AWS_URL } from '../units/moto.ts';
 import { ADDRESS_PARAMETER } from './aws-account.ts';
 
 export const NAMESPACE = 'kredete';
-/** The pods have an account and a password of their own, not the administrator's. */
+/** The pods use their own database account and password, not the administrator's. */
 export const ACCOUNT = 'kredete_app';
 const IDLE = 'trap "exit 0" TERM; while :; do sleep 1; done';
 
 interface Setting {
-  /** Where their account is made. */
+  /** Server on which the applications' account is created. */
   server: PostgresServer;
-  /** DATABASE_HOST of credit origination, which is ready only while that database takes writes. */
+  /** DATABASE_HOST for credit origination, which is only ready while that database accepts writes. */
   host: string;
-  /** By namespace: the region whose Parameter Store its API platform reads. */
+  /** Region whose Parameter Store the API platform reads, keyed by namespace. */
   regions: Readonly<Record<string, string>>;
 }
 
@@ -46,7 +46,7 @@ export function inNamespace(place: LabPlace, ...words: string[]): string {
   return kubectl(place, ['--namespace', NAMESPACE, ...words]).trim();
 }
 
-/** Applications that do not run, or that use another database than the one at `host`. */
+/** Reports applications that are not running or that use a database other than the one at `host`. */
 export function addressFaults(place: LabPlace, host: string, namespace = NAMESPACE): string[] {
   const ask = (...words: string[]): string => kubectl(place, ['--namespace', namespace, ...words]).trim();
   const living =
@@ -61,7 +61,7 @@ export function addressFaults(place: LabPlace, host: string, namespace = NAMESPA
   });
 }
 
-/** On the host's network, so that the servers on loopback are within its reach. */
+/** Uses the host network so that the pod can reach the servers on loopback. */
 function deployment(namespace: string, name: string, container: object): object {
   const labels = { app: name, tier: 'api' };
   const containers = [{ name, imagePullPolicy: 'Never', ...container }];
@@ -97,7 +97,7 @@ function creditOrigination(host: string, port: number): object {
   };
 }
 
-/** Reads Parameter Store once, at its start, and is ready whatever the address leads to. */
+/** Reads Parameter Store once at startup, and reports ready whether or not the address works. */
 function apiPlatform(region: string): object {
   const headers = [
     'X-Amz-Target: AmazonSSM.GetParameter',

@@ -1,4 +1,4 @@
-/** Kredete's emulated AWS account: each database only in its own region. */
+/** Kredete's emulated AWS account, where each database exists only in its own region. */
 import type { LabPlace } from '../unit.ts';
 import { aws, emptyAws } from '../units/moto.ts';
 
@@ -9,20 +9,23 @@ const AURORA = '--engine=aurora-postgresql';
 const LOGIN = ['--master-username=kredete_dba', '--master-user-password=not-used-here'];
 const GLOBAL = '--global-cluster-identifier=kredete-global';
 
-/** The options of the runbook's question: a member of the primary's cluster, an RDS read replica, a secondary of an Aurora global database. */
+/**
+ * The options of the runbook's decision: a member of the primary's cluster, an RDS read replica, or an Aurora global
+ * database secondary.
+ */
 export type StandbyKind = 'member' | 'replica' | 'global';
 
 export function createCluster(place: LabPlace, region: string, ...more: string[]): void {
   aws(place, region, 'rds', 'create-db-cluster', '--db-cluster-identifier=kredete-cluster', AURORA, ...LOGIN, ...more);
 }
 
-/** @returns its ARN */
+/** @returns the instance's ARN */
 function createInstance(place: LabPlace, region: string, name: string, options: readonly string[]): string {
   const words = [`--db-instance-identifier=${name}`, '--db-instance-class=db.r5.large', ...options];
   return aws(place, region, 'rds', 'create-db-instance', ...words, '--query=DBInstance.DBInstanceArn');
 }
 
-/** An account that holds a primary and its standby, and nothing else. */
+/** Resets the account so that it contains only a primary and its standby. */
 export async function createDatabases(place: LabPlace, kind: StandbyKind): Promise<void> {
   await emptyAws();
   if (kind === 'replica') {

@@ -1,6 +1,6 @@
 /**
- * An address of the emulated AWS for one region. It adds what moto lacks: it refuses a request that is signed for the wrong region, gives
- * the addresses of the lab's real databases, and lets a promotion and a change of DNS really happen.
+ * Per-region gateway to the emulated AWS. It adds what moto lacks: it rejects requests signed for the wrong region,
+ * returns the addresses of the lab's real databases, and applies promotions and DNS changes for real.
  */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, request, type Server } from 'node:http';
@@ -9,7 +9,7 @@ import { z } from 'zod';
 import { AWS_URL } from '../units/moto.ts';
 
 export interface RealEffects {
-  /** The address of a real server, by the name of the instance or cluster that it stands for. */
+  /** Addresses of real servers, keyed by the name of the instance or cluster that they represent. */
   hosts?: Readonly<Record<string, string>>;
   promote?(): void;
   moveName?(address: string): void;
@@ -27,7 +27,7 @@ interface Reply {
 }
 
 const PROMOTION = /\bAction=(?:PromoteReadReplica|FailoverDBCluster|RemoveFromGlobalCluster)&/u;
-/** moto cannot remove a secondary. */
+/** Canned response, because moto cannot remove a secondary. */
 const REMOVED = '<RemoveFromGlobalClusterResponse><RemoveFromGlobalClusterResult/></RemoveFromGlobalClusterResponse>';
 
 export async function openAwsGateway(region: string, effects: RealEffects): Promise<AwsGateway> {
@@ -59,7 +59,7 @@ async function replyTo(asked: IncomingMessage, region: string, effects: RealEffe
     .replace(/>([\w-]+)\.[\w.-]+\.rds\.amazonaws\.com</gu, (whole, name: string) =>
       effects.hosts?.[name] === undefined ? whole : `>${effects.hosts[name]}<`,
     )
-    .replaceAll('<Status>Success:', '<Status>Failure:'); // moto's health checks never fail
+    .replaceAll('<Status>Success:', '<Status>Failure:'); // moto's health checks never fail on their own.
   return { status: reply.status, body };
 }
 

@@ -1,4 +1,4 @@
-/** What Kredete's rehearsals have in common: rows, a kit, answers. */
+/** Shared setup for Kredete's rehearsals: rows, the kit and answers. */
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { filesWith } from '../../support/secret-traces.ts';
@@ -12,14 +12,14 @@ import { STANDBY_REGION } from './aws-account.ts';
 
 export const APPLICATIONS = 500;
 
-/** `moto` answers for AWS; everything else is the program itself. */
+/** AWS is emulated by `moto`. All other programs are real. */
 export const PROGRAMS: Readonly<Record<string, Fidelity>> = {
   aws: 'emulated',
   psql: 'real',
   kubectl: 'real',
   xargs: 'real',
-  env: 'emulated', // it only starts aws
-  sh: 'real', // it only gives psql its password
+  env: 'emulated', // Only used to start aws.
+  sh: 'real', // Only used to pass the password to psql.
 };
 
 export const APPROVER: LabPerson = {
@@ -28,13 +28,16 @@ export const APPROVER: LabPerson = {
   credentialEnv: 'LAB_VP_ENGINEERING',
 };
 
-/** Applications for credit, one a minute up to `newest`. */
+/** Returns SQL that creates one credit application per minute up to `newest`. */
 export function applicationRows(newest: Date): string {
   return `CREATE TABLE credit_applications (id bigint PRIMARY KEY, applicant text NOT NULL, created_at timestamptz NOT NULL);
     INSERT INTO credit_applications SELECT g, 'applicant ' || g, '${newest.toISOString()}'::timestamptz - (${APPLICATIONS} - g) * interval '1 minute' FROM generate_series(1, ${APPLICATIONS}) g;`;
 }
 
-/** @param password of the database's administrator @returns its folder */
+/**
+ * @param password the database administrator's password
+ * @returns the kit's folder
+ */
 export function makeKit(place: RehearsalPlace, password: string): string {
   const kit = join(place.folder, 'kit');
   mkdirSync(kit, { mode: 0o700 });
@@ -47,7 +50,7 @@ export function makeKit(place: RehearsalPlace, password: string): string {
   return kit;
 }
 
-/** Sandboxes, as a team writes them into the system file. */
+/** Sandbox definitions as a team would write them in the system file. */
 export const sandbox = {
   aws: ({ url }: AwsGateway, region = STANDBY_REGION) => ({ aws: region, profile: 'drill', endpoint: url }),
   cluster: (namespace: string) => ({ kubernetes: 'lab', namespace }),
@@ -62,7 +65,7 @@ export const sandbox = {
 
 export const PROMOTE = 'SELECT pg_promote(true, 60) WHERE pg_is_in_recovery()';
 
-/** What the tools of a run need to find the emulated AWS account and the lab's cluster. */
+/** Returns the environment that a run's tools need to reach the emulated AWS account and the lab cluster. */
 export function toolEnv(place: LabPlace, kit: string): Record<string, string> {
   return { ...awsFiles(place), KUBECONFIG: join(kit, 'kubeconfig') };
 }
@@ -74,7 +77,7 @@ export function writeAnswers(place: RehearsalPlace, text: string): string {
   return path;
 }
 
-/** No spelling of a secret of the kit may stand in anything that the run wrote. */
+/** Checks that no secret from the kit appears, in any encoding, in the files that the run wrote. */
 export function secretsIn(place: RehearsalPlace): string[] {
   const password = readFileSync(join(place.folder, 'kit', 'db-password'), 'utf8').trim();
   return filesWith(place.dataDir, password).map((file) => `${file} holds the database's password`);

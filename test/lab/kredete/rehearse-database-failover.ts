@@ -1,4 +1,7 @@
-/** The failover of Kredete's database by hand, for each kind of standby: a real standby is promoted, real pods follow it; RDS is emulated. */
+/**
+ * Rehearses Kredete's manual database failover for each kind of standby. A real standby is promoted and real pods
+ * switch to it; RDS is emulated.
+ */
 import { deleteNamespace } from '../kubernetes/cluster.ts';
 import { passwordOf, sqlOn } from '../postgres-server.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
@@ -20,7 +23,7 @@ import {
 } from './kredete-lab.ts';
 
 const DATABASE = 'kredete';
-/** It stands for the cluster of the primary region. */
+/** This namespace represents the primary region's cluster. */
 const SERVING = 'kredete-serving';
 const VARIANTS = { member: 'member of the cluster', replica: 'replica elsewhere', global: 'Aurora global database' };
 const AURORA_STAND_INS = `
@@ -29,7 +32,9 @@ const AURORA_STAND_INS = `
   CREATE FUNCTION aurora_global_db_status() RETURNS TABLE (aws_region text, durability_lag_in_msec int) LANGUAGE sql
     AS $$ SELECT '${STANDBY_REGION}', replica_lag_in_msec FROM aurora_replica_status() $$;`;
 
-/** With a member, the serving cluster has a name of the team's own. In the other variants, one cluster serves all. */
+/**
+ * In the `member` variant, the serving cluster has a custom name. The other variants use one cluster for everything.
+ */
 export function databaseFailover(kind: StandbyKind): Rehearsal {
   let gateways: AwsGateway[] = [];
   return {
@@ -82,7 +87,7 @@ function sandboxes(kind: StandbyKind, primary: AwsGateway, standby: AwsGateway):
   };
 }
 
-/** The old primary could still be reached, so what was written shows where the applications write now. */
+/** The old primary is still reachable, so this checks where the applications actually write after the failover. */
 function afterwards(place: RehearsalPlace, kind: StandbyKind): string[] {
   const kept = sqlOn(
     pairIn(place).standby,

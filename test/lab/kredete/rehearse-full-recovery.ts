@@ -1,7 +1,8 @@
 /**
- * The recovery of all of Kredete in five stages, for either source of the database. Terraform, Kubernetes, PostgreSQL and the backups' bytes are
- * real; RDS, Route 53, Parameter Store and the stores of Terraform are emulated, Velero is a stand-in. The emulation moves no data: after a
- * snapshot the rows are there because `prepare` put them there; the dump from S3 is really restored.
+ * Rehearses Kredete's five-stage full recovery for each database source. Terraform, Kubernetes, PostgreSQL and the
+ * backup data are real. RDS, Route 53, Parameter Store and Terraform's stores are emulated, and Velero is a stand-in.
+ * The emulation moves no data, so in the snapshot variant the rows come from `prepare`. The dump from S3 is really
+ * restored.
  */
 import { createHash } from 'node:crypto';
 import { cpSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -38,11 +39,11 @@ const DATABASE = 'kredete';
 const LOST_HOST = '127.0.0.2';
 const RESTORED_HOST = '127.0.0.1';
 const VELERO_BUCKET = 'kredete-velero';
-/** The backup holds more than the applications' namespace. */
+/** The backup contains more than just the applications' namespace. */
 const OTHER_NAMESPACE = 'kredete-ingress';
 const COMPONENTS = { api: 18081, origination: 18082, partner: 18083, portal: 18084, admin: 18085 };
 const NAME = `api.${ZONE}`;
-/** Workers that would pay again from the older data. */
+/** Workers that would repeat payouts if they ran on the restored data. */
 const WORKERS = { Deployment: 'payout-worker', StatefulSet: 'payout-ledger' };
 
 export function fullRecovery(source: 'snapshot' | 's3'): Rehearsal {
@@ -57,7 +58,7 @@ export function fullRecovery(source: 'snapshot' | 's3'): Rehearsal {
       pg_restore: 'real',
       kdig: 'real',
       velero: 'stand-in',
-      bash: 'stand-in', // the smoke test
+      bash: 'stand-in', // The smoke test.
       curl: 'real',
       grep: 'real',
     },
@@ -74,7 +75,7 @@ export function fullRecovery(source: 'snapshot' | 's3'): Rehearsal {
       serveComponents(place);
       moveName(place, NAME, LOST_HOST);
       gateway = await openAwsGateway(STANDBY_REGION, {
-        hosts: { 'kredete-dr': RESTORED_HOST, 'kredete-cluster': RESTORED_HOST }, // moto may keep the name of a snapshot's source
+        hosts: { 'kredete-dr': RESTORED_HOST, 'kredete-cluster': RESTORED_HOST }, // moto may keep the snapshot source's name.
         moveName: (address) => moveName(place, NAME, address),
       });
       return {
@@ -120,11 +121,11 @@ function sandboxes(place: RehearsalPlace, kit: string, gateway: AwsGateway): obj
   };
 }
 
-/** It is in the API tier too, so that only its name tells it from the others. */
+/** The worker is also in the API tier, so only its name distinguishes it from the other workloads. */
 function worker(kind: string, name: string): object {
   const labels = { app: name, tier: 'api' };
   const containers = [{ name, image: BUSYBOX, imagePullPolicy: 'Never' }];
-  // No node has this label: the size counts, and no pod has to run.
+  // No node has this label. Only the replica count matters, so no pod needs to run.
   const template = { metadata: { labels }, spec: { nodeSelector: { pays: 'yes' }, containers } };
   const spec = { replicas: 1, selector: { matchLabels: labels }, template };
   return {
@@ -135,7 +136,7 @@ function worker(kind: string, name: string): object {
   };
 }
 
-/** Below the kit, with its checksums, and where the rehearsal runs it. */
+/** Copies the repository with its checksums into the kit, and to the location that the rehearsal runs it from. */
 async function putRepositoryInKit(place: RehearsalPlace, kit: string): Promise<void> {
   const from = join(import.meta.dirname, 'repository');
   const sums = globSync('**/*.{tf,sh}', { cwd: from })
@@ -160,7 +161,9 @@ async function putRepositoryInKit(place: RehearsalPlace, kit: string): Promise<v
   await replaceWithImportedKit(place, join(used, 'kredete'));
 }
 
-/** The applications as they ran with the lost database, saved by the schedule that rehearsals restore. */
+/**
+ * Deploys the applications against the lost database and backs them up with the schedule that rehearsals restore from.
+ */
 async function backUpApplications(place: RehearsalPlace): Promise<void> {
   deployApplications(place, {
     server: labPostgres(place).server,
@@ -257,7 +260,7 @@ async function fillAccount(place: RehearsalPlace): Promise<void> {
   );
 }
 
-/** Both sources are there, as they would be: a snapshot copied between the regions, and last night's full backup. */
+/** Creates both sources, as in production: a cross-region snapshot copy and last night's full backup. */
 function backUpDatabase(place: RehearsalPlace, source: 'snapshot' | 's3', newest: Date): void {
   const postgres = labPostgres(place);
   dropDatabase(place);
@@ -294,7 +297,7 @@ function loseEverything(place: RehearsalPlace): void {
   removeVelero(place);
 }
 
-/** Each is well while the restored database holds its applications. */
+/** Each component is healthy while the restored database contains the credit applications. */
 function serveComponents(place: RehearsalPlace): void {
   const server = {
     host: RESTORED_HOST,
@@ -319,7 +322,9 @@ function serveComponents(place: RehearsalPlace): void {
     ]);
 }
 
-/** What was restored stays; what Terraform and RDS made for the rehearsal is gone. */
+/**
+ * Checks that the restored data remains and that the Terraform and RDS resources created for the rehearsal are gone.
+ */
 function afterwards(place: RehearsalPlace): string[] {
   const kept = labPostgres(place).sql('SELECT count(*) FROM credit_applications', DATABASE);
   const other = kubectl(place, ['--namespace', OTHER_NAMESPACE, 'get', 'deployments', '--output=name']);

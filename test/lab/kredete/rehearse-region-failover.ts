@@ -1,6 +1,6 @@
 /**
- * The failover of Kredete's region, as it happens by itself: the primary is dead, the name has moved, the real standby is promoted,
- * the parameter was written. RDS, Route 53 and Parameter Store are emulated.
+ * Rehearses Kredete's automatic region failover: the primary is down, DNS has switched, the real standby is promoted
+ * and the parameter is updated. RDS, Route 53 and Parameter Store are emulated.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -34,7 +34,10 @@ const STANDBY_ADDRESS = '127.0.0.9';
 const PRIMARY_ADDRESS = '127.0.0.1';
 const CACHED = 'application:1';
 
-/** The answer to every question. With `by-hand` those commands run too, though the automatic steps came in time. */
+/**
+ * The answer to every decision. With `by-hand`, the manual commands also run, even though the automated steps finished
+ * in time.
+ */
 type Way = 'automatic' | 'by-hand';
 
 export function regionFailover(way: Way): Rehearsal {
@@ -53,7 +56,7 @@ export function regionFailover(way: Way): Rehearsal {
       await createDatabases(place, 'replica');
       gateway = await openAwsGateway(STANDBY_REGION, { hosts: { 'kredete-standby': STANDBY_HOST } });
       const healthCheck = publish(place);
-      // The pods ran before the outage, so they know the old address.
+      // The pods started before the incident, so they have the old address.
       publishAddress(place, STANDBY_REGION, PRIMARY_HOST);
       const host = way === 'automatic' ? STANDBY_HOST : PRIMARY_HOST;
       deployApplications(place, { server: pair.primary, host, regions: { [NAMESPACE]: STANDBY_REGION } });
@@ -93,7 +96,7 @@ function sandboxes(gateway: AwsGateway, batch: string): object {
   };
 }
 
-/** The zone and the health check of the primary region; returns the id of the latter. */
+/** Creates the zone and the primary region's health check, and returns the health check ID. */
 function publish(place: RehearsalPlace): string {
   aws(
     place,
@@ -115,7 +118,7 @@ function publish(place: RehearsalPlace): string {
   );
 }
 
-/** What Route 53 and the jobs of eu-west-1 do in the first minutes, with nobody at a keyboard. */
+/** Simulates what Route 53 and the eu-west-1 jobs do automatically in the first minutes. */
 function happenByItself(place: RehearsalPlace): void {
   moveName(place, NAME, STANDBY_ADDRESS);
   sqlOn(pairIn(place).standby, PROMOTE);

@@ -1,6 +1,6 @@
 /**
- * Kubernetes 1.20.2 from Debian's own source package (its Go dependencies are vendored, so nothing but a Debian mirror is needed). Debian
- * ships only the client of it; the servers are built once, in about four minutes, and kept in the cache.
+ * Builds Kubernetes 1.20.2 from Debian's source package. Its Go dependencies are vendored, so only a Debian mirror is
+ * needed. Debian only ships the client, so the servers are built once (about four minutes) and cached.
  */
 import { execFileSync } from 'node:child_process';
 import {
@@ -22,7 +22,10 @@ import type { LabPlace } from '../unit.ts';
 
 const VERSION = '1.20.2';
 const PROGRAMS = ['kube-apiserver', 'kube-controller-manager', 'kube-scheduler', 'kubelet'] as const;
-/** The library that reads maps for JSON: the vendored copy is older than Go 1.18, and an API server with it dies of the first custom resource. */
+/**
+ * The JSON encoder uses this library to read maps. The vendored copy predates Go 1.18 and crashes the API server on the
+ * first custom resource.
+ */
 const REFLECTION = 'github.com/modern-go/reflect2';
 export const BUILD_PACKAGES = ['golang-1.19-go', 'make', 'gcc', 'rsync', 'golang-github-modern-go-reflect2-dev'];
 
@@ -34,7 +37,7 @@ export function isBuilt(place: LabPlace): boolean {
   return PROGRAMS.every((name) => existsSync(join(kubernetesFolder(place), name)));
 }
 
-/** The path of one program, built when it is not in the cache. */
+/** Returns the path of a program, building it first if it is not cached. */
 export function kubernetesProgram(place: LabPlace, name: (typeof PROGRAMS)[number]): string {
   if (!isBuilt(place)) build(place);
   return join(kubernetesFolder(place), name);
@@ -55,7 +58,7 @@ function build(place: LabPlace): void {
   rmSync(work, { recursive: true, force: true });
 }
 
-/** With lists and settings of our own: the machine's list of sources stays as it is. */
+/** Uses separate apt lists and settings so that the machine's source list is not modified. */
 function fetchSource(work: string): void {
   const mirrors = execFileSync('apt-get', ['indextargets', '--format', '$(REPO_URI)'], { encoding: 'utf8' })
     .split('\n')
@@ -108,7 +111,7 @@ function compile(source: string, home: string): void {
   });
 }
 
-/** The folder appears with all of its programs or not at all. */
+/** Moves the programs into the cache atomically. */
 function keep(from: string, folder: string): void {
   const half = `${folder}.part`;
   rmSync(half, { recursive: true, force: true });

@@ -1,4 +1,4 @@
-/** The lab's cluster as its other parts see it: files, ports, and kubectl with the administrator's rights. */
+/** Shared access to the lab cluster: files, ports, and kubectl as the administrator. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import type { LabPlace } from '../unit.ts';
 
 export const API_PORT = 16_443;
 export const SERVER = `https://127.0.0.1:${API_PORT}`;
-/** The node's name; its kubelet listens on this port and the next. */
+/** The node's name. Its kubelet listens on `KUBELET_PORT` and the next port. */
 export const NODE = 'drill';
 export const KUBELET_PORT = 16_450;
 
@@ -16,12 +16,15 @@ export function clusterFolder(place: LabPlace): string {
   return unitFolder(place, 'kubernetes');
 }
 
-/** Of `admin`, `controllers`, `scheduler` or `node`. */
+/** `user` is `admin`, `controllers`, `scheduler` or `node`. */
 export function kubeconfigOf(place: LabPlace, user: string): string {
   return join(clusterFolder(place), `${user}.kubeconfig`);
 }
 
-/** A kubeconfig that carries its certificates inside, as a break-glass kit would. `certificates` holds ca.crt, USER.crt and USER.key. */
+/**
+ * Writes a kubeconfig with embedded certificates, as in a break-glass kit. The `certificates` folder contains ca.crt,
+ * USER.crt and USER.key.
+ */
 export function writeKubeconfig(path: string, certificates: string, user: string): void {
   const encoded = (name: string): string => readFileSync(join(certificates, name)).toString('base64');
   const config = {
@@ -40,7 +43,7 @@ export function writeKubeconfig(path: string, certificates: string, user: string
   writeFileSync(path, JSON.stringify(config), { mode: 0o600 });
 }
 
-/** Runs kubectl to its end and gives its standard output; throws with its standard error when it fails. */
+/** Runs kubectl synchronously and returns its stdout. Throws with its stderr on failure. */
 export function kubectl(place: LabPlace, argv: readonly string[], input?: string | Buffer): string {
   const options = {
     env: labEnv(),
@@ -51,12 +54,12 @@ export function kubectl(place: LabPlace, argv: readonly string[], input?: string
   return execFileSync('kubectl', [`--kubeconfig=${kubeconfigOf(place, 'admin')}`, ...argv], options).toString();
 }
 
-/** Creates or changes objects; each is one plain manifest. */
+/** Creates or updates objects, each given as a plain manifest. */
 export function applyObjects(place: LabPlace, objects: readonly object[]): void {
   kubectl(place, ['apply', '--filename=-'], JSON.stringify({ apiVersion: 'v1', kind: 'List', items: objects }));
 }
 
-/** Whether the API server says that it is ready. */
+/** Returns true if the API server reports ready. */
 export function answers(place: LabPlace): boolean {
   if (!existsSync(kubeconfigOf(place, 'admin'))) return false;
   try {
@@ -66,7 +69,7 @@ export function answers(place: LabPlace): boolean {
   }
 }
 
-/** Deletes a namespace with everything in it and waits until it is gone. None is no error. */
+/** Deletes a namespace with its contents and waits until it is gone. A missing namespace is not an error. */
 export function deleteNamespace(place: LabPlace, name: string): void {
   kubectl(place, ['delete', 'namespace', name, '--ignore-not-found', '--timeout=240s']);
 }

@@ -1,6 +1,7 @@
 /**
- * Container images made offline from this machine's own Debian files, with umoci and skopeo: a pause container, a small system (busybox),
- * and PostgreSQL with its clients. They are docker archives in the cache, made again when Debian's package or this file changes.
+ * Builds container images offline from the host's Debian files with umoci and skopeo: a pause container, busybox, and
+ * PostgreSQL with its clients. They are cached as Docker archives and rebuilt when the Debian package or this file
+ * changes.
  */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -32,7 +33,7 @@ export const POSTGRES = 'drill.local/postgres:15';
 export const BACKEND = 'drill.local/backend:1';
 const PG = '/usr/lib/postgresql/15';
 
-/** Another recipe makes another archive. */
+/** Part of the cache key, so that changing a recipe rebuilds the archive. */
 const RECIPE_BOOK = createHash('sha256')
   .update(readFileSync(import.meta.filename))
   .digest('hex')
@@ -40,7 +41,7 @@ const RECIPE_BOOK = createHash('sha256')
 
 interface Recipe {
   image: string;
-  /** Packages whose versions are part of the archive's name. */
+  /** Packages whose versions are included in the archive name. */
   of: readonly string[];
   fill(root: string): void;
   config: readonly string[];
@@ -68,7 +69,7 @@ const RECIPES: readonly Recipe[] = [
   },
 ];
 
-/** The archive of one image, made where the cache lacks it. */
+/** Returns the archive of an image, building it first if it is not cached. */
 export function imageArchive(place: LabPlace, image: string): string {
   const recipe = RECIPES.find((known) => known.image === image);
   if (recipe === undefined) throw new Error(`nobody knows how to make the image ${image}`);
@@ -82,7 +83,6 @@ export function imageArchive(place: LabPlace, image: string): string {
   return archive;
 }
 
-/** All of them. */
 export function imageArchives(place: LabPlace): string[] {
   return RECIPES.map(({ image }) => imageArchive(place, image));
 }
@@ -129,7 +129,10 @@ function fillBusybox(root: string): void {
   writeFileSync(join(root, 'etc', 'group'), 'root:x:0:\n');
 }
 
-/** Server, clients and every library that they load, without the compiler of queries, which is larger than all of it; the account has the number that the official image gives it. */
+/**
+ * Copies the server, the clients and their libraries, except the JIT compiler, which is larger than everything else
+ * combined. The account has the same UID as in the official image.
+ */
 function fillPostgres(root: string): void {
   fillBusybox(root);
   for (const folder of ['var/lib/postgresql', 'var/run/postgresql', 'usr/share/zoneinfo', 'usr/lib/locale'])
@@ -162,7 +165,10 @@ function fillPostgres(root: string): void {
   writeFileSync(join(root, 'start.sh'), START, { mode: 0o755 });
 }
 
-/** Where the loader looks for them: a merged /usr on the host becomes real folders in the image. */
+/**
+ * Copies libraries to the paths that the loader searches. Symlinks from the host's merged /usr become real folders in
+ * the image.
+ */
 function copyLibraries(root: string, objects: readonly string[]): void {
   for (const library of new Set(objects.flatMap(librariesOf))) {
     mkdirSync(join(root, dirname(library)), { recursive: true });
@@ -170,7 +176,7 @@ function copyLibraries(root: string, objects: readonly string[]): void {
   }
 }
 
-/** psql alone of PostgreSQL. */
+/** psql is the only PostgreSQL program in this image. */
 function fillBackend(root: string): void {
   fillBusybox(root);
   copyLibraries(root, [`${PG}/bin/psql`]);
@@ -186,7 +192,7 @@ function librariesOf(object: string): string[] {
       ) ?? []
     );
   } catch {
-    // A script is no object that the loader knows.
+    // ldd fails on scripts, which have no libraries.
     return [];
   }
 }
@@ -198,8 +204,9 @@ exec postgres -D data -c listen_addresses='*' -c unix_socket_directories=/var/ru
 `;
 
 /**
- * The web server listens on LISTEN:PORT alone. Its pages are there while DATABASE_URL leads to a database in which users can be counted, and
- * are away half a second after it does not. Two servers can share a host for the moment of a rollout: the new one waits for the port.
+ * The web server listens only on LISTEN:PORT. It serves its pages while it can count users in the database at
+ * DATABASE_URL, and stops within half a second when it cannot. During a rollout two servers can share a host, and the
+ * new one waits for the port.
  */
 const SERVE = `#!/bin/sh
 trap 'exit 0' TERM

@@ -1,6 +1,7 @@
 /**
- * What a kubelet changes outside its own folder: a switch of the kernel, network namespaces and interfaces of its pods, control groups, and
- * two folders below /var/lib. They are noted before it starts, so that only what came with it goes with it.
+ * Tracks what a kubelet changes outside its own folder: a kernel setting, its pods' network namespaces and interfaces,
+ * cgroups, and two folders under /var/lib. The state is recorded before the kubelet starts, so cleanup only removes
+ * what it added.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -8,7 +9,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 
 const FORWARD = '/proc/sys/net/ipv4/ip_forward';
-/** kubelet's plugin sockets and the CNI plugins' notes have fixed places. */
+/** The paths of the kubelet's plugin sockets and the CNI result cache are hard-coded. */
 const FOLDERS = ['/var/lib/kubelet', '/var/lib/cni/results'];
 const CGROUPS = '/sys/fs/cgroup';
 
@@ -19,7 +20,7 @@ const Marks = z.object({
   folders: z.array(z.string()),
 });
 
-/** Why a second kubelet would harm this machine, or null. */
+/** Returns the reason why starting a kubelet would harm this machine, or null if it is safe. */
 export function foreignKubelet(): string | null {
   return existsSync('/var/lib/kubelet') ? 'this machine has a kubelet of its own (/var/lib/kubelet is there)' : null;
 }
@@ -34,7 +35,7 @@ export function noteMarks(file: string): void {
   writeFileSync(file, JSON.stringify(marks));
 }
 
-/** Takes away what came since `noteMarks`; without its file there is nothing to take away. */
+/** Removes everything added since `noteMarks`. Does nothing if the file does not exist. */
 export function removeMarks(file: string): void {
   if (!existsSync(file)) return;
   const before = Marks.parse(JSON.parse(readFileSync(file, 'utf8')));
@@ -56,7 +57,7 @@ function links(): string[] {
   return readdirSync('/sys/class/net');
 }
 
-/** Control groups go from the innermost out, and only when they are empty. */
+/** cgroups must be removed innermost first, and only when they are empty. */
 function removeControlGroups(): void {
   const roots = readdirSync(CGROUPS)
     .map((name) => join(CGROUPS, name, 'kubepods'))
@@ -70,7 +71,7 @@ function removeControlGroups(): void {
   }
 }
 
-/** Everything that is mounted below the folder, the innermost first. */
+/** Unmounts everything under the folder, innermost first. */
 export function unmountBelow(folder: string): void {
   const mounts = readFileSync('/proc/mounts', 'utf8')
     .split('\n')

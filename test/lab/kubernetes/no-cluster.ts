@@ -2,7 +2,10 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { giveToLab } from '../lab-account.ts';
 
-/** For a rehearsal without a cluster: a kubectl without settings may ask localhost:8080, which is not the lab's. */
+/**
+ * For rehearsals without a cluster. An unconfigured kubectl may contact localhost:8080, which does not belong to the
+ * lab.
+ */
 export function aimKubectlAt(server: string, home: string): void {
   const config = {
     apiVersion: 'v1',

@@ -1,4 +1,7 @@
-/** Workloads that rehearsals put into the lab's cluster: manifests of a PostgreSQL server and of an application without a face. */
+/**
+ * Manifests for the workloads that rehearsals deploy in the lab cluster: a PostgreSQL server and a headless
+ * application.
+ */
 import { kubectl } from './cluster.ts';
 import { BUSYBOX, POSTGRES } from './images.ts';
 import type { LabPlace } from '../unit.ts';
@@ -6,11 +9,11 @@ import type { LabPlace } from '../unit.ts';
 export interface Workload {
   namespace: string;
   name: string;
-  /** More labels of its pods; `app` is its name. */
+  /** Extra pod labels. `app` is set to the workload's name. */
   labels?: Readonly<Record<string, string>>;
 }
 
-/** A server as the sole pod `NAME-0` of a stateful set; `volumes` are host folders by their place in the container. */
+/** Returns a StatefulSet with a single server pod, `NAME-0`. `volumes` are host folders keyed by mount path. */
 export function postgresSet(
   { namespace, name, labels = {} }: Workload,
   volumes: Readonly<Record<string, string>> = {},
@@ -49,7 +52,7 @@ export function postgresSet(
   };
 }
 
-/** An application that runs until it is told to end. */
+/** Returns a Deployment that idles until it is terminated. */
 export function application({ namespace, name, labels = {} }: Workload, replicas = 1): object {
   return {
     apiVersion: 'apps/v1',
@@ -70,7 +73,7 @@ export function namespaceOf(name: string): object {
   return { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
 }
 
-/** A client in the pod; the statements come on standard input, so that none of them is on a command line. */
+/** Runs a client in the pod. The statements are passed on stdin to keep them off the command line. */
 export function sqlInPod(
   place: LabPlace,
   pod: { namespace: string; name: string },

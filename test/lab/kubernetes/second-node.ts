@@ -1,7 +1,8 @@
 /**
- * An admission webhook that plays the worst choice of a scheduler with two nodes. A pod that wants a ReadWriteOnce claim which another pod
- * holds, and that does not ask for a node, is sent to a node that does not exist: it hangs, as after a Multi-Attach error.
- * Arguments: kubeconfig, port. Its certificate is in the working folder.
+ * An admission webhook that simulates worst-case scheduling on two nodes. If a pod needs a ReadWriteOnce claim that
+ * another pod holds and does not request a node, it is assigned to a nonexistent node and hangs, as after a
+ * Multi-Attach error.
+ * Arguments: kubeconfig, port. The certificate is read from the working directory.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';

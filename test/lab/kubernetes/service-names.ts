@@ -1,6 +1,7 @@
 /**
- * Keeps a zone of knot at what the API server says of services: `NAME.NAMESPACE.svc.cluster.local` leads to the addresses of the pods behind
- * it, as a cluster's DNS does for services without an address of their own. Arguments: kubeconfig, zone file, knot's configuration.
+ * Keeps a Knot zone in sync with the API server's services. `NAME.NAMESPACE.svc.cluster.local` resolves to the
+ * addresses of the service's pods, as cluster DNS does for headless services.
+ * Arguments: kubeconfig, zone file, Knot configuration.
  */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
@@ -38,7 +39,7 @@ function take(line: string): void {
   publish();
 }
 
-/** The file is there in one piece before knot is told. */
+/** Writes the zone file atomically before notifying Knot. */
 function publish(): void {
   serial += 1;
   const head = [
@@ -56,7 +57,10 @@ function publish(): void {
   });
 }
 
-/** From the start of time on, so that a broken connection loses nothing; the API server ends each watch after some minutes. */
+/**
+ * Each watch starts with the full state, so a dropped connection loses nothing. The API server closes watches after a
+ * few minutes.
+ */
 function watch(): void {
   const {
     clusters: [{ cluster }],

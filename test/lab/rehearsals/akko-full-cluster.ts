@@ -1,7 +1,9 @@
 /**
- * Drill 2: the cluster is lost with all that ran in it. Objects come back from the bucket, the installation is laid over them, eight databases
- * are replayed from their dumps, the warehouse from its replica, and a real name server leads to the new balancer. Velero and k3d are
- * stand-ins, the release's programs are the lab's, and the one cluster that the lab has is emptied instead of made anew.
+ * Drill 2: the cluster and all its workloads are lost. Objects are restored from the bucket and the installation is
+ * applied on top. Eight databases are restored from their dumps, the warehouse is restored from its replica, and a real
+ * name server is pointed at the new load balancer.
+ * Velero and k3d are stand-ins, the release scripts are lab versions, and the lab's only cluster is emptied instead of
+ * recreated.
  */
 import { join } from 'node:path';
 import { BALANCER, CONSUMERS } from '../akko/release.ts';
@@ -37,7 +39,7 @@ export const rehearsal: Rehearsal = {
     velero: 'stand-in',
     mc: 'real',
     k3d: 'stand-in',
-    bash: 'stand-in', // the real bash, but the scripts are the lab's
+    bash: 'stand-in', // bash is real, but the scripts are lab versions.
   },
   people: [
     { name: 'Dora', roles: ['dba'], credentialEnv: 'DORA' },
@@ -65,7 +67,10 @@ export const rehearsal: Rehearsal = {
   },
 };
 
-/** As they were written when each database had an approval of its own. @param below the path of the call, with its slash */
+/**
+ * Returns answers as they were written when each database had its own approval.
+ * @param below path of the calling step, including the trailing slash
+ */
 export function rebuildAnswers(below: string): Answers {
   const [dora, ines] = [[{ by: 'Dora', credential_env: 'DORA' }], [{ by: 'Ines', credential_env: 'INES' }]];
   const replays = REPLAYS.map((call) => `${below}${call}/recreate-database`);
@@ -86,7 +91,10 @@ export function rebuildAnswers(below: string): Answers {
   };
 }
 
-/** Harbor outlived the region; the front door is open while the facts can be counted in the new cluster. */
+/**
+ * Harbor survived the loss of the region. The public endpoint is healthy while the facts table can be queried in the
+ * new cluster.
+ */
 export function serveFront({ place, kit }: Akko): void {
   const ok = { body: { status: 'healthy' } };
   serve(place, HARBOR, [{ path: '/api/v2.0/health', good: ok, bad: { status: 503, body: {} } }]);
@@ -109,7 +117,7 @@ export function serveFront({ place, kit }: Akko): void {
   ]);
 }
 
-/** The rehearsal's own teardown took the scratch cluster's content away. */
+/** Checks that the rehearsal's own teardown emptied the sandbox cluster. */
 function left(place: RehearsalPlace): string[] {
   const found = kubectl(place, ['get', 'namespaces', '--output=name']);
   return [NAMESPACE, 'velero']

@@ -1,4 +1,7 @@
-/** Drill 3 that ends in drill 2: the backups bring the stolen account and the old secrets into the new cluster. */
+/**
+ * Drill 3 followed by Drill 2, where the backups bring the compromised account and the old secrets into the new
+ * cluster.
+ */
 import { AUDIT_BUCKET, breakIn, identityIn, newSecond, receiptsIn } from '../akko/compromise.ts';
 import { OLD_CREDENTIALS_ARE_USELESS } from '../akko/old-credentials.ts';
 import { NAMESPACE } from '../akko/akko.ts';
@@ -10,7 +13,7 @@ import { removeBucket } from '../s3/client.ts';
 import { rehearsal as rebuild, rebuildAnswers, serveFront } from './akko-full-cluster.ts';
 import { rehearsal as compromise, compromiseAnswers } from './akko-ransomware.ts';
 
-/** Only drill 2 uses the version, and the operator gives it to drill 3. */
+/** Only Drill 2 uses the version, but the operator passes it to Drill 3. */
 const VERSION = '2026.04.1';
 const VERSION_ARRIVED = `check "the version" "$(kubectl get namespace ${NAMESPACE} --output=jsonpath={.metadata.annotations.version})" ${VERSION}`;
 

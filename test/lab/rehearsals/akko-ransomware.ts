@@ -1,4 +1,7 @@
-/** Drill 3: somebody is inside as akko-admin. The evidence is kept before anything of theirs is removed, and the dropped table comes back by drill 1. */
+/**
+ * Drill 3: akko-admin is compromised. Evidence is preserved before the attacker's resources are removed, and Drill 1
+ * restores the dropped table.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { filesWith } from '../../support/secret-traces.ts';
@@ -34,8 +37,8 @@ export const rehearsal: Rehearsal = {
     cp: 'real',
     awk: 'real',
     xargs: 'real',
-    curl: 'stand-in', // the real curl, but what it asks are the lab's stand-ins for Keycloak and the logs layer
-    bash: 'stand-in', // the real bash, but the script is the lab's
+    curl: 'stand-in', // curl is real, but Keycloak and the logs layer are stand-ins.
+    bash: 'stand-in', // bash is real, but the script is a lab version.
   },
   people: [
     { name: 'Selma', roles: ['security-lead'], credentialEnv: 'SELMA' },
@@ -65,7 +68,7 @@ export const rehearsal: Rehearsal = {
   },
 };
 
-/** @param more answers to the runbook that the recovery calls */
+/** @param more answers for the runbook that this recovery calls */
 export function compromiseAnswers(place: RehearsalPlace, damage: string, more: Answers = {}): string {
   const record = join(place.folder, 'adr.txt');
   writeFileSync(record, 'Decision record of the lab.\n');
@@ -110,7 +113,10 @@ function state(place: RehearsalPlace): string[] {
   ];
 }
 
-/** No spelling of the administrator's password may stand in what the run wrote; the kit below the data folder holds it, of course. */
+/**
+ * Checks that the administrator's password does not appear, in any encoding, in the files that the run wrote. The kit
+ * in the data folder is excluded.
+ */
 function secretsIn(place: RehearsalPlace): string[] {
   const { password } = keycloakState(place).administrator;
   return filesWith(place.dataDir, password)

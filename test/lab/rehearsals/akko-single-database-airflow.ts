@@ -1,4 +1,7 @@
-/** Drill 1 for Airflow's database: the restored DAGs must not repeat what ran after the dump. Superset's pod stands in for the scheduler. */
+/**
+ * Drill 1 for Airflow's database. The restored DAGs must not rerun tasks that ran after the dump. Superset's pod stands
+ * in for the scheduler.
+ */
 import { akkoOf, dump, sql, startAkko, startSuperset } from '../akko/akko.ts';
 import { akkoSandbox } from '../akko/sandbox.ts';
 import type { Rehearsal } from '../rehearsal.ts';

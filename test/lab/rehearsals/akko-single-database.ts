@@ -1,4 +1,4 @@
-/** Drill 1: a dropped table comes back from the newest dump of before the damage, while its application waits for it. */
+/** Drill 1: a dropped table is restored from the latest dump taken before the damage, while its application waits. */
 import {
   akkoOf,
   DASHBOARDS,
@@ -15,7 +15,7 @@ import { typed, ticked, writeAnswers } from '../answers.ts';
 import { kubectl } from '../kubernetes/cluster.ts';
 import type { Rehearsal, RehearsalPlace } from '../rehearsal.ts';
 
-/** The databases of the server that a restore has kept or left. */
+/** Returns the extra databases that a restore has kept or left behind on the server. */
 export function findOtherDatabases(place: RehearsalPlace, database: string): string[] {
   const names = sql(akkoOf(place), `SELECT datname FROM pg_database WHERE datname LIKE '${database}_%'`);
   return names.split('\n').filter((name) => name !== '');
@@ -43,7 +43,7 @@ export const rehearsal: Rehearsal = {
     await startSuperset(akko);
     const lastGood = await dump(akko, 'superset_metadata');
     const outageAt = dropDashboards(akko);
-    // A job that runs after the damage makes a dump without the table: the runbook must pass it over.
+    // A backup job that runs after the damage produces a dump without the table. The runbook must skip that dump.
     await dump(akko, 'superset_metadata');
     return {
       system: akkoSandbox(place),

@@ -1,4 +1,6 @@
-/** The questions of AKKO's playbook, asked of backups that were really made, and the closing of a quarter with its signature. */
+/**
+ * Runs the verification checks from AKKO's playbook against real backups, followed by the signed quarterly sign-off.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { endAkko } from '../akko/akko.ts';

@@ -1,4 +1,4 @@
-/** A region of a federated Ampora is lost; its peer is a real database behind the documented health endpoints. */
+/** One region of a federated Ampora is lost. Its peer is a real database behind the documented health endpoints. */
 import { join } from 'node:path';
 import { dropDatabase, fillPeer, healthOf, makeSite, peerAnswers } from '../ampora/ampora-site.ts';
 import { giveToLab } from '../lab-account.ts';

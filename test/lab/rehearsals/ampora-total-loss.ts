@@ -1,4 +1,6 @@
-/** Everything of Ampora is lost but its archive: the database is restored to the moment before the accident, beside the server that had it. */
+/**
+ * Only Ampora's archive survives. The database is restored to just before the accident, next to the original server.
+ */
 import { join } from 'node:path';
 import { filesWith } from '../../support/secret-traces.ts';
 import {

@@ -1,4 +1,4 @@
-/** The short way for one engine, which does not ask for the engine or the kind of backup. */
+/** The single-engine shortcut, which does not prompt for the database engine or the backup type. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { kravnRehearsal } from '../kravn/rehearse-kravn.ts';
 import type { Rehearsal } from '../rehearsal.ts';

@@ -1,4 +1,4 @@
-/** The DR cluster already runs, with data of its own that must be kept, and Vault is down. */
+/** The DR cluster is already running and has its own data that must be preserved, and Vault is down. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeAnswers } from '../answers.ts';
@@ -20,7 +20,7 @@ export const rehearsal: Rehearsal = {
     const veza = await startVeza(place);
     dumpVeza(veza);
     writeLateRow(veza);
-    // The newest dump is damaged; the chosen one must be tested instead.
+    // The latest dump is corrupt, so the selected dump must be tested instead.
     const chosen = newestDump(veza);
     writeFileSync(join(veza.kit, 'backups', 'veza_db_29990101_000000.dump'), 'PGDMP');
     prepareZone(veza);

@@ -1,4 +1,4 @@
-/** The region is gone; the platform comes up from the kit, and a real name server leads users there. */
+/** The region is lost. The platform is rebuilt from the kit, and a real name server directs users to it. */
 import { writeAnswers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { failoverAnswers } from '../veza/failover-answers.ts';

@@ -1,4 +1,4 @@
-/** The namespace, its volumes and all that ran are gone; code, kit and dump make it anew. */
+/** The namespace, its volumes and all workloads are lost, and are rebuilt from the code, the kit and the dump. */
 import { typed, writeAnswers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { faultsOfRebuild, loseEverything, REBUILD_PROGRAMS } from '../veza/rebuild.ts';

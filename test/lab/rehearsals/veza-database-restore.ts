@@ -1,4 +1,4 @@
-/** Users were deleted; the newest dump of the backup volume is restored by a pod in the cluster. */
+/** Users were deleted. A pod in the cluster restores the latest dump from the backup volume. */
 import { typed, writeAnswers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { deleteUsers, dumpVeza, endVeza, faults, startVeza, USERS } from '../veza/veza.ts';

@@ -1,4 +1,6 @@
-/** A broken version, a rollback by hand since the platform does none, and the fix later. */
+/**
+ * A broken version is rolled back manually, since the platform has no automatic rollback, and a fix is deployed later.
+ */
 import { ticked, typed, writeAnswers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { deployFaulty, endVeza, faults, startVeza } from '../veza/veza.ts';

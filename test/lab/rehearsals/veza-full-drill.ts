@@ -1,4 +1,4 @@
-/** The quarterly drill: the failover as a called runbook, the criteria afterwards, and everything taken away at the end. */
+/** The quarterly exercise: calls the failover runbook, checks the success criteria, and tears everything down. */
 import { ticked, writeAnswers } from '../answers.ts';
 import { kubectl } from '../kubernetes/cluster.ts';
 import type { Rehearsal } from '../rehearsal.ts';

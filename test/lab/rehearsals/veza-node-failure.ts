@@ -1,4 +1,4 @@
-/** The drill machine has one node, so its pods are taken away and not the node: they come back by themselves. */
+/** The lab has only one node, so its pods are deleted instead of the node. They are recreated automatically. */
 import { ticked, typed, writeAnswers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { endVeza, faults, startVeza } from '../veza/veza.ts';

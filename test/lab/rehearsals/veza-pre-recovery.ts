@@ -1,4 +1,6 @@
-/** The checklist, with a dump that is really restored. The outage began two hours ago, and no WAL has come since. */
+/**
+ * Runs the checklist with a real dump restore. The incident started two hours ago, and no WAL has been archived since.
+ */
 import { ticked, writeAnswers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { ageRepository, makeHistory } from '../veza/history.ts';

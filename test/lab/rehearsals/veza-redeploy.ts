@@ -1,4 +1,7 @@
-/** The commit of the kit's bundle is named, the kit's image is pushed to a real registry, and the node pulls it by its digest. */
+/**
+ * Identifies the commit in the kit's bundle, pushes the kit's image to a real registry, and has the node pull it by
+ * digest.
+ */
 import { writeAnswers } from '../answers.ts';
 import { kubectl } from '../kubernetes/cluster.ts';
 import type { Rehearsal } from '../rehearsal.ts';

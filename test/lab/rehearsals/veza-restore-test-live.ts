@@ -1,4 +1,4 @@
-/** A live test must remove its namespace too: it holds the data of production. */
+/** A live test must also remove its namespace, because it contains production data. */
 import { join } from 'node:path';
 import type { Rehearsal } from '../rehearsal.ts';
 import { API_SERVER, labValues } from '../veza/sandbox.ts';

@@ -1,4 +1,4 @@
-/** The newest dump of the kit is restored into a server of its own, which is gone afterwards. */
+/** Restores the kit's latest dump into a temporary server, which is removed afterwards. */
 import { ticked, writeAnswers } from '../answers.ts';
 import { kubectl } from '../kubernetes/cluster.ts';
 import type { Rehearsal } from '../rehearsal.ts';

@@ -1,4 +1,4 @@
-/** The runbook itself rolls out a version whose image does not exist, notices it, and goes back. */
+/** The runbook itself deploys a version whose image does not exist, detects the failure, and rolls back. */
 import { ticked, typed, writeAnswers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { endVeza, faults, FAULTY_IMAGE, startVeza } from '../veza/veza.ts';

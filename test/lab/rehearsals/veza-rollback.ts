@@ -1,4 +1,7 @@
-/** A version whose image does not exist was rolled out; the one before comes back, while the pods of that one still serve. */
+/**
+ * A version whose image does not exist was deployed. It is rolled back while the previous version's pods are still
+ * serving.
+ */
 import { typed, writeAnswers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { deployFaulty, endVeza, faults, startVeza } from '../veza/veza.ts';

@@ -1,4 +1,6 @@
-/** The lab's object storage as rehearsals use it: addresses, credentials and Amazon's own client, through which their buckets are filled. */
+/**
+ * The lab's object storage for rehearsals: endpoints, credentials, and the AWS SDK client that populates their buckets.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import {
   CreateBucketCommand,
@@ -28,7 +30,7 @@ export function s3Client(endpoint = S3_ENDPOINT): S3Client {
   });
 }
 
-/** As the AWS command line reads it. */
+/** Writes a credentials file in AWS CLI format. */
 export function writeCredentials(path: string): void {
   writeFileSync(path, `[default]\naws_access_key_id = ${S3_KEY}\naws_secret_access_key = ${S3_SECRET}\n`, {
     mode: 0o600,
@@ -36,7 +38,7 @@ export function writeCredentials(path: string): void {
   giveToLab(path);
 }
 
-/** `lockDays`: what is put into it cannot be deleted before. */
+/** With `lockDays`, objects in the bucket cannot be deleted for that many days. */
 export async function makeBucket(
   name: string,
   options: { lockDays?: number; mode?: 'COMPLIANCE' | 'GOVERNANCE' } = {},
@@ -57,7 +59,7 @@ export async function makeBucket(
     );
 }
 
-/** `body` is the path of a file, or bytes. */
+/** `body` is either a file path or the content as a Buffer. */
 export async function putObject(
   bucket: string,
   key: string,
@@ -68,7 +70,9 @@ export async function putObject(
   await client.send(new PutObjectCommand({ Bucket: bucket, Key: key, Body: bytes }));
 }
 
-/** Everything in the bucket and the bucket. What Object Lock keeps stays, and is no error: it goes with the server. */
+/**
+ * Deletes the bucket and its contents. Objects retained by Object Lock are silently left until the server is removed.
+ */
 export async function removeBucket(name: string): Promise<void> {
   const client = s3Client();
   const found = await client.send(new ListObjectVersionsCommand({ Bucket: name })).catch(() => null);

@@ -1,6 +1,7 @@
 /**
- * A stand-in for k3d: the lab's own cluster is the one that it makes. `cluster create NAME` needs an API server that answers at KUBECONFIG;
- * `cluster delete NAME` takes out of it what a recovery of AKKO put there; `cluster list` names those that were made and not deleted.
+ * A stand-in for k3d that reuses the lab's cluster. `cluster create NAME` requires a reachable API server in
+ * KUBECONFIG. `cluster delete NAME` removes what an AKKO recovery deployed. `cluster list` lists the clusters that were
+ * created and not deleted.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,7 +14,10 @@ function kubectl(kubeconfig: string, ...words: string[]): void {
   execFileSync('kubectl', [`--kubeconfig=${kubeconfig}`, ...words], { stdio: ['ignore', 'ignore', 'inherit'] });
 }
 
-/** The kubelet can take a minute to confirm that a pod is gone, and the namespace then waits longer still. A deleted cluster waits for no pod. */
+/**
+ * Does not wait for pods, like a real cluster deletion. The kubelet can take a minute to confirm that a pod is gone,
+ * and the namespace takes longer still.
+ */
 function emptyCluster(kubeconfig: string): void {
   const namespaces = ['akko', 'velero'];
   kubectl(kubeconfig, 'delete', 'namespace', ...namespaces, '--ignore-not-found', '--wait=false');

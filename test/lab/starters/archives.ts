@@ -1,4 +1,7 @@
-/** Sites whose backup is one archive. Those of Vaultwarden and GitLab are made up: Debian has neither program. */
+/**
+ * Sites whose backup is a single archive. The Vaultwarden and GitLab archives are synthetic, because Debian packages
+ * neither.
+ */
 import type { Scenario } from './rehearse-starter.ts';
 
 const KEY = 'the-key-of-the-lab-0123456789';
@@ -17,7 +20,7 @@ export const n8n: Scenario = {
       'workflows.json',
       JSON.stringify([{ id: 'flow', name: 'good', active: false, nodes: [], connections: {} }]),
     );
-    // Without the file config, only decrypting shows a wrong key.
+    // Without the `config` file, a wrong key can only be detected by decrypting.
     site.sh(`export ${QUIET} N8N_ENCRYPTION_KEY=${KEY}
       n8n import:credentials --input=credentials.json; n8n import:workflow --input=workflows.json
       tar --exclude=config -C home -czf n8n.tar.gz .n8n

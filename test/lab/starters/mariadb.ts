@@ -1,4 +1,4 @@
-/** Sites with MariaDB. */
+/** Sites that use MariaDB. */
 import { join } from 'node:path';
 import type { Scenario } from './rehearse-starter.ts';
 import type { Site } from './site.ts';
@@ -30,7 +30,7 @@ export const mariadb: Scenario = {
       `${SQL} app`,
       "CREATE TABLE notes (state text, bytes blob); INSERT INTO notes VALUES ('good', 0xff000d0a); CREATE VIEW shown AS SELECT * FROM notes",
     );
-    // Neither the other database of the dump nor its line for a replica may reach the server.
+    // The restore must apply neither the dump's other database nor its replication statement.
     site.sh(SQL, "CREATE DATABASE other; CREATE TABLE other.notes AS SELECT 'old' AS state");
     const forReplica = "sed '0,/^DROP TABLE/s//CHANGE MASTER TO MASTER_LOG_POS=4;\\n&/'";
     site.sh(`${DUMP} --add-drop-database --databases app other | ${forReplica} | gzip > dump.sql.gz`);
@@ -87,7 +87,7 @@ export const wordpress: Scenario = {
   faults: [{ step: 'read-site', spoil: 'tar --exclude=uploads -cf files.tar live' }],
 };
 
-/** Debian has no Nextcloud server: only the layout of this backup is Nextcloud's. */
+/** Debian has no Nextcloud server, so this backup only imitates Nextcloud's layout. */
 export const nextcloud: Scenario = {
   starter: 'nextcloud',
   programs: PROGRAMS,

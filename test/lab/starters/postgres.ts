@@ -1,4 +1,4 @@
-/** Sites with PostgreSQL. */
+/** Sites that use PostgreSQL. */
 import { until } from '../daemon.ts';
 import type { Scenario } from './rehearse-starter.ts';
 import type { Site } from './site.ts';
@@ -48,7 +48,7 @@ export const postgresPitr: Scenario = {
   programs: ['psql', 'postgres', 'pg_ctl', 'pg_controldata', 'pg_verifybackup'],
   async build(site) {
     await startPostgres(site);
-    // Only the WAL holds the good state.
+    // The good state exists only in the WAL.
     site.sh(`${DAMAGE}; pg_basebackup -h "$PWD" -U postgres --checkpoint=fast --no-sync -D base-1`);
     site.sh(`${PSQL} app -c "UPDATE notes SET state = 'good'"; sleep 1`);
     const restore_to = new Date().toISOString();

@@ -1,6 +1,7 @@
 /**
- * A ready recovery as a person uses it: copied by `runbook new --from`, then run with the parameters of a damaged site. A rehearsal must
- * leave that site as it is and stop at a bad backup. A live run must bring the data back and keep what was there.
+ * Tests a template the way a user would: copies it with `runbook new --from` and runs it with the parameters of a
+ * broken site. A rehearsal must leave the site unchanged and stop on a bad backup. A live run must restore the data and
+ * keep a copy of the previous state.
  */
 import { readFileSync } from 'node:fs';
 import { parseRunbook } from '../../../electron/engine/runbooks/format/parse.ts';
@@ -14,17 +15,20 @@ import { Site } from './site.ts';
 export interface Scenario {
   starter: string;
   units?: readonly string[];
-  /** Real programs besides the system's own tools. */
+  /** Real programs that are used in addition to the standard system tools. */
   programs: readonly string[];
-  /** Programs that only a live run starts, and that the lab lacks. `ready` looks for them. */
+  /** Programs that only a live run starts and that the lab does not have. `ready` checks for them. */
   absent?: readonly string[];
   env?: Record<string, string>;
-  /** Makes a site that holds "good", backs it up, and changes it to "damaged". Returns the parameters. */
+  /**
+   * Creates a site containing `good`, backs it up, and changes the content to `damaged`. Returns the runbook
+   * parameters.
+   */
   build(site: Site): Promise<Record<string, string>>;
-  /** Scripts that print what the site holds, and what the kept copy holds. */
+  /** Scripts that print the site's current content and the content of the preserved copy. */
   present: string;
   kept?: string;
-  /** One more rehearsal each, after `spoil` has run; it must fail at `step`. */
+  /** Each fault adds a rehearsal that runs after `spoil` and must fail at `step`. */
   faults: readonly { step: string; spoil?: string; env?: Record<string, string> }[];
 }
 

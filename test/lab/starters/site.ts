@@ -1,4 +1,4 @@
-/** Somebody's server in the folder of one rehearsal: its files, its services, and a stand-in for systemctl. */
+/** A simulated server in a rehearsal's folder, with its files, its services and a systemctl stub. */
 import { globSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { until } from '../daemon.ts';
@@ -45,7 +45,7 @@ export class Site {
     this.sh(`chmod +x bin/${program}`);
   }
 
-  /** @param probe succeeds when the service is up */
+  /** @param probe shell command that succeeds once the service is up */
   async serve(name: string, command: string, probe: string): Promise<void> {
     this.write('bin/systemctl', SYSTEMCTL);
     this.write(`${name}.service`, `exec ${command} >> ${name}.log 2>&1\n`);

@@ -1,4 +1,4 @@
-/** Sites whose backup is one snapshot. */
+/** Sites whose backup is a single snapshot. */
 import type { Scenario } from './rehearse-starter.ts';
 
 const REDIS_PORT = '18472';

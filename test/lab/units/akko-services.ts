@@ -1,4 +1,7 @@
-/** Stand-ins for two services of AKKO that are not to be had: Keycloak's Admin API, and the query endpoint of the logs layer. */
+/**
+ * Stand-ins for two AKKO services that are not available here: Keycloak's Admin API and the query endpoint of the logs
+ * layer.
+ */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { KeycloakState } from '../akko/keycloak-state.ts';

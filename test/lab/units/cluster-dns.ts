@@ -1,6 +1,6 @@
 /**
- * The cluster's name service: knot at the address that pods ask, with a zone that follows the API server. It stands in for CoreDNS, which
- * Debian does not have; services have no addresses of their own here, so names lead to pods.
+ * Cluster DNS: Knot listens on the address that pods query, with a zone that is synced from the API server. It stands
+ * in for CoreDNS, which Debian does not package. Services have no cluster IPs here, so names resolve to pods.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -94,7 +94,7 @@ function configOf(folder: string): string {
   ].join('\n');
 }
 
-/** The first address of a name, or an empty text. */
+/** Returns the first address for a name, or an empty string. */
 export function resolve(name: string): string {
   return (
     execFileSync('kdig', [`@${DNS_SERVICE}`, '+short', '+timeout=1', '+retry=0', name, 'A'], {

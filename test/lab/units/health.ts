@@ -1,4 +1,4 @@
-/** Health endpoints of applications that the lab does not have; what they say comes from the restored database. */
+/** Health endpoints for applications that the lab does not have. Their responses are based on the restored database. */
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { daemonRuns, lastLines, startDaemon, stopDaemon, until } from '../daemon.ts';
@@ -7,7 +7,7 @@ import { giveToLab } from '../lab-account.ts';
 import { unitFolder } from '../place.ts';
 import type { LabPlace, LabUnit } from '../unit.ts';
 
-/** Those that the shipped runbooks name for rehearsals. */
+/** The ports that the built-in runbooks use in rehearsals. */
 export const HEALTH_PORTS = [18080, 18081, 18082, 18083, 18084, 18085, 18086, 17485, 17488];
 
 export const unit: LabUnit = {
@@ -68,7 +68,7 @@ function writeEndpoints(place: LabPlace, endpoints: EndpointsInput): void {
   renameSync(`${file}.part`, file);
 }
 
-/** What this port answers from now on; an empty list takes its endpoints away. */
+/** Replaces the endpoints served on this port. An empty list removes them. */
 export function serve(place: LabPlace, port: number, endpoints: readonly EndpointInput[]): void {
   if (!HEALTH_PORTS.includes(port)) throw new Error(`the health unit does not listen on port ${port}`);
   writeEndpoints(place, { ...readEndpoints(place), [String(port)]: [...endpoints] });

@@ -1,4 +1,4 @@
-/** An authoritative name server on loopback whose zone is changed while it runs, as a cutover does. */
+/** An authoritative name server on loopback whose zone can be updated at runtime, as in a cutover. */
 import { randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import type { LabPlace, LabUnit } from '../unit.ts';
 const PACKAGES = ['knot', 'knot-dnsutils'];
 export const DNS_PORT = 15353;
 export const ZONE = 'kredete.test';
-/** The one name of each zone. Before anything was moved it leads to the region that will be lost. */
+/** The only host name in each zone. It initially resolves to the region that will be lost. */
 const NAMES: Readonly<Record<string, string>> = { [ZONE]: 'api', 'veza.test': 'app', 'customer.example': 'akko' };
 export const FIRST_ADDRESS = '127.0.0.1';
 
@@ -103,7 +103,7 @@ function writeSettings(folder: string): void {
   giveToLab(folder);
 }
 
-/** The addresses that the server gives, one a line; empty when it does not know the name. */
+/** Returns the resolved addresses, one per line, or an empty string if the name is unknown. */
 export function resolve(place: LabPlace, name: string): string {
   return labRun(
     ['kdig', '@127.0.0.1', '-p', String(DNS_PORT), '+short', '+timeout=2', '+retry=0', name, 'A'],
@@ -111,17 +111,17 @@ export function resolve(place: LabPlace, name: string): string {
   ).trim();
 }
 
-/** The key for updates, as knsupdate reads it. */
+/** Returns the path of the update key, in knsupdate format. */
 export function updateKey(place: LabPlace): string {
   return join(place.state, unit.name, 'update.key');
 }
 
-/** Every name leads where it led at the beginning. */
+/** Resets every name to its initial address. */
 export function moveNamesBack(place: LabPlace): void {
   for (const [zone, name] of Object.entries(NAMES)) moveName(place, `${name}.${zone}`, FIRST_ADDRESS, 60, zone);
 }
 
-/** Moves the name, as the provider's automatic failover would: a signed dynamic update. */
+/** Repoints the name with a signed dynamic update, as the provider's automatic failover would. */
 export function moveName(place: LabPlace, name: string, address: string, lifetime = 60, zone = ZONE): void {
   const folder = join(place.state, unit.name);
   const update = [

@@ -1,4 +1,4 @@
-/** A real node of the cluster: a kubelet on Debian's containerd and runc, with images that were made here. Its address is 127.0.0.1. */
+/** A real cluster node at 127.0.0.1: a kubelet on Debian's containerd and runc, with locally built images. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import { labPlace, unitFolder } from '../place.ts';
 import type { LabPlace, LabUnit } from '../unit.ts';
 
 const PACKAGES = ['containerd', 'runc', 'containernetworking-plugins', 'iproute2', ...IMAGE_PACKAGES];
-/** Where pods ask for names; in the range of service addresses. */
+/** DNS server address for pods, within the service address range. */
 export const DNS_SERVICE = '10.233.0.10';
 export const PODS = '10.244.77.0/24';
 
@@ -50,7 +50,7 @@ function isOurs(place: LabPlace): boolean {
   return existsSync(join(place.state, 'kubelet', 'marks.json'));
 }
 
-/** ctr of containerd, in Kubernetes' own namespace of images and containers. */
+/** Runs containerd's ctr in the Kubernetes namespace (k8s.io). */
 export function ctr(place: LabPlace, ...words: string[]): string {
   return execFileSync('ctr', ['--address', join(place.state, 'kubelet', 'c.sock'), '--namespace', 'k8s.io', ...words], {
     env: labEnv(),
@@ -85,7 +85,7 @@ async function startContainerd(place: LabPlace, folder: string): Promise<void> {
   for (const archive of imageArchives(place)) ctr(place, 'images', 'import', archive);
 }
 
-/** `restrict_oom_score_adj`: a machine in a container may not lower that score. */
+/** `restrict_oom_score_adj` is set because a host that is itself a container cannot lower the OOM score. */
 function containerdConfig(folder: string): string {
   return `version = 2
 root = "${folder}/root"
@@ -169,7 +169,7 @@ async function startKubelet(place: LabPlace, folder: string): Promise<void> {
   kubectl(place, ['wait', '--for=condition=Ready', `node/${NODE}`, '--timeout=60s']);
 }
 
-/** As a cloud provider would: 127.0.0.1, so that exec, logs and cp stay on loopback. */
+/** Sets the node address as a cloud provider would. Using 127.0.0.1 keeps exec, logs and cp on loopback. */
 function giveAddress(place: LabPlace): void {
   const node: unknown = JSON.parse(kubectl(place, ['get', '--raw', `/api/v1/nodes/${NODE}`]));
   if (typeof node !== 'object' || node === null || !('status' in node) || typeof node.status !== 'object')
@@ -185,12 +185,12 @@ function giveAddress(place: LabPlace): void {
     },
   };
   kubectl(place, ['replace', '--raw', `/api/v1/nodes/${NODE}/status`, '--filename=-'], JSON.stringify(changed));
-  // A node that was here before has lost its taint already.
+  // A node that was registered before no longer has the taint.
   if (JSON.stringify(node).includes('node.cloudprovider.kubernetes.io/uninitialized'))
     kubectl(place, ['taint', 'node', NODE, 'node.cloudprovider.kubernetes.io/uninitialized-']);
 }
 
-/** The kubelet first, or it starts again what is ended here. */
+/** Stops the kubelet first, or it would restart the containers. */
 async function down(place: LabPlace): Promise<void> {
   const folder = join(place.state, 'kubelet');
   if (!existsSync(folder)) return;
@@ -226,7 +226,7 @@ function list(text: string): string[] {
   return text.split('\n').filter((line) => line !== '');
 }
 
-/** One that has ended by itself in the meantime is as good. */
+/** Ignores errors, because the container may already have exited. */
 function attempt(act: () => unknown): void {
   try {
     act();

@@ -1,4 +1,7 @@
-/** A real control plane of Kubernetes 1.20: API server, controllers and scheduler on Debian's etcd, on loopback. */
+/**
+ * A real Kubernetes 1.20 control plane on loopback: API server, controller manager and scheduler, backed by Debian's
+ * etcd.
+ */
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** A MariaDB on loopback, and an account that may make the databases of Kravn and no others. */
+/** A MariaDB server on loopback, with an account that can only create Kravn's databases. */
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
@@ -13,7 +13,7 @@ import type { LabPlace, LabUnit } from '../unit.ts';
 const PACKAGES = ['mariadb-server', 'mariadb-client'];
 export const MARIADB_PORT = 33069;
 export const MARIADB_USER = 'drill';
-/** The server's own administrator is the account that it runs under, let in through the socket. */
+/** The server's administrator is the account that it runs under, authenticated through the socket. */
 const OWNER = process.getuid?.() === 0 ? 'postgres' : userInfo().username;
 
 export const unit: LabUnit = {
@@ -94,7 +94,10 @@ export function mariadbPassword(place: LabPlace): string {
   return readFileSync(join(place.state, unit.name, 'password'), 'utf8').trim();
 }
 
-/** Runs the text as the server's administrator and gives the rows, without the last line break. Throws with the client's words. */
+/**
+ * Runs SQL as the administrator and returns the rows without the trailing newline. Throws with the client's error
+ * message.
+ */
 export function mariadb(place: LabPlace, text: string, database = ''): string {
   return labRun(
     [
@@ -113,7 +116,7 @@ export function mariadb(place: LabPlace, text: string, database = ''): string {
   ).trim();
 }
 
-/** A dump as mysqldump writes it, with the lines that drop, create and USE the database. */
+/** Writes a mysqldump dump that includes the DROP, CREATE and USE statements for the database. */
 export function mariadbDump(place: LabPlace, database: string, file: string): void {
   labRun(
     [

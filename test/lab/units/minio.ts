@@ -1,4 +1,7 @@
-/** Two MinIO servers and their client mc, from conda-forge: a replica with Object Lock, and the store that is filled from it. */
+/**
+ * Two MinIO servers and the mc client, from conda-forge: a replica with Object Lock, and the store that is restored
+ * from it.
+ */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, cpSync, existsSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -71,12 +74,12 @@ export const unit: LabUnit = {
   },
 };
 
-/** Joins the PATH of a run. */
+/** Returns the folder to add to a run's PATH. */
 export function minioPrograms(place: LabPlace): string {
   return join(place.state, unit.name, 'bin');
 }
 
-/** With the aliases `replica` and `store`. @returns what it prints */
+/** Runs mc with the aliases `replica` and `store`, and returns its output. */
 function mc(place: LabPlace, ...words: string[]): string {
   const aliases = SERVERS.map(
     (name) => [`MC_HOST_${name}`, minioUrl(name).replace('//', `//${S3_KEY}:${S3_SECRET}@`)] as const,

@@ -1,6 +1,6 @@
 /**
- * The control plane of AWS (RDS, S3, Route 53, Parameter Store, Secrets Manager), emulated by moto. It keeps its state in memory and moves no
- * data: a failover changes what RDS says, not a database.
+ * The AWS control plane (RDS, S3, Route 53, Parameter Store, Secrets Manager), emulated by moto. It keeps its state in
+ * memory and moves no data, so a failover only changes what RDS reports.
  */
 import { spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
@@ -54,19 +54,19 @@ function motoHere(): boolean {
   return spawnSync('moto_server', ['--help'], { stdio: 'ignore' }).status === 0;
 }
 
-/** Environment of the AWS command line: the lab's profile and no other. */
+/** Returns the AWS CLI environment, restricted to the lab's profile. */
 export function awsFiles(place: LabPlace): { AWS_CONFIG_FILE: string; AWS_SHARED_CREDENTIALS_FILE: string } {
   const folder = join(place.state, unit.name);
   return { AWS_CONFIG_FILE: join(folder, 'config'), AWS_SHARED_CREDENTIALS_FILE: join(folder, 'credentials') };
 }
 
-/** Forgets everything: the next drill begins with an empty account. */
+/** Resets moto so that the next rehearsal starts with an empty account. */
 export async function emptyAws(): Promise<void> {
   const answer = await fetch(`${AWS_URL}/moto-api/reset`, { method: 'POST' });
   if (!answer.ok) throw new Error(`moto did not reset: ${answer.status}`);
 }
 
-/** The AWS command line against the emulation; what it prints, without the last line break. */
+/** Runs the AWS CLI against the emulator and returns its output without the trailing newline. */
 export function aws(place: LabPlace, region: string, ...words: string[]): string {
   const env = {
     PATH: '/usr/local/bin:/usr/bin:/bin',

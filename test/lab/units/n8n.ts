@@ -1,4 +1,7 @@
-/** The n8n program, from its makers' npm package. No install script runs; its SQLite module is built against Debian's library. */
+/**
+ * Provides n8n from its official npm package. Install scripts are disabled, and its SQLite module is built against
+ * Debian's library.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -53,7 +56,7 @@ function install(folder: string): void {
     '--legacy-peer-deps',
     '--loglevel=error',
   ];
-  // npm takes a package that an interrupted install has half unpacked for a whole one.
+  // npm would treat a package that an interrupted install only partly extracted as complete.
   const installed = join(folder, 'installed');
   if (!existsSync(installed)) {
     rmSync(join(folder, 'node_modules'), { recursive: true, force: true });

@@ -1,4 +1,4 @@
-/** A PostgreSQL 15 on loopback that archives its WAL into an encrypted pgBackRest repository. */
+/** A PostgreSQL 15 server on loopback that archives its WAL to an encrypted pgBackRest repository. */
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -56,12 +56,12 @@ export const unit: LabUnit = {
 
 export interface LabPostgres {
   server: PostgresServer;
-  /** The repository of the stanza; AES-256-CBC, its key stands in the configuration. */
+  /** The stanza's repository, encrypted with AES-256-CBC. The key is in the configuration file. */
   repository: string;
   config: string;
   sql(text: string, database?: string): string;
   pgbackrest(...words: string[]): string;
-  /** Runs one of PostgreSQL's client programs against it as the superuser. */
+  /** Runs a PostgreSQL client program against the server as the superuser. */
   client(program: string, ...words: string[]): string;
 }
 

@@ -1,4 +1,4 @@
-/** A real Redis on loopback, with a password and its data on disk. */
+/** A real Redis server on loopback, with a password and on-disk persistence. */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,7 @@ import { ensurePackages, packagesMissing } from '../packages.ts';
 import { unitFolder } from '../place.ts';
 import type { LabPlace, LabUnit } from '../unit.ts';
 
-// Debian's redis-server would start a service of its own; its program is the one of redis-tools under another name.
+// Debian's redis-server package would start a system service. Its binary is the one in redis-tools under another name.
 const PACKAGES = ['redis-tools'];
 export const REDIS_PORT = 15_379;
 
@@ -58,7 +58,7 @@ export const unit: LabUnit = {
   },
 };
 
-/** The password goes by the environment: a command line can be read by everybody. */
+/** Passes the password in the environment, because any user can read a command line. */
 export function ask(place: LabPlace, ...command: string[]): string {
   const password = readFileSync(join(place.state, 'redis', 'password'), 'utf8').trim();
   return execFileSync('redis-cli', ['-p', String(REDIS_PORT), ...command], {

@@ -1,4 +1,7 @@
-/** A real container registry (Debian's docker-registry), on loopback and without TLS, as containerd and skopeo accept it there. */
+/**
+ * A real container registry (Debian's docker-registry). It runs on loopback, where containerd and skopeo do not require
+ * TLS.
+ */
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { daemonRuns, lastLines, startDaemon, stopDaemon, until } from '../daemon.ts';

@@ -1,4 +1,7 @@
-/** A real S3 server: Ceph's object gateway on one monitor and one object store in memory. It knows versions and Object Lock. */
+/**
+ * A real S3 server: Ceph's object gateway with one monitor and one in-memory OSD. It supports versioning and Object
+ * Lock.
+ */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { CEPH_DAEMONS, CEPH_PACKAGES, cephEnvironment, startCeph } from '../../support/ceph-store.ts';
@@ -27,14 +30,15 @@ export const unit: LabUnit = {
         return await start(unitFolder(place, 's3'));
       } catch (error) {
         await unit.down(place);
-        // Right after its start the monitor sometimes refuses the first store ("wrong fsid"); a new one takes it.
+        // Right after startup, the monitor sometimes rejects the first OSD with "wrong fsid". A fresh monitor accepts
+        // it.
         if (attempt === ATTEMPTS) throw error;
       }
     }
   },
   async down(place) {
     const folder = join(place.state, 's3');
-    // The store is in memory, so there is nothing that a patient end would save.
+    // The OSD is in memory, so there is no need to wait for a clean shutdown.
     for (const name of [...CEPH_DAEMONS].reverse()) await stopDaemon(folder, name, name === 'osd.0' ? 1000 : 5000);
     rmSync(folder, { recursive: true, force: true });
   },

@@ -1,4 +1,7 @@
-/** What a second node would do to pods that share a ReadWriteOnce claim, in the namespaces that ask for it. No pod runs on it. */
+/**
+ * Simulates the effect of a second node on pods that share a ReadWriteOnce claim, in namespaces that opt in. No pod
+ * runs on that node.
+ */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeAuthority, makeLeaf } from '../../support/certificates.ts';
@@ -9,7 +12,7 @@ import type { LabUnit } from '../unit.ts';
 
 const NAME = 'second-node-stand-in';
 const PORT = KUBELET_PORT + 5;
-/** Labels of a namespace whose pods meet the second node. */
+/** Labels that opt a namespace in to the simulated second node. */
 export const TWO_NODES = { 'second-node': 'stand-in' };
 
 export const unit: LabUnit = {
@@ -47,7 +50,7 @@ export const unit: LabUnit = {
     daemonRuns(join(place.state, NAME), 'webhook') ? { webhook: `https://127.0.0.1:${PORT}` } : null,
 };
 
-/** A webhook that does not answer refuses the pod, so no rehearsal passes without it. */
+/** The webhook fails closed, so a rehearsal cannot pass while it is down. */
 function registration(caBundle: string): object {
   return {
     apiVersion: 'admissionregistration.k8s.io/v1',

@@ -1,4 +1,6 @@
-/** Programs that the runbooks start and that are not to be had here. Each says that it is a stand-in. */
+/**
+ * Stand-ins for programs that the runbooks start but that are not available here. Each identifies itself as a stand-in.
+ */
 import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { unitFolder } from '../place.ts';
@@ -32,7 +34,7 @@ export const unit: LabUnit = {
   },
 };
 
-/** Joins the PATH of a run. */
+/** Returns the folder to add to a run's PATH. */
 export function toolFolder(place: LabPlace): string {
   return join(place.state, unit.name, 'bin');
 }

@@ -1,4 +1,4 @@
-/** A primary and a standby that streams from it, on loopback: what a failover needs. */
+/** A primary and a streaming standby on loopback, for failover rehearsals. */
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { until } from '../daemon.ts';
@@ -21,7 +21,10 @@ import {
 import type { LabPlace, LabUnit } from '../unit.ts';
 
 const PACKAGES = ['postgresql-15'];
-/** Both have the same port, as in two regions, and addresses of their own: an application that is told the new one really changes over. */
+/**
+ * Both servers use the same port on different addresses, as in two regions, so an application that is given the new
+ * address really switches servers.
+ */
 export const PAIR_PORT = 55452;
 export const PRIMARY_HOST = '127.0.0.1';
 export const STANDBY_HOST = '127.0.0.2';
@@ -63,7 +66,7 @@ export interface Pair {
   standby: PostgresServer;
 }
 
-/** Both have the same password, since the standby is a copy. */
+/** Both servers have the same password, because the standby is a copy of the primary. */
 export function pairIn(place: LabPlace): Pair {
   const folder = join(place.state, unit.name);
   return {
@@ -72,7 +75,10 @@ export function pairIn(place: LabPlace): Pair {
   };
 }
 
-/** A pair that streams, with an empty database of this name and the rows that `fill` makes; what an earlier failover left is gone. */
+/**
+ * Resets the pair to streaming replication, discarding any earlier failover, and recreates the database with the rows
+ * from `fill`.
+ */
 export async function renewPair(place: LabPlace, database: string, fill: string): Promise<Pair> {
   const pair = pairIn(place);
   startServer(pair.primary);
@@ -88,7 +94,7 @@ function createPrimary(primary: PostgresServer): void {
   createServer(primary, ['wal_level = replica', 'wal_log_hints = on', 'hot_standby = on', 'max_wal_senders = 5']);
 }
 
-/** Makes the standby anew from the primary, unless it is one; returns when it has replayed what the primary wrote. */
+/** Rebuilds the standby from the primary unless it is still a standby, and waits until it has caught up. */
 async function follow(place: LabPlace): Promise<void> {
   const { primary, standby } = pairIn(place);
   if (!existsSync(join(standby.data, 'standby.signal'))) {

@@ -1,4 +1,4 @@
-/** The programs that the ready recoveries start. Each rehearsal starts its own servers. */
+/** The programs that the templates use. Each rehearsal starts its own servers. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ const PACKAGES = [
   ...['postgresql', 'mariadb-server-core', 'mariadb-client', 'redis-tools', 'etcd-client', 'sqlite3'],
   ...['php-cli', 'php-mysql', 'docker-compose', 'curl'],
 ];
-/** Installing these would start a service. */
+/** These packages are only extracted, because installing them would start a service. */
 const UNPACKED = ['wordpress', 'wordpress-theme-twentytwentythree', 'etcd-server'];
 const DOCKER = `#!/bin/sh
 # A stand-in: it passes on the one command that needs no engine.
@@ -33,7 +33,7 @@ export const unit: LabUnit = {
     execFileSync('apt-get', ['download', ...UNPACKED], { cwd, env: labEnv(), stdio: 'pipe' });
     for (const file of readdirSync(cwd).filter((name) => name.endsWith('.deb')))
       execFileSync('dpkg-deb', ['--extract', file, '.'], { cwd });
-    symlinkSync('/usr/bin/redis-check-rdb', join(cwd, 'usr/bin/redis-server')); // as Debian's redis-server does
+    symlinkSync('/usr/bin/redis-check-rdb', join(cwd, 'usr/bin/redis-server')); // Same symlink as in Debian's redis-server.
     writeFileSync(join(cwd, 'usr/bin/docker'), DOCKER, { mode: 0o755 });
   },
   async down(place) {

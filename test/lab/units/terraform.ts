@@ -1,10 +1,13 @@
-/** The terraform program, where the machine has it: neither Debian nor npm carries it. Only its builtin provider is used. */
+/**
+ * Uses the machine's terraform if it is installed, since neither Debian nor npm provides it. Only the built-in provider
+ * is used.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { labEnv } from '../daemon.ts';
 import type { LabUnit } from '../unit.ts';
 
-/** A run of the lab searches these and no other folder. */
+/** Lab runs only search these locations. */
 const PLACES = ['/usr/local/bin/terraform', '/usr/bin/terraform'];
 const program = (): string | undefined => PLACES.find((path) => existsSync(path));
 

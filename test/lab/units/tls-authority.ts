@@ -1,4 +1,4 @@
-/** A certificate authority of the lab's own, with its list of what it has revoked: the "corporate CA" of the runbooks. */
+/** The lab's own CA and its revocation list. It acts as the "corporate CA" in the runbooks. */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { giveToLab } from '../lab-account.ts';
@@ -55,7 +55,7 @@ export const unit: LabUnit = {
   },
 };
 
-/** Files of the authority; its key lies beside the certificate as ca.key. */
+/** Returns the CA's file paths. Its key is ca.key, next to the certificate. */
 export function authorityIn(place: LabPlace): { folder: string; certificate: string; revocationList: string } {
   const folder = join(place.state, unit.name);
   return { folder, certificate: join(folder, 'ca.crt'), revocationList: join(folder, 'crl.pem') };
@@ -65,7 +65,7 @@ export function runIn(place: LabPlace): Run {
   return (argv, input) => labRun(argv, join(place.state, unit.name), input);
 }
 
-/** Puts the certificate on the list. */
+/** Revokes the certificate and regenerates the revocation list. */
 export function revoke(place: LabPlace, certificate: string): void {
   runIn(place)(['openssl', 'ca', '-config', join(place.state, unit.name, 'ca.conf'), '-revoke', certificate]);
   renewRevocationList(place);

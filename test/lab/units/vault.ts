@@ -1,4 +1,4 @@
-/** A real Vault, from conda-forge, as a development server on loopback. Debian has no package of it. */
+/** A real Vault dev server on loopback. It comes from conda-forge, because Debian does not package it. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -55,12 +55,12 @@ function install(place: LabPlace): void {
   execFileSync('micromamba', [...words, `vault=${VERSION}`], { env: labEnv(), stdio: 'pipe' });
 }
 
-/** Joins the PATH of a run. */
+/** Returns the folder to add to a run's PATH. */
 export function vaultFolder(place: LabPlace): string {
   return join(place.state, unit.name, 'bin');
 }
 
-/** With the root token. It writes when there is a body. */
+/** Calls the Vault API with the root token. Sends a POST if `body` is given. */
 export async function askVault(place: LabPlace, path: string, body?: object): Promise<string> {
   const headers = { 'X-Vault-Token': readFileSync(join(place.state, unit.name, 'root-token'), 'utf8') };
   const writing = body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) };

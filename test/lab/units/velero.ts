@@ -1,4 +1,7 @@
-/** A stand-in for Velero, which is not to be had here: a program of that name that does what Velero documents, with the real API server and S3. */
+/**
+ * A stand-in for Velero, which is not available here. It implements Velero's documented behaviour against the real API
+ * server and S3.
+ */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,12 +35,12 @@ export const unit: LabUnit = {
   },
 };
 
-/** Joins the PATH of a run. */
+/** Returns the folder to add to a run's PATH. */
 export function veleroFolder(place: LabPlace): string {
   return join(place.state, unit.name, 'bin');
 }
 
-/** The program with the administrator's rights; what it prints. */
+/** Runs velero as the cluster administrator and returns its output. */
 export function velero(place: LabPlace, ...words: string[]): string {
   return execFileSync(join(veleroFolder(place), 'velero'), [`--kubeconfig=${kubeconfigOf(place, 'admin')}`, ...words], {
     env: labEnv(),
@@ -45,9 +48,9 @@ export function velero(place: LabPlace, ...words: string[]): string {
   }).toString();
 }
 
-/** Into the lab's cluster, with its backups in this bucket of the lab's object storage. */
+/** Installs Velero in the lab cluster, with its backups in the given bucket of the lab's object storage. */
 export function installVelero(place: LabPlace, to: { bucket: string; prefix?: string; credentials: string }): void {
-  // An earlier one may be on its way out; into its namespace nothing can be put any more.
+  // A previous installation may still be terminating, and nothing can be created in a terminating namespace.
   if (
     kubectl(place, ['get', 'namespace', 'velero', '--ignore-not-found', '--output=jsonpath={.status.phase}']) ===
     'Terminating'
@@ -64,9 +67,9 @@ export function installVelero(place: LabPlace, to: { bucket: string; prefix?: st
   );
 }
 
-/** Its namespace and its resources; none is no error. The backups in the bucket stay. */
+/** Removes Velero's namespace and resources, if they exist. The backups in the bucket are kept. */
 export function removeVelero(place: LabPlace): void {
-  // Its pods hold nothing, and the kubelet can take minutes to confirm that they are gone.
+  // Force-delete the pods. They hold no data, and the kubelet can take minutes to confirm that they are gone.
   kubectl(place, ['--namespace=velero', 'delete', 'deployments,replicasets,pods', '--all', '--force', '--wait=false']);
   deleteNamespace(place, 'velero');
   const plurals = ['backups', 'backupstoragelocations', 'restores', 'schedules'];

@@ -1,4 +1,7 @@
-/** The archive of a backup: one JSON file for each object, below `resources/RESOURCE/namespaces/NAMESPACE/` or `resources/RESOURCE/cluster/`. */
+/**
+ * A backup archive has one JSON file per object, under `resources/RESOURCE/namespaces/NAMESPACE/` or
+ * `resources/RESOURCE/cluster/`.
+ */
 import { execFileSync } from 'node:child_process';
 import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -30,7 +33,7 @@ export function unpack(archive: Buffer): Stored[] {
   });
 }
 
-/** What the archive holds, by kind, as Velero writes it beside the archive. */
+/** Lists the archive's objects by kind, in the format that Velero stores next to the archive. */
 export function resourceList(objects: readonly Stored[]): Record<string, string[]> {
   const list: Record<string, string[]> = {};
   for (const { apiVersion, kind, metadata } of objects)

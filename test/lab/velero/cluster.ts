@@ -1,4 +1,4 @@
-/** The cluster as the stand-in sees it: through kubectl, with the rights and the context that its caller named. */
+/** Cluster access for the stand-in, through kubectl with the caller's kubeconfig and context. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { z } from 'zod';
 import { Backup, Location, NAMESPACE, Schedule, Stored } from './resources.ts';
@@ -22,7 +22,7 @@ export class Cluster {
     }).toString();
   }
 
-  /** Null when it was made, '' when one of that name was there already, otherwise the API server's refusal. */
+  /** Returns null if the object was created, '' if it already existed, or otherwise the API server's error. */
   create(object: object): string | null {
     const { status, stderr } = spawnSync('kubectl', [...this.#options, 'create', '--filename=-'], {
       input: JSON.stringify(object),
@@ -40,7 +40,7 @@ export class Cluster {
     return List.parse(JSON.parse(this.kubectl(['get', ...words, '--output=json']))).items;
   }
 
-  /** Everything that the namespace holds, and the namespace. */
+  /** Returns the namespace and all objects in it. */
   objectsOf(namespace: string): Stored[] {
     const kinds = this.kubectl(['api-resources', '--namespaced', '--verbs=list,create', '--output=name'])
       .trim()
@@ -82,7 +82,7 @@ export class Cluster {
     );
   }
 
-  /** Where the backups lie, with the credentials that Velero keeps in its namespace. */
+  /** Returns the backup store, using the credentials in Velero's namespace. */
   store(): Store {
     const { data } = Secret.parse(
       JSON.parse(this.kubectl(['--namespace', NAMESPACE, 'get', 'secret', 'cloud-credentials', '--output=json'])),

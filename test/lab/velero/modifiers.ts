@@ -1,4 +1,7 @@
-/** What a restore leaves out (`--exclude-resources`, `--selector`) and changes (`--resource-modifier-configmap`: merge patches of plain fields of `spec`). */
+/**
+ * Implements restore filters (`--exclude-resources`, `--selector`) and modifiers (`--resource-modifier-configmap`,
+ * limited to merge patches of plain `spec` fields).
+ */
 import { parse as parseYaml } from 'yaml';
 import { z } from 'zod';
 import type { Cluster } from './cluster.ts';
@@ -15,12 +18,12 @@ const Modifiers = z.strictObject({
 });
 const Patch = z.strictObject({ spec: z.record(z.string(), z.union([z.boolean(), z.number(), z.string()])) });
 
-/** `cronjobs.batch`, `pods`; right for the kinds whose plural adds an s. */
+/** Returns a resource name such as `cronjobs.batch` or `pods`. Only correct for kinds whose plural adds an "s". */
 export function resourceOf({ kind, apiVersion }: Stored): string {
   return [`${kind.toLowerCase()}s`, ...apiVersion.split('/').slice(0, -1)].join('.');
 }
 
-/** @param selector the stand-in knows one form: `LABEL notin (VALUE)` */
+/** @param selector only the form `LABEL notin (VALUE)` is supported */
 export function isSelected({ metadata }: Stored, selector: string | undefined): boolean {
   if (selector === undefined) return true;
   const [, label, value] = /^(\S+) notin \((\S+)\)$/u.exec(selector) ?? [];

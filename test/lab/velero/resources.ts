@@ -1,4 +1,4 @@
-/** Velero's custom resources, so far as the stand-in reads or writes them. */
+/** The subset of Velero's custom resources that the stand-in reads or writes. */
 import { z } from 'zod';
 
 export const GROUP = 'velero.io/v1';
@@ -40,7 +40,7 @@ export const Schedule = z.looseObject({
   spec: z.looseObject({ template: z.looseObject({ includedNamespaces: z.array(z.string()), ttl: z.string() }) }),
 });
 
-/** An object of the cluster as the API server gives it. */
+/** A cluster object as returned by the API server. */
 export const Stored = z.looseObject({
   apiVersion: z.string(),
   kind: z.string(),
@@ -61,7 +61,7 @@ const PLURALS = {
   Schedule: 'schedules',
 } as const;
 
-/** Their definitions; what is in them is Velero's business and not the API server's. */
+/** Returns the CRDs. The API server does not validate the content of these resources. */
 export function definitions(): object[] {
   return Object.entries(PLURALS).map(([kind, plural]) => ({
     apiVersion: 'apiextensions.k8s.io/v1',

@@ -1,8 +1,8 @@
-/** Puts the objects of a backup back into a cluster, in an order in which each finds what it needs. */
+/** Restores a backup's objects into a cluster in dependency order. */
 import type { Cluster } from './cluster.ts';
 import type { Stored } from './resources.ts';
 
-/** As Velero does it: these first, then the rest by kind. */
+/** Like Velero, restore these kinds first, then the rest sorted by kind. */
 const FIRST = [
   'Namespace',
   'StorageClass',
@@ -17,7 +17,7 @@ const FIRST = [
 
 export interface Outcome {
   restored: number;
-  /** Objects that were there already: they stay as they are. */
+  /** Objects that already existed and were left unchanged. */
   skipped: string[];
   errors: string[];
 }
@@ -38,7 +38,10 @@ export function putBack(cluster: Cluster, objects: readonly Stored[]): Outcome {
   return outcome;
 }
 
-/** What a controller makes anew from something that is restored, and what every namespace is born with. */
+/**
+ * Returns true for objects that a controller recreates from a restored owner, and for those that every namespace has by
+ * default.
+ */
 function comesByItself({ kind, metadata, type }: Stored): boolean {
   if ((metadata.ownerReferences ?? []).some(({ controller }) => controller === true)) return true;
   switch (kind) {
@@ -53,7 +56,7 @@ function comesByItself({ kind, metadata, type }: Stored): boolean {
   }
 }
 
-/** Without what belongs to the cluster that it came from. */
+/** Strips the fields that are specific to the source cluster. */
 function bare({ status: _status, metadata, spec, ...rest }: Stored): object {
   const { name, namespace, labels, annotations } = metadata;
   const { clusterIP, clusterIPs: _addresses, volumeName: _volume, ...kept } = spec ?? {};

@@ -1,4 +1,4 @@
-/** Velero's layout in an S3 bucket: `PREFIX/backups/NAME/velero-backup.json`, the archive of the objects, and what it says that it holds. */
+/** Velero's S3 layout: `PREFIX/backups/NAME/velero-backup.json`, the object archive and the resource list. */
 import { GetObjectCommand, ListObjectsV2Command, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
 import { Backup, type Location } from './resources.ts';
 
@@ -38,7 +38,7 @@ export class Store {
     return Buffer.from((await answer.Body?.transformToByteArray()) ?? []);
   }
 
-  /** Every backup whose record lies in the store. */
+  /** Returns every backup that has a metadata file in the store. */
   async backups(): Promise<Backup[]> {
     const { Contents = [] } = await this.#client.send(
       new ListObjectsV2Command({ Bucket: this.#bucket, Prefix: this.#root }),
@@ -54,7 +54,7 @@ export class Store {
   }
 }
 
-/** From a file as the AWS command line reads it, or null. */
+/** Parses an AWS CLI credentials file. Returns null if a key is missing. */
 export function credentialsIn(text: string): Credentials | null {
   const value = (name: string): string | undefined => new RegExp(`^${name}\\s*=\\s*(\\S+)`, 'mu').exec(text)?.[1];
   const [accessKeyId, secretAccessKey] = [value('aws_access_key_id'), value('aws_secret_access_key')];

@@ -1,9 +1,11 @@
 /**
- * A stand-in for Velero, which this machine cannot have. It takes the commands that the runbooks use and does what Velero documents, by itself
- * and at once: objects of a namespace from the real API server into the layout of Velero in a real S3 bucket, and back. It takes no snapshots
- * of volumes. It says on every call that it is a stand-in.
+ * A stand-in for Velero, which is not available on this machine. It supports the commands that the runbooks use and
+ * performs them synchronously, as Velero documents them: it copies a namespace's objects from the real API server to a
+ * real S3 bucket in Velero's layout, and back. It does not take volume snapshots. Every call prints a notice that it is
+ * a stand-in.
  *
- * Usage: velero [--kubeconfig=FILE] [--kubecontext=NAME] version|install|backup-location create|schedule create|backup create|backup get|restore create …
+ * Usage: velero [--kubeconfig=FILE] [--kubecontext=NAME] COMMAND …
+ * Commands: version, install, backup-location create, schedule create, backup create, backup get, restore create
  */
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -88,7 +90,10 @@ function needed(name: 'bucket' | 'secret-file' | 'backup-location-config' | 'inc
   return value;
 }
 
-/** Namespace, custom resources, where the backups lie; the deployment named velero does nothing, the work is done by this program. */
+/**
+ * Creates the namespace, the CRDs and the backup location. The velero Deployment is a placeholder, because this program
+ * does the work.
+ */
 async function install(): Promise<number> {
   const hasLocation = values['no-default-backup-location'] !== true;
   const meta = (name: string): object => ({ name, namespace: NAMESPACE, labels: { component: 'velero' } });
@@ -154,7 +159,7 @@ const nameOf = (metadata: unknown): string =>
     ? metadata.name
     : '';
 
-/** Velero's own loop does it once a minute: what lies in the store becomes known to the cluster. */
+/** Registers the store's backups in the cluster, as Velero's sync loop does once a minute. */
 async function sync(): Promise<number> {
   const known = new Set(cluster.backups().map(({ metadata }) => metadata.name));
   for (const backup of await cluster.store().backups()) {
@@ -203,7 +208,7 @@ function schedule(name: string): number {
   return 0;
 }
 
-/** As Velero writes moments: whole seconds, UTC. */
+/** Formats a time as Velero does, in whole seconds and UTC. */
 const moment = (time: Date): string => `${time.toISOString().slice(0, 19)}Z`;
 
 async function backUp(given: string): Promise<number> {
@@ -239,7 +244,7 @@ async function backUp(given: string): Promise<number> {
   await store.put(name, `${name}.tar.gz`, pack(objects));
   await store.put(name, `${name}-resource-list.json.gz`, gzipSync(JSON.stringify(resourceList(objects))));
   await store.put(name, `${name}-logs.gz`, gzipSync(`backup of ${objects.length} objects by the lab's stand-in\n`));
-  // Last, as Velero does: a backup without its record is none.
+  // Like Velero, write the metadata last, because a backup does not exist without it.
   await store.put(name, 'velero-backup.json', Buffer.from(JSON.stringify(backup)));
   cluster.apply([backup]);
   say(`Backup request "${name}" submitted successfully.`);
@@ -279,7 +284,7 @@ async function show(): Promise<number> {
   return 0;
 }
 
-/** The newest backup of the schedule that was completed, or the one that is named. */
+/** Returns the named backup, or the schedule's latest completed backup. */
 function chosen(backups: readonly Backup[]): Backup {
   const { 'from-backup': name, 'from-schedule': from } = values;
   if ((name === undefined) === (from === undefined))

@@ -1,7 +1,7 @@
-/** What a person answers in a failover to the DR region; the same within the full drill. */
+/** Answers for a failover to the DR region. The full exercise uses the same answers. */
 import { ticked, typed, type Answers } from '../answers.ts';
 
-/** @param call `` for the runbook itself, `fail-over/` where it is called */
+/** @param call empty for the runbook itself, or `fail-over/` when another runbook calls it */
 export function failoverAnswers(
   call: '' | 'fail-over/',
 ): Required<Pick<Answers, 'decisions' | 'confirmations' | 'point_of_no_return'>> {

@@ -1,6 +1,6 @@
 /**
- * The past of Veza's database as a kit holds it: a pgBackRest repository, and beside it a base backup with the archived WAL. Both were made
- * by a real server that is gone, and end after a moment at which the data was still right.
+ * Builds the kit's backup history for Veza's database: a pgBackRest repository, and a base backup with archived WAL.
+ * Both come from a real server that is then removed, and both extend past the last point at which the data was correct.
  */
 import { createHash } from 'node:crypto';
 import { cpSync, globSync, mkdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
@@ -20,19 +20,19 @@ import {
 } from '../postgres-server.ts';
 import { SCHEMA, USERS, type Veza } from './veza.ts';
 
-/** Users who came after the backups were taken: only the archived WAL knows them. */
+/** Number of users added after the backups, who exist only in the archived WAL. */
 const LATER = 250;
 export const USERS_AT_MOMENT = USERS + LATER;
 const PORT = 25_456;
 
 export interface History {
-  /** The last good moment, as PostgreSQL reads it. */
+  /** Last known good time, in PostgreSQL's timestamp format. */
   moment: string;
-  /** A moment later, RFC 3339 UTC: most users are deleted. */
+  /** Time shortly afterwards when most users were deleted (RFC 3339, UTC). */
   outageAt: string;
 }
 
-/** Takes about ten seconds. The password of the application's account is put into the kit as `pg-password`. */
+/** Takes about ten seconds. Also writes the application account's password to `pg-password` in the kit. */
 export function makeHistory(veza: Veza, { isDamaged } = { isDamaged: true }): History {
   ensurePackages(['postgresql-15', 'pgbackrest']);
   const folder = join(veza.place.folder, 'past');
@@ -61,7 +61,7 @@ export function makeHistory(veza: Veza, { isDamaged } = { isDamaged: true }): Hi
   }
 }
 
-/** Dates the repository back, as if the cluster had been lost two hours ago. Returns when, RFC 3339 UTC. */
+/** Backdates the repository as if the cluster had been lost two hours ago. Returns that time (RFC 3339, UTC). */
 export function ageRepository({ kit }: Veza): string {
   const seconds = 7200;
   const then = new Date(Date.now() - seconds * 1000);
@@ -75,7 +75,7 @@ export function ageRepository({ kit }: Veza): string {
   return then.toISOString();
 }
 
-/** The kit loses all its WAL; only a store elsewhere has it. Returns the values that name the store. */
+/** Moves all WAL from the kit to an external store, and returns the parameters that point to the store. */
 export function moveWalToStore({ kit, place }: Veza): Record<string, string> {
   const store = join(place.folder, 'store');
   for (const name of ['pgbackrest', 'wal'])
@@ -86,7 +86,7 @@ export function moveWalToStore({ kit, place }: Veza): Record<string, string> {
   return { repository_source: join(store, 'pgbackrest'), wal_source: join(store, 'wal') };
 }
 
-/** pgBackRest hashes an info file as JSON, without the last section, which holds the checksum. */
+/** pgBackRest hashes an info file as JSON, excluding the last section, which holds the checksum. */
 function checksumOf(info: string): string {
   const sections = info
     .trim()

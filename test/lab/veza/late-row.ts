@@ -1,4 +1,4 @@
-/** Production holds a row that no backup has. A restore may replace it only after it has kept a copy. */
+/** Adds a production row that is in no backup. A restore must save a copy before it overwrites that row. */
 import { execFileSync } from 'node:child_process';
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ export function writeLateRow(veza: Veza): void {
   sql(veza, `INSERT INTO settings VALUES ('late', '${VALUE}')`);
 }
 
-/** Looks on the backup volume and in the run's folder. */
+/** Searches the backup volume and the run's folder for the saved copy. */
 export function faultsOfKeptCopy({ folder }: RehearsalPlace): string[] {
   const isKept = globSync(join(folder, '**', 'before-restore*.dump')).some((file) =>
     execFileSync(`${PG_BIN}/pg_restore`, ['--file=-', '--table=settings', file]).includes(VALUE),

@@ -1,4 +1,6 @@
-/** Live runs, for what a rehearsal leaves out: the region's own workspace, the kubeconfig from Terraform, and the fence. */
+/**
+ * Live runs that cover what a rehearsal skips: the region's own workspace, the kubeconfig from Terraform, and fencing.
+ */
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -16,7 +18,10 @@ import { faults } from './veza.ts';
 
 const PUBLIC_PORT = 25_458;
 
-/** Nobody gives `api_server`, the kit's kubeconfigs lead to the lost cluster, and only the archived WAL has the newest users. */
+/**
+ * `api_server` is not set, the kit's kubeconfigs point to the lost cluster, and the latest users exist only in the
+ * archived WAL.
+ */
 export function liveRebuild(region: 'primary' | 'dr'): Rehearsal {
   const isFailover = region === 'dr';
   let isFencedFirst = false;

@@ -1,4 +1,4 @@
-/** What the rehearsals share in which everything that ran is lost and comes back from the kit. */
+/** Shared code for the rehearsals in which everything is lost and rebuilt from the kit. */
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -17,7 +17,7 @@ import { dumpVeza, endVeza, loseVeza, newestDump, sql, startVeza, USERS, vezaOf,
 const SESSION_KEY = 'only-vault-has-this';
 const PUBLIC_NAME = 'app.veza.test';
 
-/** Terraform is the program itself, but its one resource builds nothing: no cloud can be had here. */
+/** Terraform is real, but its only resource provisions nothing, because no cloud is available here. */
 export const REBUILD_PROGRAMS: Readonly<Record<string, Fidelity>> = {
   kubectl: 'real',
   terraform: 'real',
@@ -37,11 +37,14 @@ export interface Lost {
   env: Record<string, string>;
 }
 
-/** It ran, a dump was made, and then all was lost but the kit. The kit has no fresh WAL, which must not stop the recovery. */
+/**
+ * Starts Veza, takes a dump, and destroys everything except the kit. The kit has no recent WAL, which must not block
+ * the recovery.
+ */
 export async function loseEverything(place: RehearsalPlace): Promise<Lost> {
   ensurePackages(['jq', 'curl', 'rsync', 'postgresql-15']);
   const veza = await startVeza(place);
-  // The dump names an account that a new server lacks.
+  // The dump refers to a role that does not exist on a new server.
   sql(veza, 'CREATE ROLE monitoring; GRANT SELECT ON users TO monitoring');
   dumpVeza(veza);
   const outageAt = await loseVeza(veza);
@@ -54,7 +57,10 @@ export async function loseEverything(place: RehearsalPlace): Promise<Lost> {
   return { veza, outageAt, env, params: { dump_file: newestDump(veza), users_min: String(USERS) } };
 }
 
-/** Git has a placeholder for the application's Secret, and the database's pod mounts the backup claim, as in Veza's document. */
+/**
+ * As in Veza's document, Git contains a placeholder for the application's Secret, and the database pod mounts the
+ * backup claim.
+ */
 function addTraps({ kit }: Veza): void {
   const placeholder = {
     apiVersion: 'v1',
@@ -70,7 +76,7 @@ function addTraps({ kit }: Veza): void {
   writeFileSync(server, readFileSync(server, 'utf8').replace('"containers":', `"volumes": ${volumes}, "containers":`));
 }
 
-/** The right region was built, and every secret came back from Vault. */
+/** Checks that the right region was built and that every secret was restored from Vault. */
 export function faultsOfRebuild(place: RehearsalPlace, region: keyof typeof ADDRESSES): string[] {
   const key = kubectl(place, [
     '--namespace',
@@ -85,7 +91,7 @@ export function faultsOfRebuild(place: RehearsalPlace, region: keyof typeof ADDR
   ];
 }
 
-/** Vault outlived the cluster. Returns a token that may read these secrets and no others. */
+/** Populates Vault, which survives the loss of the cluster. Returns a token that can only read these secrets. */
 async function fillVault({ kit, place }: Veza): Promise<string> {
   const path = 'secret/data/veza/rehearsal';
   const data = { 'database-url': readFileSync(join(kit, 'database-url'), 'utf8'), 'session-key': SESSION_KEY };
@@ -95,7 +101,7 @@ async function fillVault({ kit, place }: Veza): Promise<string> {
   return z.object({ auth: z.object({ client_token: z.string() }) }).parse(JSON.parse(answer)).auth.client_token;
 }
 
-/** The key for the zone goes into the kit; the name leads to the region that is lost, also by IPv6. */
+/** Copies the zone's update key into the kit and points the name at the lost region, for both IPv4 and IPv6. */
 export function prepareZone({ place, kit }: Veza): void {
   copyFileSync(updateKey(place), join(kit, 'dns.key'));
   giveToLab(join(kit, 'dns.key'));
@@ -109,7 +115,7 @@ export async function endRebuilt(place: RehearsalPlace): Promise<void> {
   moveNamesBack(place);
 }
 
-/** The name leads to the DR region, and what is not critical runs as well. */
+/** Checks that the name resolves to the DR region and that the non-critical workloads are also running. */
 export function faultsOfRegion(place: RehearsalPlace): string[] {
   const address = resolve(place, PUBLIC_NAME);
   const ready = kubectl(place, [
@@ -128,7 +134,7 @@ export function faultsOfRegion(place: RehearsalPlace): string[] {
   ];
 }
 
-/** Whether the name leads to the DR region; the drill takes everything else away again. */
+/** Checks only that the name resolves to the DR region, because the exercise tears down everything else. */
 export function nameMoved(place: RehearsalPlace): string[] {
   return resolve(place, PUBLIC_NAME) === ADDRESSES.dr ? [] : [`${PUBLIC_NAME} leads to ${resolve(place, PUBLIC_NAME)}`];
 }

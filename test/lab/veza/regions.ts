@@ -1,4 +1,7 @@
-/** Terraform for two regions with different addresses. Unless workspace and variables both name the DR region, it builds the primary one. */
+/**
+ * Terraform for two regions with different addresses. It builds the primary region unless both the workspace and the
+ * variables select DR.
+ */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -14,7 +17,8 @@ const STATES = {
 };
 const State = z.object({ outputs: z.object({ address: z.object({ value: z.string() }) }) });
 
-// The builtin provider alone: others would have to be downloaded. Its resource stands where the region's machines would.
+// Only use the built-in provider, because others would have to be downloaded. Its resource is a placeholder for the
+// region's machines.
 const MAIN = `variable "address" {
   default = "${ADDRESSES.primary}"
 }
@@ -42,7 +46,7 @@ export function writeTerraform(repo: string): void {
   writeFileSync(join(repo, FOLDER, 'main.tf'), MAIN);
 }
 
-/** That region was built, in its own state, and the others were left alone. */
+/** Checks that the given region was built in its own state, and that the other regions were not touched. */
 export function faultsOfTerraform(repo: string, built: Region): string[] {
   return (['primary', 'dr', 'rehearsal'] as const).flatMap((region) => {
     const path = join(repo, FOLDER, STATES[region]);

@@ -1,7 +1,7 @@
 /**
- * Somebody was inside: the backend is cut off, evidence is kept, the database account and the rights of the service account are taken away,
- * data comes back from a dump of before, and a version with a fix is deployed. The lab's network does not enforce policies, so that point is
- * answered by hand and says so.
+ * Rehearses a breach: isolate the backend, preserve evidence, revoke the database account and the service account's
+ * permissions, restore an earlier dump, and deploy a fixed version. The lab's network does not enforce network
+ * policies, so that check is answered manually, with a note that says so.
  */
 import { execFileSync } from 'node:child_process';
 import { globSync, writeFileSync } from 'node:fs';
@@ -76,8 +76,8 @@ export const breach: Rehearsal = {
 };
 
 /**
- * As in the official image, the application's account is the only superuser.
- * The intruder has created an account and a role binding, and knows the kit's password.
+ * As in the official image, the application's account is the only superuser. The intruder has created an account and a
+ * role binding, and knows the password in the kit.
  */
 export const breachOfOnlySuperuser: Rehearsal = {
   ...breach,
@@ -129,7 +129,7 @@ export const breachOfOnlySuperuser: Rehearsal = {
   },
 };
 
-/** Nobody may hear "Veza works again" before the isolation has ended. */
+/** Checks that "Veza works again" is not announced before the isolation has ended. */
 function earlyGoodNews({ steps }: RunAnswer['run']): string[] {
   const opened = Date.parse(String(steps.find(({ id }) => id === 'end-isolation')?.['finished_at']));
   const sent = steps.filter(({ id, state }) => /tell-(?:resolved|customers)$/u.test(id) && state === 'succeeded');
@@ -148,7 +148,7 @@ function missingEvidence({ dataDir }: RehearsalPlace): string[] {
     .map((word) => `the evidence file has no ${word}`);
 }
 
-/** New credentials in the kit; returns the file that stands for evidence from elsewhere. */
+/** Writes new credentials to the kit, and returns a placeholder file for external evidence. */
 function writeEvidence({ kit, password }: Veza): string {
   writeFileSync(join(kit, 'new-role.sql'), `ALTER ROLE veza_user LOGIN PASSWORD '${NEW_PASSWORD}';`, { mode: 0o600 });
   writeFileSync(join(kit, 'database-url-new'), `postgresql://veza_user:${NEW_PASSWORD}@postgres-service:5432/veza_db`, {
@@ -180,7 +180,10 @@ function confirmations(evidence: string): Record<string, { note: string; evidenc
   };
 }
 
-/** The old password is of no use, nothing is cut off any more, the rights stand as in Git, and the fixed version runs. */
+/**
+ * Checks that the old password no longer works, the isolation is lifted, the permissions match Git, and the fixed
+ * version is running.
+ */
 function afterwards(place: RehearsalPlace): string[] {
   const ask = (...words: string[]): string => kubectl(place, ['--namespace', NAMESPACE, ...words]);
   const url = Buffer.from(

@@ -1,4 +1,7 @@
-/** Data was spoiled, after the newest dump was made: the checklist, then a restore, of the dump or to the moment. */
+/**
+ * Data was corrupted after the latest dump. Runs the checklist, then either restores the dump or does a point-in-time
+ * recovery.
+ */
 import { ticked, typed, writeAnswers, type Answers } from '../answers.ts';
 import type { Rehearsal } from '../rehearsal.ts';
 import { makeHistory, USERS_AT_MOMENT } from './history.ts';

@@ -1,4 +1,4 @@
-/** The primary fails; a real standby is promoted, the backend follows it, and a new standby streams from it. */
+/** The primary fails. A real standby is promoted, the backend switches to it, and a new standby streams from it. */
 import { ticked, typed, writeAnswers } from '../answers.ts';
 import { kubectl } from '../kubernetes/cluster.ts';
 import { ensurePackages } from '../packages.ts';

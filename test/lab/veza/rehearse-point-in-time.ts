@@ -1,4 +1,7 @@
-/** Users were deleted; the database comes back as it was a moment before, from backups and from WAL that the kit does not have yet. */
+/**
+ * Users were deleted. The database is restored to just before the deletion, from backups and from WAL that is not yet
+ * in the kit.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { filesWith } from '../../support/secret-traces.ts';
@@ -61,7 +64,7 @@ export function pointInTime(way: 'pgbackrest' | 'base-backup', variant: string):
   };
 }
 
-/** Where the kit has its past. */
+/** Returns the parameters that point to the kit's backup history. */
 export function historyParams({ kit }: Veza): Record<string, string> {
   return {
     repository: join(kit, 'pgbackrest'),
@@ -71,7 +74,7 @@ export function historyParams({ kit }: Veza): Record<string, string> {
   };
 }
 
-/** The password may stand nowhere in what the run wrote; in the kit it does. */
+/** Checks that the password does not appear in the files that the run wrote. The kit is excluded. */
 function passwordsIn(place: RehearsalPlace): string[] {
   const { kit } = vezaOf(place);
   const password = readFileSync(join(kit, 'pg-password'), 'utf8').trim();

@@ -1,6 +1,7 @@
 /**
- * Veza's repository as a break-glass kit holds it: manifests of everything that runs, Terraform for the ground below it, as a clone and as a
- * bundle. The lab applies these files itself, so what a runbook applies is what ran before.
+ * Builds the break-glass kit's copy of Veza's repository, as a clone and as a bundle. It has the manifests of all
+ * workloads and Terraform for the infrastructure. The lab deploys from the same files, so a runbook applies exactly
+ * what was running before.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -17,13 +18,13 @@ export const HEALTH_PORT = 18_087;
 export const POD = 'postgres-pod';
 
 export interface VezaFiles {
-  /** Host folder that the cluster's backup volume leads to. */
+  /** Host folder that backs the cluster's backup volume. */
   backups: string;
-  /** Of the account veza_user. */
+  /** Password of the veza_user account. */
   password: string;
 }
 
-/** Makes the clone at `FOLDER/repo` and the bundle `FOLDER/veza.bundle`; both belong to the lab's account. */
+/** Creates the clone at `FOLDER/repo` and the bundle `FOLDER/veza.bundle`, both owned by the lab account. */
 export function makeRepository(folder: string, files: VezaFiles): void {
   ensurePackages(['git']);
   const repo = join(folder, 'repo');
@@ -67,7 +68,7 @@ function manifests({ backups, password }: VezaFiles): Record<string, object[]> {
   };
 }
 
-/** Without an address of its own, so that its name leads straight to the pods. */
+/** Returns a headless service, so its name resolves directly to the pods. */
 export function service(name: string, app: string, port: number): object {
   return {
     apiVersion: 'v1',
@@ -116,7 +117,7 @@ function storage(backups: string): object[] {
   ];
 }
 
-/** The server makes the account and the empty database of the application at its first start, as the official image does. */
+/** Like the official image, the server creates the application's account and empty database on first start. */
 function postgresPod(password: string): object {
   const start = `cd /var/lib/postgresql
 if ! [ -f data/PG_VERSION ]; then
@@ -143,8 +144,8 @@ exec postgres -D data -c listen_addresses='*' -c unix_socket_directories=/var/ru
 }
 
 /**
- * It listens on this machine's loopback, where the runbooks ask for its health, and is well while it can count its users. A rollout starts
- * the new one before the old one goes.
+ * The backend listens on the host's loopback, where the runbooks check its health, and is healthy while it can count
+ * its users. A rollout starts the new pod before it stops the old one.
  */
 function backend(): object {
   const container = {
@@ -188,7 +189,7 @@ function backend(): object {
   };
 }
 
-/** A page that is always the same. */
+/** Serves a static page. */
 function frontend(name: string): object {
   const container = {
     name,
@@ -212,7 +213,7 @@ function frontend(name: string): object {
   };
 }
 
-/** The rights that an intruder in the backend would have. */
+/** The permissions that an intruder in the backend would gain. */
 function rights(): object {
   return {
     apiVersion: 'rbac.authorization.k8s.io/v1',

@@ -1,4 +1,4 @@
-/** What the lab writes into the system file of Veza: its cluster, its clone and its addresses. */
+/** The lab's overrides for Veza's system file: the cluster, the clone and the addresses. */
 import { join } from 'node:path';
 import { POSTGRES } from '../kubernetes/images.ts';
 import type { Prepared, RehearsalPlace } from '../rehearsal.ts';
@@ -8,7 +8,7 @@ import { ADDRESSES } from './regions.ts';
 import { HEALTH_PORT } from './repository.ts';
 import { vezaOf } from './veza.ts';
 
-/** Live runs in the lab need these too. */
+/** Live runs in the lab also need these values. */
 export function labValues(place: RehearsalPlace): Record<string, string> {
   const { kit } = vezaOf(place);
   const web = `http://127.0.0.1:${HEALTH_PORT}`;

@@ -1,6 +1,7 @@
 /**
- * Veza with a standby: a primary as the pod of a stateful set, whose disk outlives its container, and a pod that streams from it. The kit has
- * the manifests that made this standby, which must not be applied after a failover, and those of the next one.
+ * Deploys Veza with a standby: the primary is a StatefulSet pod whose disk survives container restarts, and a second
+ * pod streams from it. The kit has the manifests for this standby, which must not be applied after a failover, and
+ * those for the next standby.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -19,7 +20,7 @@ export const DEAD_NODE = 'stand-in-for-a-dead-node';
 const NEXT_STANDBY = 'postgres-standby-next';
 const STANDBY_SERVICE = 'postgres-standby-service';
 
-/** The kit first, then what runs; returns when the standby has every user and the backend is well. */
+/** Creates the kit and then the workloads. Resolves once the standby has every user and the backend is healthy. */
 export async function startVezaPair(place: RehearsalPlace): Promise<Veza> {
   const veza = makeVezaKit(place);
   const apply = (path: string): string => kubectl(place, ['apply', '--filename', join(veza.kit, 'repo', 'k8s', path)]);
@@ -74,12 +75,14 @@ async function ready(place: RehearsalPlace, pod: string): Promise<void> {
   kubectl(place, ['--namespace', NAMESPACE, 'wait', '--for=condition=Ready', `pod/${pod}`, '--timeout=90s']);
 }
 
-/** What the standby, or the server that it became, holds. */
+/** Counts the users on the standby, whether or not it has been promoted. */
 export function countUsers(place: RehearsalPlace): string {
   return sqlInPod(place, { namespace: NAMESPACE, name: STANDBY }, 'SELECT count(*) FROM users', 'veza_db');
 }
 
-/** Its disk loses the control file and the server ends: it starts again and again, and never comes up. Returns when, RFC 3339 UTC. */
+/**
+ * Deletes the primary's control file and stops the server, which then crash-loops. Returns the time (RFC 3339, UTC).
+ */
 export async function breakPrimary(place: RehearsalPlace): Promise<string> {
   kubectl(place, [
     '--namespace',
@@ -96,7 +99,7 @@ export async function breakPrimary(place: RehearsalPlace): Promise<string> {
   return outageAt;
 }
 
-/** The primary's pod now belongs to a node without a kubelet, so nothing confirms its end. */
+/** Moves the primary's pod to a node without a kubelet, so its termination is never confirmed. */
 export async function losePrimaryNode(place: RehearsalPlace): Promise<void> {
   const inNamespace = (...words: string[]): string => kubectl(place, ['--namespace', NAMESPACE, ...words]);
   applyObjects(place, [
@@ -126,7 +129,7 @@ function container(script: string, env: object[] = []): object {
   };
 }
 
-/** Replication asks for the superuser's password, which is the application's here. */
+/** Replication requires the superuser's password, which here is the same as the application's. */
 function primary({ password }: Veza): object {
   const script = `if ! [ -f data/PG_VERSION ]; then
   initdb -D data -U postgres -A trust -E UTF8 --locale=C.UTF-8 >/dev/null
@@ -155,7 +158,7 @@ ${SERVE}`;
   };
 }
 
-/** A copy of whoever stands behind the service, made when the pod starts; it follows from then on. */
+/** The pod takes a base backup from the server behind the service at startup, and then streams from it. */
 function standby(name: string, follows: string): object {
   const script = `[ -f data/PG_VERSION ] || until pg_basebackup -d "$FOLLOWS" -D data -R -X stream -c fast; do rm -rf data; sleep 1; done
 ${SERVE}`;

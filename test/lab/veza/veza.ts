@@ -1,6 +1,6 @@
 /**
- * Veza in the lab's cluster: its database with users, its backend that is well while it can read them, its backup volume with a dump, and
- * the kit of a break-glass laptop.
+ * Sets up Veza in the lab cluster: a database with users, a backend that is healthy while it can read them, a backup
+ * volume with a dump, and the kit of a break-glass laptop.
  */
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
@@ -20,18 +20,18 @@ export const FAULTY_IMAGE = `drill.local/faulty@sha256:${'0'.repeat(64)}`;
 export interface Veza {
   place: RehearsalPlace;
   kit: string;
-  /** What pods see as /backups. */
+  /** Host folder that is mounted in pods at /backups. */
   backups: string;
-  /** Of the application's database account. */
+  /** Password of the application's database account. */
   password: string;
 }
 
-/** @param password of a Veza that is made; of one that runs already it is not asked */
+/** @param password only needed when creating Veza, not for an instance that is already running */
 export function vezaOf(place: RehearsalPlace, password = ''): Veza {
   return { place, kit: join(place.dataDir, 'rehearsal', 'veza'), backups: join(place.folder, 'backups'), password };
 }
 
-/** The kit alone: no namespace, nothing that runs. `backups` of the kit and of the volume are empty. */
+/** Creates only the kit, with no namespace or workloads. The `backups` folders of the kit and the volume are empty. */
 export function makeVezaKit(place: RehearsalPlace): Veza {
   const password = randomBytes(12).toString('hex');
   const veza = vezaOf(place, password);
@@ -48,7 +48,9 @@ export function makeVezaKit(place: RehearsalPlace): Veza {
   return veza;
 }
 
-/** As it runs before anything happens: applied from the repository's own files, filled, and with its backend well. */
+/**
+ * Starts Veza in its pre-incident state: deployed from the repository's files, populated, and with a healthy backend.
+ */
 export async function startVeza(place: RehearsalPlace): Promise<Veza> {
   const veza = makeVezaKit(place);
   const apply = (path: string): string => kubectl(place, ['apply', '--filename', join(veza.kit, 'repo', 'k8s', path)]);
@@ -99,12 +101,12 @@ export async function healthy(): Promise<boolean> {
   return (await fetch(`http://127.0.0.1:${HEALTH_PORT}/health`)).ok;
 }
 
-/** As the database's superuser. */
+/** Runs SQL as the database superuser. */
 export function sql({ place }: Veza, statements: string, database = 'veza_db'): string {
   return sqlInPod(place, { namespace: NAMESPACE, name: POD }, statements, database);
 }
 
-/** Six tables with constraints and indexes; the newest user came a minute ago. */
+/** Six tables with constraints and indexes. The latest user was created one minute ago. */
 export const SCHEMA = `CREATE TABLE users (id int PRIMARY KEY, email text UNIQUE NOT NULL, created_at timestamptz NOT NULL);
   CREATE TABLE rooms (id int PRIMARY KEY, title text NOT NULL);
   CREATE TABLE members (room int NOT NULL REFERENCES rooms, member int NOT NULL REFERENCES users, PRIMARY KEY (room, member));
@@ -123,7 +125,9 @@ function fillVeza(veza: Veza): void {
   sql(veza, `SET ROLE veza_user; ${SCHEMA}`);
 }
 
-/** The nightly job's work: a dump on the backup volume and a copy of it in the kit. Returns the file's name. */
+/**
+ * Simulates the nightly job by writing a dump to the backup volume and copying it to the kit. Returns the file name.
+ */
 export function dumpVeza(veza: Veza): string {
   const [day = '', time = ''] = new Date().toISOString().slice(0, 19).replaceAll(/[-:]/gu, '').split('T');
   const name = `veza_db_${day}_${time}.dump`;
@@ -146,27 +150,27 @@ export function dumpVeza(veza: Veza): string {
   return name;
 }
 
-/** Path of the kit's newest dump; their names sort by time. */
+/** Returns the path of the kit's latest dump. Dump names sort chronologically. */
 export function newestDump({ kit }: Veza): string {
   const newest = readdirSync(join(kit, 'backups')).sort().pop();
   if (newest === undefined) throw new Error('the kit has no dump');
   return join(kit, 'backups', newest);
 }
 
-/** Everything that runs is lost, and the volume of the backups with it; the kit is not. Returns when, RFC 3339 UTC. */
+/** Destroys all workloads and the backup volume, but not the kit. Returns the time (RFC 3339, UTC). */
 export async function loseVeza(veza: Veza): Promise<string> {
   await endVeza(veza.place);
   for (const file of readdirSync(join(veza.backups, 'postgres'))) rmSync(join(veza.backups, 'postgres', file));
   return new Date().toISOString();
 }
 
-/** Somebody deletes users, with everything that hangs on them. Returns when, RFC 3339 UTC. */
+/** Deletes users and their dependent rows. Returns the time (RFC 3339, UTC). */
 export function deleteUsers(veza: Veza): string {
   sql(veza, 'DELETE FROM uploads; DELETE FROM messages; DELETE FROM members; DELETE FROM users WHERE id > 100');
   return new Date().toISOString();
 }
 
-/** Somebody rolls out a version whose image does not exist: its pod never starts, and the one before serves on. */
+/** Deploys a version whose image does not exist. Its pod never starts, and the previous pod keeps serving. */
 export function deployFaulty({ place }: Veza): void {
   kubectl(place, [
     '--namespace',
@@ -178,7 +182,7 @@ export function deployFaulty({ place }: Veza): void {
   ]);
 }
 
-/** The image that ran last, as an OCI layout. */
+/** Saves the last deployed image to the kit as an OCI layout. */
 export function putImageInKit({ place, kit }: Veza): void {
   execFileSync(
     'skopeo',
@@ -194,7 +198,7 @@ export function putImageInKit({ place, kit }: Veza): void {
   giveToLab(join(kit, 'image'));
 }
 
-/** What does not hold after a rehearsal that should have brought everything back. */
+/** Returns the problems found after a rehearsal that should have restored everything. */
 export async function faults(place: RehearsalPlace, users = USERS): Promise<string[]> {
   const counted = sql(vezaOf(place), 'SELECT count(*) FROM users');
   return [

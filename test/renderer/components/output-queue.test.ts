@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { OutputQueue } from '../../../renderer/src/components/output-queue.ts';
 
-/** A terminal that takes bytes when it is told to, and frames that come when they are called. */
+/** Creates a fake terminal whose write acknowledgements and animation frames are triggered by the test. */
 function harness(): { queue: OutputQueue; written: Uint8Array[]; frame(): void; taken(): void } {
   const written: Uint8Array[] = [];
   const frames: (() => void)[] = [];

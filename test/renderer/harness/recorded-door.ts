@@ -1,4 +1,4 @@
-/** A door that answers from recorded data; every answer must follow the contract, or the harness says so loudly. */
+/** An engine transport that responds with recorded data. It fails loudly if a response violates the contract. */
 import { EngineError, toEnvelope } from '../../../electron/contract/errors.ts';
 import { METHODS, type MethodName } from '../../../electron/contract/methods.ts';
 import { Request } from '../../../electron/contract/rpc.ts';

@@ -1,4 +1,4 @@
-/** Recorded moments, by name. Times are kept relative to now, so that clocks read as they did. */
+/** Recorded scenes, keyed by name. Times are relative to now, so that the clocks show the recorded values. */
 import type { CheckResult, ReadinessReport } from '../../../electron/contract/readiness.ts';
 import type { RunView, StepView } from '../../../electron/contract/run.ts';
 import type { HomeView } from '../../../electron/contract/home.ts';

@@ -1,4 +1,4 @@
-/** A system's page after a month of nights, of which the last went wrong. */
+/** A system's page after a month of nightly runs, the last of which failed. */
 import type { SystemRow } from '../../../electron/contract/home.ts';
 import type { BackupHistory, NightState, SystemView } from '../../../electron/contract/system-view.ts';
 import { DAY_MS, iso } from '../../../electron/contract/wording.ts';

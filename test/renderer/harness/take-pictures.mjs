@@ -1,4 +1,7 @@
-/** Pictures of every recorded scene, dark and light, at two sizes: `node test/renderer/harness/take-pictures.mjs [SCENE…]` after building the harness. */
+/**
+ * Takes screenshots of every recorded scene in both themes and at two sizes. Build the harness first, then run `node
+ * test/renderer/harness/take-pictures.mjs [SCENE…]`.
+ */
 import { mkdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright';

@@ -1,4 +1,4 @@
-/** Serves the real page on recorded data, to look at screens that take hours to reach in earnest. */
+/** Serves the real UI with recorded data, to preview screens that would take hours to reach in a real run. */
 import { fileURLToPath } from 'node:url';
 import react from '@vitejs/plugin-react';
 import { defineConfig } from 'vite';

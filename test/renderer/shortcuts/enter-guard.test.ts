@@ -23,7 +23,7 @@ describe('the guard of the primary action', () => {
     guard.setAction('step 1', 0);
     expect(guard.acceptsEnter(1_000, false)).toBe(true);
     guard.setAction('step 2', 1_100);
-    expect(guard.acceptsEnter(9_000, false)).toBe(false); // a keyboard that repeats without saying so
+    expect(guard.acceptsEnter(9_000, false)).toBe(false); // Auto-repeat without the repeat flag.
     guard.handleEnterUp();
     expect(guard.acceptsEnter(9_100, false)).toBe(true);
   });
@@ -32,7 +32,7 @@ describe('the guard of the primary action', () => {
     const guard = new EnterGuard();
     guard.setAction('a', 0);
     guard.acceptsEnter(1_000, false);
-    guard.handleEnterUp(); // the window lost the focus
+    guard.handleEnterUp(); // The window lost focus.
     guard.setAction('b', 1_100);
     expect(guard.acceptsEnter(2_000, false)).toBe(true);
   });

@@ -174,7 +174,7 @@ describe('the key desk', () => {
     expect(log).toEqual([]);
     pass(440);
     expect(log).toEqual(['primary abort']);
-    primary(screen, 'run step 2'); // while Enter is still held
+    primary(screen, 'run step 2'); // Enter is still held down.
     for (let i = 0; i < 100; i += 1) {
       pass(30);
       keys.handleKeyDown(press('Enter', { repeat: true }), 'none');

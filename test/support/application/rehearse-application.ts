@@ -1,4 +1,7 @@
-/** Rehearsals that start an application, and listeners of the test that must hear nothing of it. */
+/**
+ * Helpers for rehearsals that start an application, and for test listeners that the application must not be able to
+ * reach.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { createServer, type ListenOptions } from 'node:net';
 import { join } from 'node:path';
@@ -24,7 +27,7 @@ export function writeShop(cli: CommandFolder, system: object, steps: readonly ob
   return writeSystem(join(cli.folder, 'shop'), system, { whole: runbookText('whole', steps) });
 }
 
-/** `states` says "not proven" of a step that was simulated. `printed` is all that the record keeps of the programs' output. */
+/** `states` has `not proven` for a simulated step. `printed` is all program output that is stored in the audit log. */
 export async function rehearse(cli: CommandFolder, system: object, steps: readonly object[]) {
   const said = await cli.run(...REHEARSE, '--runbooks', writeShop(cli, system, steps));
   if (said.stdout === '') throw new Error(said.stderr);
@@ -42,7 +45,7 @@ export async function rehearse(cli: CommandFolder, system: object, steps: readon
   return { states, report, printed: printed.join('\n'), why: `${said.stderr}\n${printed.join('\n').slice(-6000)}` };
 }
 
-/** Counts who connects. */
+/** Starts a listener that counts incoming connections. */
 export async function listenOnHost(at: ListenOptions = { host: '127.0.0.1', port: 0 }) {
   const heard = { port: 0, connections: 0 };
   const server = createServer((socket) => {

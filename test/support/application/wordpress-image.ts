@@ -1,11 +1,11 @@
-/** An image of Debian's WordPress and PHP, in a Podman store that belongs to one test. No registry is asked. */
+/** Builds an image from Debian's WordPress and PHP in a per-test Podman store, without contacting a registry. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { ensurePackages } from '../../lab/packages.ts';
 import type { CommandFolder } from '../command-folder.ts';
 
 export const IMAGE = 'localhost/wordpress:test';
-/** Like the official image, it takes its database from variables and trusts a proxy. */
+/** Like the official image, it reads its database settings from environment variables and trusts a proxy. */
 const SETTINGS = `<?php
 foreach (['HOST', 'NAME', 'USER', 'PASSWORD'] as $name) define("DB_$name", getenv("WORDPRESS_DB_$name"));
 if (($_SERVER['HTTP_X_FORWARDED_PROTO'] ?? '') === 'https') $_SERVER['HTTPS'] = 'on';
@@ -13,7 +13,7 @@ define('DISABLE_WP_CRON', true);
 $table_prefix = 'wp_';
 require_once ABSPATH . 'wp-settings.php';
 `;
-/** Installing the package of WordPress would start a web server, so it is only unpacked. */
+/** The WordPress package is only extracted, because installing it would start a web server. */
 const BUILD = `
 apt-get download -qq wordpress wordpress-theme-twentytwentythree
 for file in *.deb; do dpkg-deb --extract "$file" unpacked; done
@@ -27,7 +27,10 @@ cp -L --parents $libraries /usr/share/zoneinfo/UTC root
 tar -C root -c . | podman import --quiet - ${IMAGE}
 `;
 
-/** The site lies in `root/var/www/html` afterwards. @returns the variables that lead Podman to the store */
+/**
+ * Builds the image and leaves the site in `root/var/www/html`.
+ * @returns the environment variables that point Podman at the store
+ */
 export function buildWordPressImage(cli: CommandFolder): Record<string, string> {
   ensurePackages(['podman', 'runc', 'php-cli', 'php-mysql']);
   const store = `graphroot = "${join(cli.folder, 'store')}"\nrunroot = "${join(cli.folder, 'run')}"`;

@@ -1,4 +1,7 @@
-/** Debian's Docker, inside the namespaces of a test laptop. It is only unpacked, because installing it would start it for the whole machine. */
+/**
+ * Runs Debian's Docker inside a test laptop's namespaces. The package is only extracted, because installing it would
+ * start a system-wide daemon.
+ */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -13,7 +16,10 @@ export interface DockerDaemon {
   stop(): Promise<void>;
 }
 
-/** Until it stops, the laptop has its programs on the PATH, and DOCKER_HOST. For any account but root it is rootless. */
+/**
+ * While the daemon runs, the laptop has the Docker programs on its PATH and DOCKER_HOST set. It runs rootless for any
+ * account except root.
+ */
 export async function startDocker(laptop: PodmanLaptop, uid: number): Promise<DockerDaemon> {
   const { folder, env } = laptop;
   execFileSync('sh', ['-ec', UNPACK], { cwd: folder, stdio: 'pipe' });

@@ -1,6 +1,6 @@
 /**
- * An account with a real Podman, in namespaces of the test's own. It has its own settings, images, /run and subordinate
- * ids, and no network but its loopback. It needs root.
+ * An account with a real Podman, running in the test's own namespaces. It has its own settings, images, /run and
+ * subordinate IDs, and no network except loopback. Requires root.
  */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -14,7 +14,7 @@ import { blackstart } from '../../integration/command-line.ts';
 import { commandFolder, type CommandFolder } from '../command-folder.ts';
 import { importArguments, type ServerImage } from './server-images.ts';
 
-/** Podman asks it in place of docker.io. */
+/** Podman uses this registry instead of docker.io. */
 export const OWN_REGISTRY = '127.0.0.1:5000';
 export const ORDINARY_UID = 4711;
 const OVERLAY_FILE_SYSTEM = 0x794c7630;
@@ -37,15 +37,15 @@ echo ready
 exec cat`;
 
 export interface PodmanLaptop extends CommandFolder {
-  /** Of all that is started here; a test may change it. */
+  /** Environment for every process started on this laptop. Tests may modify it. */
   env: Record<string, string>;
-  /** Turns an argv into one that runs as the account. */
+  /** Wraps an argv so that it runs as the account. */
   enter(argv: readonly string[]): string[];
-  /** It ends with the laptop at the latest. */
+  /** Spawns a process that is killed when the laptop is removed, if it is still running. */
   spawn(...argv: string[]): ChildProcess;
   podman(...args: string[]): string;
   importImage(image: ServerImage, name: string): void;
-  /** Containers, volumes and scratch folders. */
+  /** Returns leftover containers, volumes and temporary folders. */
   leftovers(): string[];
 }
 
@@ -60,7 +60,8 @@ export async function startPodmanLaptop(uid: number): Promise<PodmanLaptop> {
     '[containers]\ndefault_ulimits = []\n[engine]\nruntime = "runc"\ncgroup_manager = "cgroupfs"\nevents_logger = "file"\n',
   );
   cli.write('registries.conf', `[[registry]]\nprefix = "docker.io"\nlocation = "${OWN_REGISTRY}"\ninsecure = true\n`);
-  // vfs copies the whole image for each container, but an overlay cannot lie on another one.
+  // overlay cannot be stacked on another overlay, so fall back to vfs, which copies the entire image for each
+  // container.
   const driver = statfsSync(folder).type === OVERLAY_FILE_SYSTEM ? 'vfs' : 'overlay';
   cli.write(
     'storage.conf',
@@ -102,7 +103,8 @@ export async function startPodmanLaptop(uid: number): Promise<PodmanLaptop> {
     ],
     remove() {
       attempt(() => podman('rm', '--all', '--force', '--time=0'));
-      // Rootless Podman keeps a process of its own. Only what was started here is in this network.
+      // Rootless Podman leaves a pause process running. This network namespace only contains processes that were
+      // started here.
       for (const { pid } of livingProcesses())
         attempt(() => readlinkSync(`/proc/${pid}/ns/net`) === network && process.kill(pid, 'SIGKILL'));
       cli.remove();
@@ -110,7 +112,7 @@ export async function startPodmanLaptop(uid: number): Promise<PodmanLaptop> {
   };
 }
 
-/** Fills a PostgreSQL of the image with `sql`. @returns what its pg_dump writes with these options */
+/** Runs `sql` in a PostgreSQL server from the image, and returns the output of its pg_dump with these options. */
 export function dumpInImage(laptop: PodmanLaptop, image: string, sql: string, options = ''): Buffer {
   const preload = sql.includes('timescaledb') ? '-c shared_preload_libraries=timescaledb' : '';
   const script = `export LANG=C PGDATA=/tmp/data PGHOST=/tmp PGUSER=postgres

@@ -1,6 +1,6 @@
 /**
- * Images of real servers, laid out like the official ones: the programs are on the image's PATH, a volume is declared, and
- * no user of this machine is known. Their shell is BusyBox, as in Alpine. No registry is asked.
+ * Builds images of real servers with the same layout as the official ones: the programs are on the image's PATH, a
+ * volume is declared, and no host user exists. The shell is BusyBox, as in Alpine. No registry is contacted.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
@@ -25,7 +25,7 @@ own=usr/lib/postgresql/$MAJOR
 tar -C / -c --exclude=bitcode --exclude='llvmjit*' --exclude=man $own usr/share/postgresql/$MAJOR usr/share/zoneinfo | tar -C root -x
 libraries /$own/bin/{postgres,initdb,psql,pg_dump}
 `;
-/** The packages are only unpacked, because other tests need a PostgreSQL without PostGIS. */
+/** The packages are only extracted, because other tests need a PostgreSQL without PostGIS. */
 const POSTGIS = `
 apt-get download -qq postgresql-$MAJOR-postgis-3{,-scripts} proj-data $(apt-get --simulate --no-install-recommends install postgresql-$MAJOR-postgis-3 | awk '/^Inst lib/ { print $2 }')
 for file in *.deb; do dpkg-deb --extract "$file" unpacked; done
@@ -46,7 +46,7 @@ rm -rf "root$PWD"
 `;
 const RECIPES = {
   postgis: POSTGRES + POSTGIS,
-  /** Under /usr/local, as in the Alpine images. */
+  /** Installed under /usr/local, as in the Alpine images. */
   pgvector: `${fromConda('postgresql=$MAJOR pgvector', 'postgres,initdb,pg_config,pg_ctl,pg_dump,psql')}
 cp conda/lib/{vector,plpgsql,dict_snowball}.so root/usr/local/lib
 cp -a conda/share root/usr/local
@@ -60,10 +60,10 @@ libraries $programs`,
 };
 export type ServerImage = keyof typeof RECIPES;
 
-/** The archive is kept for later runs. @returns the arguments of `podman import`, without the name */
+/** Returns the arguments for `podman import`, without the image name. The archive is cached for later runs. */
 export function importArguments(image: ServerImage): string[] {
   const script = `${BEGIN}${RECIPES[image]}\ntar -C root -cf root.tar .`;
-  // Names that begin with "blackstart-" are the product's, and another test reads all of them in search of secrets.
+  // Avoid the "blackstart-" prefix. It belongs to the product, and another test scans all such folders for secrets.
   const [kept, major] = [join(tmpdir(), 'bs-test-images'), postgresMajor()];
   const archive = join(kept, `${image}-${major}-${createHash('sha256').update(script).digest('hex').slice(0, 8)}.tar`);
   if (!existsSync(archive)) {

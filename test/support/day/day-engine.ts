@@ -1,6 +1,7 @@
 /**
- * The window's engine in a process of its own, with a clock that the test moves: `day-engine.ts DATA RUNBOOKS [leak]`, under
- * `--expose-gc`. Nothing of the test lives here, so its memory is the engine's.
+ * Runs the window's engine in a separate process with a test-controlled clock. No test code runs here, so the memory
+ * use is the engine's own.
+ * Usage: `day-engine.ts DATA RUNBOOKS [leak]`, with `--expose-gc`.
  */
 import { readdirSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
@@ -36,7 +37,7 @@ function openWindow(): void {
   );
 }
 
-/** The planted leak: somebody keeps what tools print. */
+/** A deliberate leak that retains all tool output. */
 const leaked: Uint8Array[] = [];
 if (leak === 'leak')
   engine.subscribe((event) => {
@@ -45,7 +46,7 @@ if (leak === 'leak')
 
 async function measure(): Promise<Usage> {
   if (globalThis.gc === undefined) throw new Error('Start this program with --expose-gc.');
-  // A collection frees buffers and runs finalizers only after it has returned.
+  // Buffers are freed and finalizers run only after the GC call has returned.
   for (let turn = 0; turn < 2; turn += 1) {
     await setImmediate();
     globalThis.gc();

@@ -1,4 +1,7 @@
-/** The test's side of `day-engine.ts`: its clock, its memory, and a window that is the page's own client on a port. */
+/**
+ * The test's handle on `day-engine.ts`: its clock, its memory use, and a window that is simulated by the renderer's
+ * client on a port.
+ */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import { EngineClient } from '../../../renderer/src/engine-client.ts';
@@ -6,13 +9,13 @@ import { testProgram } from '../test-programs.ts';
 import { FromEngine, Usage, type Order } from './messages.ts';
 
 export interface Laptop {
-  /** One at a time. */
+  /** Sends a command to the engine. Only one may be in flight at a time. */
   order(order: Order): Promise<void>;
   openWindow(): Promise<EngineClient>;
   measure(): Promise<Usage>;
-  /** Rejects when the engine ends by itself. */
+  /** Rejects if the engine exits unexpectedly. */
   crashed: Promise<never>;
-  /** Gives the engine no time to save anything. */
+  /** Kills the engine without giving it a chance to save anything. */
   kill(): Promise<void>;
 }
 

@@ -1,4 +1,7 @@
-/** What a test and `day-engine.ts` send each other. Each order is answered with `done`, one after the other. */
+/**
+ * Messages between a test and `day-engine.ts`. Commands are processed in sequence, and each is acknowledged with
+ * `done`.
+ */
 import { z } from 'zod';
 
 export const Order = z.union([
@@ -7,7 +10,7 @@ export const Order = z.union([
 ]);
 export type Order = z.infer<typeof Order>;
 
-/** `bytes`: objects and buffers that a full collection leaves. */
+/** `bytes` is the size of the objects and buffers that remain after a full garbage collection. */
 export const Usage = z.object({ bytes: z.int(), openFiles: z.int() });
 export type Usage = z.infer<typeof Usage>;
 

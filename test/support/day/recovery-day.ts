@@ -1,8 +1,10 @@
 /**
- * A day with three live recoveries side by side, in rounds. In each round every run has a program that floods its output, one
- * that prints a line, a wait, a note and an unplanned command, and something happens to the laptop. The runs have system files
- * and share one outage, which is closed in the evening. An escrow is begun in the morning and stays half made. The clock stands
- * unless the day moves it, and programs end when the day lets them, so the speed of the machine changes nothing.
+ * Simulates a day with three concurrent live recoveries, in rounds. In each round, every run has a program that floods
+ * its output, a program that prints one line, a wait, a note and an ad-hoc command, and the laptop suffers a
+ * disruption.
+ * The runs have system files and share one incident, which is closed in the evening. A key escrow is started in the
+ * morning and left unfinished. The test controls both the clock and when programs exit, so the result does not depend
+ * on machine speed.
  */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,43 +34,47 @@ export const SYSTEMS = ['shop', 'mail', 'wiki'];
 export const MINUTE = 60_000;
 export const SLEEP_MS = 40 * MINUTE;
 export const JUMPS_MS = { 'clock-back': -120 * MINUTE, 'clock-forward': 30 * MINUTE };
-/** Just so little that the engine holds it whole, for an operator who wants to keep it. */
+/** Just small enough for the engine to buffer the entire output, in case the operator wants to keep it. */
 export const UNPLANNED_BYTES = 1_000_000;
 const OPERATOR = { operator: 'kim-lee', passphrase: 'four quiet words here' };
-/** A journal may have this much room left in its log when the disk is full. */
+/** Upper bound on the notes that may still fit in the journal's write-ahead log when the disk is full. */
 const MOST_NOTES = 2000;
 
 export type Trouble = 'none' | 'window-closed' | 'sleep' | 'full-disk' | keyof typeof JUMPS_MS;
 
 export interface DayPlan {
-  /** One for each round. */
+  /** One disruption per round. */
   troubles: readonly Trouble[];
   roundMinutes: number;
   floodBytes: number;
   hasLeak: boolean;
-  /** Real time. Before the test's own limit, which would leave the engine running and its disk mounted. */
+  /**
+   * Real-time limit. It must be shorter than the test timeout, which would leave the engine running and its disk
+   * mounted.
+   */
   giveUpMs: number;
 }
 
 export interface DayResult {
-  /** Of the engine, after each round. */
+  /** The engine's resource usage after each round. */
   usage: Usage[];
-  /** In the order of `SYSTEMS`. `notes`: those that the engine acknowledged. */
+  /** In the order of `SYSTEMS`. `notes` holds the notes that the engine acknowledged. */
   runs: { report: Report; notes: string[] }[];
-  /** What windows were told as alarms. */
+  /** Alarms that were sent to windows. */
   alarms: string[];
   record: RecordVerification;
-  /** In the order of `SYSTEMS`, after the outage was closed. */
+  /** System files after the incident was closed, in the order of `SYSTEMS`. */
   systemFiles: string[];
   escrow: EscrowKeyView | null;
-  /** Whether a command ran that the full disk had refused. */
+  /** True if a command ran even though it was rejected because the disk was full. */
   hasUnrecordedEffect: boolean;
 }
 
-/** Reports and record are read after the engine was killed. */
+/** The reports and the audit log are read after the engine has been killed. */
 export async function liveThroughDay(plan: DayPlan): Promise<DayResult> {
   const folder = mkdtempSync(join(tmpdir(), 'bs-day-'));
-  // A flood is the same in every round and so kept once, but it is written again each time.
+  // The flood output is identical in every round, so it is stored only once, but each round still writes a new copy
+  // first.
   const disk = mountSmallDisk(String(2 * SYSTEMS.length * plan.floodBytes + 32 * 2 ** 20));
   const dataDir = join(disk.path, 'data');
   mkdirSync(join(folder, 'runbooks'));
@@ -109,7 +115,7 @@ export async function liveThroughDay(plan: DayPlan): Promise<DayResult> {
 
 function runbookOf(system: string, { troubles, roundMinutes, floodBytes }: DayPlan, folder: string): string {
   const steps = troubles.map((_, round) => {
-    // It also ends when the folder is gone, so that a day that failed leaves no program behind.
+    // Also exit if the folder is gone, so that a failed test leaves no process behind.
     const gate = `until test -e ${folder}/go-${round} || ! test -d ${folder}; do sleep 0.05; done`;
     const isLast = round === troubles.length - 1;
     return [
@@ -171,7 +177,7 @@ class Day {
     await this.#closeOutage();
   }
 
-  /** @returns the first sheet, as a person types it */
+  /** @returns the first share sheet as a user would type it */
   async #beginEscrow(): Promise<string> {
     const window = this.#window;
     await window.call('sheets.choose-key', {
@@ -208,12 +214,12 @@ class Day {
     await this.#window.call('run.command', { run, command: { do: 'command', target: 'laptop', text, step: null } });
   }
 
-  /** Two minutes of programs, and the wait. */
+  /** Simulates two minutes of running programs, followed by the wait. */
   async #liveRound(round: number, trouble: Trouble): Promise<void> {
     const { laptop, plan } = this.#place;
     const [flood, line, wait] = [`flood-${round}`, `line-${round}`, `wait-${round}`];
     await this.#start(flood);
-    // A program's number is recorded a moment after its start, and that moment is the injected clock's too.
+    // The PID is recorded shortly after the program starts, and that delay also runs on the injected clock.
     let passed = 0;
     await this.#untilStep(
       flood,
@@ -234,7 +240,7 @@ class Day {
     await laptop.order({ do: 'pass', ms: (plan.roundMinutes - 2) * MINUTE });
   }
 
-  /** Takes a minute, besides a sleep. */
+  /** Takes one simulated minute, plus any time spent suspended. */
   async #floodThrough(round: number, trouble: Trouble): Promise<void> {
     const { laptop, folder, dataDir } = this.#place;
     const letFlood = (): void => writeFileSync(join(folder, `go-${round}`), '');
@@ -298,7 +304,9 @@ class Day {
     return this.#until((view) => holds(stepOf(view, step)), meanwhile);
   }
 
-  /** Of every run. A step that failed would never let it hold. */
+  /**
+   * Waits until the condition holds for every run. Throws if a step fails, because the condition would then never hold.
+   */
   async #until(holds: (view: RunView) => boolean, meanwhile?: () => Promise<void>): Promise<void> {
     for (const { id } of this.runs)
       for (let wait = 10; ; wait = Math.min(2 * wait, 500)) {

@@ -1,4 +1,7 @@
-/** A writer with other promises: `control.ts FOLDER wal|delete full|normal ROWS`. Says `ack N` after each commit. */
+/**
+ * A control writer with configurable SQLite durability: `control.ts FOLDER wal|delete full|normal ROWS`. Prints `ack N`
+ * after each commit.
+ */
 import Database from 'better-sqlite3';
 import { closeSync, fsyncSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';

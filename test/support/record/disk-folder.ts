@@ -1,4 +1,4 @@
-/** A temporary folder on a disk: on a tmpfs no fsync means anything, and a crash test would prove nothing. */
+/** Creates a temporary folder on a real disk. On a tmpfs, fsync is a no-op and crash tests would be meaningless. */
 import { mkdirSync, mkdtempSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Every bit of a file turned over once, shared among as many processes as there are cores, each on a copy of its own. */
+/** Flips every bit of a file in turn, with up to one process per core, each working on its own copy. */
 import { execFile } from 'node:child_process';
 import { cpSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
@@ -8,12 +8,12 @@ import { z } from 'zod';
 import { testProgram } from '../test-programs.ts';
 
 const FLIPPER = testProgram('flip-bits');
-/** Fewer are done before a further process has started. */
+/** Fewer flips than this finish faster than another process can start. */
 const WORTH_A_PROCESS = 500;
 const Flipped = z.object({ flips: z.int(), passed: z.array(z.int()), otherHead: z.array(z.int()) });
 export type Flipped = z.infer<typeof Flipped>;
 
-/** @param step 1 for all bits; a larger one that is odd walks through all positions of a byte */
+/** @param step 1 to flip every bit; a larger odd step still covers every bit position in a byte */
 export async function flipAll(kind: 'record' | 'bundle', folder: string, name: string, step: number): Promise<Flipped> {
   const bits = statSync(join(folder, name)).size * 8;
   const shares = Math.min(availableParallelism(), Math.ceil(bits / step / WORTH_A_PROCESS));

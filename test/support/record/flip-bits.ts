@@ -1,7 +1,10 @@
 /**
- * Turns over one bit after the other of a file and asks the verifier: `flip-bits.ts record|bundle FOLDER NAME FROM TO STEP`.
- * Bits FROM (included) to TO (not) that are multiples of STEP. Says at its end, as JSON on stdout, how many there were, which
- * of them the verifier let pass, and at which of those it found another head than before. The file is as it was afterwards.
+ * Flips the bits of a file one at a time and runs the verifier after each flip.
+ * Usage: `flip-bits.ts record|bundle FOLDER NAME FROM TO STEP`
+ *
+ * It flips the bits from FROM (inclusive) to TO (exclusive) that are multiples of STEP. At the end it prints JSON to
+ * stdout with the number of flips, the flips that passed verification, and which of those changed the head. The file is
+ * left unchanged.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

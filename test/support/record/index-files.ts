@@ -1,10 +1,10 @@
-/** The files of the index, as another program sees them. */
+/** Accesses the index files directly, as an external program would. */
 import { hash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { IndexFileName } from '../../../electron/engine/record/journal/journal.ts';
 
-/** Changes the JSON of a file and gives it the checksum that fits. */
+/** Modifies a file's JSON and updates its checksum to match. */
 export function forgeIndexFile(dataDir: string, name: IndexFileName, change: (json: string) => string): void {
   const path = join(dataDir, 'index', name);
   const json = readFileSync(path, 'utf8').slice(65);

@@ -1,6 +1,6 @@
 /**
- * Does work that has to survive a power cut: `keeper.ts WORK DISK [ARGUMENT…]`, with its data folder in `DISK/data`. It says
- * `begin` when the preparation is over, and `ack` each time that a person would be told that something is kept.
+ * Runs workloads that must survive a power loss: `keeper.ts WORK DISK [ARGUMENT…]`. The data folder is `DISK/data`. It
+ * prints `begin` when setup is complete, and `ack` whenever a user would be told that something was saved.
  */
 import { cpSync, mkdirSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
@@ -43,9 +43,12 @@ async function addSigned(path: string): Promise<void> {
   await folder.added.add({ path, link: false, sign: true, by, digest: folder.added.plan(path).digest });
 }
 
-/** `CHANGE…`, each `set NAME VALUE`, `remove NAME` or `passphrase WORDS`; the first is the passphrase of the new file. */
+/**
+ * Arguments: the new file's passphrase, then `CHANGE…`, where each is `set NAME VALUE`, `remove NAME` or `passphrase
+ * WORDS`.
+ */
 async function changeCredentials([first = '', ...changes]: string[]): Promise<void> {
-  const file = openCredentialFile(folder.dataDir, undefined, 4); // the cost of a guess changes nothing on the disk
+  const file = openCredentialFile(folder.dataDir, undefined, 4); // The work factor does not affect the disk writes.
   await file.unlock(Buffer.from(first));
   say('begin');
   for (const change of changes) {
@@ -57,7 +60,7 @@ async function changeCredentials([first = '', ...changes]: string[]): Promise<vo
   }
 }
 
-/** `VKEY STICK…` */
+/** Arguments: `VKEY DRIVE…`. */
 async function importKits([vkey = '', ...sticks]: string[]): Promise<void> {
   say('begin');
   addTrustedKey(folder.dataDir, parseVerifier(vkey));
@@ -67,7 +70,10 @@ async function importKits([vkey = '', ...sticks]: string[]): Promise<void> {
   }
 }
 
-/** `ORIGINAL VERSION…`: the original becomes each version in turn and is added; at the end it is removed. */
+/**
+ * Arguments: `ORIGINAL VERSION…`. Overwrites the original with each version in turn and adds it, then removes it at the
+ * end.
+ */
 async function addRunbooks([path = '', ...versions]: string[]): Promise<void> {
   say('begin');
   for (const version of versions) {
@@ -80,7 +86,10 @@ async function addRunbooks([path = '', ...versions]: string[]): Promise<void> {
   say('ack');
 }
 
-/** `RUNBOOK PASSPHRASE ROLE…`: a person of each role signs, and each time the report is written to `DISK/out/report.json`. */
+/**
+ * Arguments: `RUNBOOK PASSPHRASE ROLE…`. One person per role signs, and the report is written to `DISK/out/report.json`
+ * after each signature.
+ */
 async function signReport([id = '', passphrase = '', ...roles]: string[]): Promise<void> {
   for (const role of roles) await folder.people.enroll({ name: role, roles: [role], passphrase });
   const live = await folder.runs.start({ id, mode: 'rehearsal', params: {} }, 'auto');
@@ -97,7 +106,10 @@ async function signReport([id = '', passphrase = '', ...roles]: string[]): Promi
   }
 }
 
-/** `TO OUTPUT…`: each file is recorded, then the record is copied. After each request it says `request [KEY BASE64]`. */
+/**
+ * Arguments: `TO OUTPUT…`. Records each file and then replicates the audit log. Prints `request [KEY BASE64]` after
+ * each request.
+ */
 async function copyToBucket([to = '', ...outputs]: string[]): Promise<void> {
   let told = 0;
   const store = await startS3StandIn(() => {
@@ -115,7 +127,7 @@ async function copyToBucket([to = '', ...outputs]: string[]): Promise<void> {
   await store.stop();
 }
 
-/** The ready recovery of Redis is saved in `DISK/own/redis`, added, and edited. */
+/** Saves the Redis template to `DISK/own/redis`, adds it and edits it. */
 async function keepSystem(): Promise<void> {
   const own = join(disk, 'own', 'redis');
   const author = { owner: by, now: new Date() };
@@ -128,7 +140,10 @@ async function keepSystem(): Promise<void> {
   say('ack');
 }
 
-/** `SYSTEM RUNBOOK`, as texts: a live run with a changed value and a command that makes `DISK/effect`. Then the outage is closed. */
+/**
+ * Arguments: the texts of `SYSTEM RUNBOOK`. Performs a live run with a changed parameter and a command that creates
+ * `DISK/effect`, then closes the incident.
+ */
 async function leadOutage([system = '', runbook = '']: string[]): Promise<void> {
   const own = join(disk, 'own');
   createPrivateFolder(own);
@@ -159,7 +174,10 @@ async function leadOutage([system = '', runbook = '']: string[]): Promise<void> 
   say('closed');
 }
 
-/** `KEY BACKUPS`: the sheets are written to `DISK/sheets`, enrolled and read back. No backup is opened with them. */
+/**
+ * Arguments: `KEY BACKUPS`. Writes the share sheets to `DISK/sheets`, enrolls them and reads them back. No backup is
+ * decrypted.
+ */
 async function makeEscrow([key = '', at = '']: string[]): Promise<void> {
   const { host } = folder.escrow;
   const from = { given: Buffer.from(key) };

@@ -1,4 +1,4 @@
-/** What `keeper.ts` asks for, where a test asks for it again after the power cut. */
+/** Operations from `keeper.ts` that tests repeat after the power loss. */
 import { NOTHING_SAID } from '../../../electron/contract/closing.ts';
 import { listKeepOffers } from '../../../electron/contract/keep-offers.ts';
 import type { SystemEdit } from '../../../electron/contract/system-view.ts';
@@ -10,14 +10,14 @@ export const OPERATOR = { operator: 'kim-lee', passphrase: 'four quiet words her
 export const CUSTODIANS = ['Ada Sample', 'Ben Sample'];
 export const OPEN_WORK = ['Order a disk', 'Order a disk', 'Notify the customers'];
 
-/** It changes the runbook and the system file, and makes a file of contacts. */
+/** This edit changes the runbook and the system file, and creates a contacts file. */
 export const SYSTEM_EDIT: SystemEdit = {
   targets: { rto: '7 h' },
   values: { port: '6380' },
   contact: { name: 'Ada Sample', phone: '', email: 'ada@example.org' },
 };
 
-/** The runbook keeps all that is offered. */
+/** Closes the last incident and saves every offered change to the runbook. */
 export async function closeLastOutage(folder: DataFolder): Promise<void> {
   const { id } = folder.incidents.show('last');
   const open = OPEN_WORK.map((title) => ({ title, owner: '', due: null }));

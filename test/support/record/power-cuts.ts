@@ -1,4 +1,7 @@
-/** Power cuts in the work of `keeper.ts`: the images that a test judges, and controls that show that it can fail. */
+/**
+ * Simulates power loss during `keeper.ts` workloads. Provides the disk images that a test checks, and controls that
+ * show the test can fail.
+ */
 import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { expect } from 'vitest';
@@ -11,46 +14,49 @@ import { saidBefore, writeImage, type Fate } from './power-loss.ts';
 import { seededRandom } from './random.ts';
 import { traceNode, type Operation } from './syscall-trace.ts';
 
-/** A test asks for fewer images the longer each takes to judge, so the long run multiplies them. */
+/** Tests request fewer images when each one is slow to check, so `test:long` applies a multiplier. */
 const IMAGE_FACTOR = isLongRun ? 50 : 1;
-/** A control ends at its first loss, which comes within a few images. */
+/** A control stops at the first data loss, which usually occurs within a few images. */
 const CONTROL_IMAGES = 500;
 const SEED = 20_260_301;
 
 export interface Image {
-  /** The folder that stands for the disk. */
+  /** Folder that represents the disk. */
   disk: string;
-  /** The lines that the keeper said before the cut. */
+  /** Lines that the keeper printed before the power loss. */
   said: string[];
-  /** How many of them are `ack`. */
+  /** Number of `ack` lines in `said`. */
   acknowledged: number;
 }
 
-/** Throws when something is lost or damaged. */
+/** Throws if data is lost or corrupt. */
 export type Judge = (image: Image) => Promise<void>;
 
 export interface PowerCuts {
   /**
-   * Cuts the power right after each line that the keeper said, where nothing survives that was not synced, and at `count`
-   * instants that are spread over its work.
-   * @returns what the judge said of the first image that it refused; null when it refused none
+   * Simulates a power loss right after each line that the keeper printed, dropping all unsynced data, and at `count`
+   * points spread across the workload.
+   * @returns the judge's error for the first image that failed, or null if all passed
    */
   findLoss(count: number, judge: Judge): Promise<string | null>;
-  /** Cuts the power after each commit of the journal, so that work which needs two of them is always caught between. */
+  /**
+   * Simulates a power loss after each journal commit, so that an operation with two commits is always interrupted
+   * between them.
+   */
   findLossBetweenCommits(judge: Judge): Promise<string | null>;
-  /** The control: the same work without the syncs of those files and folders. */
+  /** Control: replays the same workload without the syncs of the matching files and folders. */
   findLossWithoutSyncs(of: RegExp, judge: Judge): Promise<string | null>;
 }
 
-/** Lets the keeper do its work once, in `root/disk`. */
+/** Runs the keeper's workload once in `root/disk` and traces it. */
 export function traceKeeper(root: string, work: string, args: readonly string[]): PowerCuts {
   const disk = join(root, 'disk');
   mkdirSync(disk);
   const operations = traceNode(disk, join(root, 'trace'), testProgram('keeper'), [work, disk, ...args]);
   const written = readFiles(disk);
-  // Each image takes the place of the disk, because the record names files by their paths.
+  // Each image is written to the original disk path, because the audit log refers to files by path.
   rmSync(disk, { recursive: true });
-  // A call that the trace misses would make every image wrong in the same way.
+  // Check that the full trace reproduces the disk. A missed system call would make every image wrong in the same way.
   writeImage(operations, operations.length, seededRandom(SEED), disk, 'all');
   expect(readFiles(disk)).toEqual(written);
   rmSync(disk, { recursive: true });
@@ -101,7 +107,7 @@ async function findLoss(
   return null;
 }
 
-/** The content of every file below a folder, by its relative path. */
+/** Returns the content of every file under a folder, keyed by relative path. */
 export function readFiles(folder: string): Record<string, string> {
   const paths = readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
@@ -109,7 +115,7 @@ export function readFiles(folder: string): Record<string, string> {
   return Object.fromEntries(paths.map((path) => [relative(folder, path), readFileSync(path, 'latin1')]));
 }
 
-/** The next start of Blackstart on an image. */
+/** Simulates the next start of Blackstart on a disk image. */
 export async function afterRestart<T>({ disk }: Image, look: (folder: DataFolder) => T | Promise<T>): Promise<T> {
   const folder = openDataFolder({
     dataDir: join(disk, 'data'),

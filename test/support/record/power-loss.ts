@@ -1,9 +1,9 @@
 /**
- * Folders as a power cut could leave them: what was synced is there; of what was not, each write may be there, missing, or
- * torn at 512 bytes, each in any order, and each name may be old or new.
+ * Generates folder states that a power loss could leave behind. Synced data always survives. Each unsynced write may be
+ * complete, missing or torn at 512-byte boundaries, in any order, and each directory entry may be old or new.
  *
- * Stricter than ext4: a file's name survives only a sync of its folder, and names of one folder need not keep their order.
- * A rename may leave both names, and never neither.
+ * The model is stricter than ext4: a directory entry is only durable after its folder is synced, and entries in one
+ * folder may be persisted out of order. A rename may leave both names, but never neither.
  */
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -25,16 +25,16 @@ interface FolderNode {
   pending: Naming[];
 }
 type Inode = FileNode | FolderNode | { kind: 'link'; target: string };
-/** `movedTo`: the other half of a rename. */
+/** `movedTo` is the other half of a rename. */
 type Naming = { put: string; inode: Inode } | { remove: string; movedTo?: Naming };
 
-/** How much of the unsynced survives. */
+/** How much of the unsynced data survives. */
 const FATES = ['none', 'all', 'each', 'prefix'] as const;
 export type Fate = (typeof FATES)[number];
 
 const newFolder = (): FolderNode => ({ kind: 'folder', names: new Map(), durable: new Map(), pending: [] });
 
-/** Everything durable, pending and named after these operations. */
+/** Tracks durable data, pending writes and directory entries as operations are applied. */
 class Disk {
   readonly root = newFolder();
   readonly folders = [this.root];
@@ -117,7 +117,7 @@ class Disk {
   }
 
   #sync(path: string): void {
-    const inode = this.#find(path); // none: unlinked while open
+    const inode = this.#find(path); // Not found if the file was unlinked while open.
     if (inode?.kind === 'file') {
       inode.durable = applyChanges(inode.durable, inode.pending);
       inode.pending = [];
@@ -133,7 +133,7 @@ function neverMade(path: string): never {
   throw new Error(`The trace uses ${path}, which it never made.`);
 }
 
-/** Applies those that are `onDisk`. @returns the others */
+/** Applies the directory changes that are in `onDisk`, and returns the rest. */
 function applyNamings(names: Map<string, Inode>, namings: readonly Naming[], onDisk: ReadonlySet<Naming>): Naming[] {
   const others: Naming[] = [];
   for (const naming of namings) {
@@ -159,7 +159,7 @@ function applyChanges(content: Buffer, changes: readonly Change[]): Buffer {
   return bytes;
 }
 
-/** Which of the unsynced changes made it, in the order in which they did. */
+/** Returns the unsynced changes that reached the disk, in the order in which they were persisted. */
 function survivors<T>(changes: readonly T[], fate: Fate, random: Random, tear: (change: T) => T[]): T[] {
   if (fate === 'none') return [];
   if (fate === 'all') return [...changes];
@@ -171,7 +171,7 @@ function survivors<T>(changes: readonly T[], fate: Fate, random: Random, tear: (
   return changes.flatMap((change) => (random.chance(1 / 3) ? [] : random.chance(1 / 2) ? [change] : tear(change)));
 }
 
-/** Some of the sectors of a write. */
+/** Returns a random subset of a write's sectors. */
 function tearWrite(change: Change, random: Random): Change[] {
   if ('size' in change) return random.chance(0.5) ? [change] : [];
   const pieces: Change[] = [];
@@ -184,8 +184,8 @@ function tearWrite(change: Change, random: Random): Change[] {
 }
 
 /**
- * Writes into `target` what a power cut after `count` operations could leave.
- * @param only the fate of everything; by default each file and folder draws its own
+ * Writes a disk state to `target` that a power loss after `count` operations could leave.
+ * @param only survival mode for all data; by default it is chosen randomly for each file and folder
  */
 export function writeImage(
   operations: readonly Operation[],
@@ -202,7 +202,7 @@ export function writeImage(
     ...disk.folders.flatMap(({ pending }) => survivors(pending, fate(), random, tearNaming)),
   ]);
   const contents = new Map<Inode, Buffer>();
-  // From the root down: a name whose folder is lost is lost with it.
+  // Write from the root down, so that entries in a lost folder are lost with it.
   const write = (inode: Inode, path: string): void => {
     if (inode.kind === 'link') return symlinkSync(inode.target, path);
     if (inode.kind === 'folder') {
@@ -224,7 +224,7 @@ export function writeImage(
   write(disk.root, target);
 }
 
-/** The lines that were said before the cut. */
+/** Returns the lines printed before the power loss. */
 export function saidBefore(operations: readonly Operation[], count: number): string[] {
   return operations
     .slice(0, count)

@@ -1,13 +1,13 @@
-/** Random numbers that a failing test can have again: set BLACKSTART_SEED to the printed one. */
+/** Reproducible random numbers. To reproduce a failure, set BLACKSTART_SEED to the printed seed. */
 
 export interface Random {
   readonly seed: number;
-  /** 0 … below `limit`. */
+  /** Returns an integer from 0 (inclusive) to `limit` (exclusive). */
   below(limit: number): number;
   chance(probability: number): boolean;
 }
 
-/** Mulberry32: small, good enough to pick instants, and the same everywhere. */
+/** Uses Mulberry32, which is small, portable and good enough for picking crash points. */
 export function seededRandom(defaultSeed = Math.floor(Math.random() * 2 ** 32)): Random {
   const seed = Number(process.env['BLACKSTART_SEED'] ?? defaultSeed);
   let state = seed;

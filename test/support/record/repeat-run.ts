@@ -1,4 +1,7 @@
-/** A long history in little time: the events of one real run, written again under other ids by the real writer. */
+/**
+ * Builds a long history quickly, by appending the events of one real run again under new IDs through the real journal
+ * writer.
+ */
 import { z } from 'zod';
 import type { Journal, NewEvent } from '../../../electron/engine/record/journal/journal.ts';
 import { createRunId } from '../../../electron/engine/record/journal/run-id.ts';
@@ -6,7 +9,7 @@ import { createRunId } from '../../../electron/engine/record/journal/run-id.ts';
 const RUNS_IN_COMMIT = 20;
 const EventType = z.custom<NewEvent['type']>();
 
-/** @returns the new ids, oldest first; they are older than that of any run that begins now */
+/** @returns the new IDs, oldest first; all are older than the ID of any run started now */
 export function repeatRun(journal: Journal, run: string, times: number): string[] {
   const events = [...journal.events({ run })].filter(({ type }) => !type.startsWith('run.key'));
   const first = Date.parse('2020-01-01T00:00:00Z') + journal.head.size * 1000;

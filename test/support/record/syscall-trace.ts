@@ -1,11 +1,11 @@
-/** What a program did to a folder, as strace saw it (`-f -y -xx`). */
+/** Parses a program's file operations in a folder from strace output (`-f -y -xx`). */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { isAbsolute, join } from 'node:path';
 
 export type Operation =
   | { kind: 'create'; path: string }
-  /** `offset` null: at the end, which is where a file that was just truncated is written. */
+  /** A null `offset` means append, which is how a file that was just truncated is written. */
   | { kind: 'write'; path: string; offset: number | null; bytes: Buffer }
   | { kind: 'truncate'; path: string; size: number }
   | { kind: 'sync'; path: string }
@@ -17,12 +17,12 @@ export type Operation =
 
 const CALLS =
   'openat,open,creat,write,pwrite64,pwritev,writev,fsync,fdatasync,sync_file_range,ftruncate,fallocate,rename,renameat,renameat2,unlink,unlinkat,mkdir,mkdirat,rmdir,link,linkat,symlink,copy_file_range,sendfile';
-/** A copy inside the kernel shows no bytes. Where both calls are refused, Node reads and writes instead. */
+/** In-kernel copies do not show their data in the trace. If both calls fail, Node falls back to read and write. */
 const NO_KERNEL_COPY = ['-e', 'inject=copy_file_range:error=ENOSYS', '-e', 'inject=sendfile:error=EINVAL'];
 
 export const hasStrace = process.platform === 'linux' && spawnSync('strace', ['-V']).status === 0;
 
-/** Runs `node script …` under strace. Paths in the answer are relative to `folder`, which existed before. */
+/** Runs `node script …` under strace. Returned paths are relative to `folder`, which must already exist. */
 export function traceNode(folder: string, traceFile: string, script: string, args: readonly string[]): Operation[] {
   const options = ['-f', '--seccomp-bpf', '-y', '-xx', '-s', '16000000', '-e', `trace=${CALLS}`, ...NO_KERNEL_COPY];
   execFileSync('strace', [...options, '-o', traceFile, process.execPath, script, ...args], {
@@ -32,7 +32,10 @@ export function traceNode(folder: string, traceFile: string, script: string, arg
   return parseTrace(readFileSync(traceFile, 'latin1').split('\n'), folder);
 }
 
-/** strace cuts a call into two lines when another thread makes one meanwhile, such as the pool's wake-up of the main thread. */
+/**
+ * strace splits a call across two lines if another thread makes a call in between, such as the thread pool waking the
+ * main thread.
+ */
 function parseTrace(lines: readonly string[], folder: string): Operation[] {
   const operations: Operation[] = [];
   const unfinished = new Map<string, { start: string; before: number }>();
@@ -46,7 +49,7 @@ function parseTrace(lines: readonly string[], folder: string): Operation[] {
     const [, resumedBy = '', end = ''] = /^(\d+) +<\.\.\. \w+ resumed>(.*)$/u.exec(line) ?? [];
     const begun = unfinished.get(resumedBy);
     const operation = parseLine(begun === undefined ? line : begun.start + end, folder);
-    // What a child prints goes to the program, not to a person.
+    // Ignore output from child processes, because it goes to the program and not to the user.
     if (operation === null || (operation.kind === 'said' && Number.parseInt(line, 10) !== program)) continue;
     if (begun !== undefined && begun.before !== operations.length)
       throw new Error('The trace interleaves threads in the folder; it cannot be ordered.');
@@ -86,7 +89,7 @@ function parseLine(line: string, folder: string): Operation | null {
   return parseCall(call, args, open, named);
 }
 
-/** Throws for a call that changes the folder in a way the simulator does not know. */
+/** Throws if a call modifies the folder in a way that the simulator does not support. */
 function parseCall(call: string, args: string, open: string | null, named: (string | null)[]): Operation | null {
   const [first, second] = named;
   const last = Number(/(-?\d+)$/u.exec(args)?.[1] ?? 0);

@@ -1,9 +1,9 @@
 /**
- * A writer that is made to die: `writer.ts DATA_DIR STEPS [PAUSE_KIB]`. It says on stdout what was acknowledged,
- * `ack SEQ ID TYPE`, and what failed, `failed CODE MESSAGE`, one line each and unbuffered.
+ * A journal writer for crash tests: `writer.ts DATA_DIR STEPS [PAUSE_KIB]`. It prints one unbuffered line to stdout for
+ * each acknowledged event (`ack SEQ ID TYPE`) and each failure (`failed CODE MESSAGE`).
  *
- * Each step appends an intent, has an effect (a file written and synced), and appends a result; now and then a batch, a
- * checkpoint, or a new start of the journal.
+ * Each step appends an intent, performs a side effect (writes and syncs a file), and appends a result. Occasionally it
+ * also appends a batch, writes a checkpoint or reopens the journal.
  */
 import { closeSync, fsyncSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,18 +13,18 @@ import type { Journal, JournalEvent, NewEvent } from '../../../electron/engine/r
 import { openJournal } from '../../../electron/engine/record/journal/open-journal.ts';
 
 const [, , dataDir = '', steps = '10', effectKib = '64'] = process.argv;
-/** With WRITER_SHARES it writes beside other processes, each with a run of its own. */
+/** If WRITER_SHARES is set, the writer shares the journal with other processes, each using its own run ID. */
 const isShared = 'WRITER_SHARES' in process.env;
 const RUN = isShared ? `r${process.pid}` : 'r1';
 const OPEN_ATTEMPTS = 50;
-/** Exit status where the disk never let the journal be opened: each refusal was said. */
+/** Exit code if disk errors prevented the journal from ever opening. Each failure has been printed. */
 const NEVER_OPENED = 3;
 
 function say(line: string): void {
   writeSync(1, `${line}\n`);
 }
 
-/** Null when it failed with an EngineError, which is said. */
+/** On an EngineError, prints the error and returns null. */
 function attempt<T>(act: () => T): T | null {
   try {
     return act();
@@ -56,7 +56,7 @@ function said(type: NewEvent['type'], step: number): NewEvent {
   };
 }
 
-/** The output is durable before the event that names it. */
+/** The output is made durable before the event that refers to it. */
 function saidWithOutput(step: number): NewEvent {
   const { sha256, size } = journal.blobs.put(
     Buffer.from(`output of step ${step} of process ${process.pid}\n`.repeat(40)),

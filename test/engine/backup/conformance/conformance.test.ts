@@ -1,4 +1,7 @@
-/** What holds for every format: a sound backup gives its data, damage is noticed in every wrapping, and a proof leaves no trace. */
+/**
+ * Conformance suite for every format: an intact backup yields its data, corruption is detected through every wrapper,
+ * and a restore test leaves nothing behind.
+ */
 import { createHash } from 'node:crypto';
 import {
   chmodSync,
@@ -26,7 +29,7 @@ import { backUpWithRestic, ITEMS, PASSPHRASE, runIn, type Sample } from './sampl
 import { SAMPLES } from './samples.ts';
 
 const IS_LONG = process.env['BLACKSTART_LONG_TESTS'] !== undefined;
-/** In the usual run, the one format that goes through the wrappings. */
+/** The only format that the default test run checks through the wrappers. */
 const WRAPPED = 'sqlite';
 
 const DAMAGES: Record<string, (file: string, size: number) => void> = {
@@ -57,7 +60,7 @@ function newFolder(): string {
   return folder;
 }
 
-/** The times of folders show a lock that came and went. */
+/** Includes folder timestamps, which reveal a lock file that was created and removed. */
 function fingerprint(folder: string): string[] {
   return ['.', ...readdirSync(folder, { recursive: true, encoding: 'utf8' })].map((name) => {
     const state = lstatSync(join(folder, name));
@@ -69,7 +72,7 @@ function fingerprint(folder: string): string[] {
 const Answer = z.object({ outcome: z.string(), proofs: z.array(BackupProof) });
 
 async function prove(folder: string): Promise<{ outcome: string; proofs: BackupProof[]; said: string }> {
-  // What was written seconds ago may still be growing, and is judged differently.
+  // Backdate the files, because a file written seconds ago may still be growing and is treated differently.
   const anHourAgo = Date.now() / 1000 - 3600;
   for (const { path } of listFiles(folder)) utimesSync(path, anHourAgo, anHourAgo);
   const before = fingerprint(folder);
@@ -78,7 +81,7 @@ async function prove(folder: string): Promise<{ outcome: string; proofs: BackupP
   expect(namesInFolder(join(here.data, 'scratch'))).toEqual([]);
   await expect.poll(() => openFilesIn(folder, join(here.data, 'scratch'))).toEqual([]);
   expect(result.stdout + result.stderr).not.toContain(PASSPHRASE);
-  // A repository that cannot even be listed gives an error and no proof.
+  // A repository that cannot even be listed produces an error instead of a test result.
   if (result.stdout === '')
     return { outcome: result.status === 1 ? 'fail' : 'refused', proofs: [], said: result.stderr };
   const answer = Answer.parse(result.json());
@@ -101,7 +104,7 @@ function testSample(engine: string, sample: Sample): void {
     await sample.make(made, newFolder());
   });
 
-  /** @returns null where the backup is that one file, and nothing would be left of it, and where no damage can show */
+  /** @returns null if the damage would remove the backup's only file, or cannot be detected in this format */
   function damaged(damage: string): string | null {
     if (sample.hasNoChecksums === true) return null;
     const copy = newFolder();

@@ -1,4 +1,4 @@
-/** What a format gives to the conformance suite, and the data that most samples hold. */
+/** The interface that each format implements for the conformance suite, and the data that most samples contain. */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -6,25 +6,27 @@ import { dirname, join } from 'node:path';
 
 export interface Sample {
   /**
-   * Makes a backup with `ITEMS` rows, files or commits. Name it with the word "backup", so that an archive takes it for a part.
-   * @param into an empty folder for the backup @param work an empty folder for everything else
+   * Creates a backup with `ITEMS` rows, files or commits. Its name must contain "backup" so that it is detected as a
+   * part inside an archive.
+   * @param into empty folder for the backup
+   * @param work empty folder for everything else
    */
   make(into: string, work: string): Promise<void> | void;
-  /** The file that is cut, emptied or removed, by its path below `into`. Default: the largest. */
+  /** Matches the path, relative to `into`, of the file to truncate, empty or remove. Defaults to the largest file. */
   vital?: RegExp;
-  /** It starts a server or takes many seconds, so only `test:long` proves it. */
+  /** True if the sample starts a server or takes many seconds. It is then only tested by `test:long`. */
   isSlow?: boolean;
-  /** Where a sound one is not `pass` with `ITEMS` counted: its outcomes. */
+  /** Accepted outcomes for an intact backup, if it does not simply `pass` with a count of `ITEMS`. */
   sound?: readonly string[];
-  /** Nothing in it can tell that one file is damaged. */
+  /** True if the format cannot detect a corrupt file. */
   hasNoChecksums?: boolean;
 }
 
 export const ITEMS = 30;
-/** Every proof is given it. */
+/** Passed to every restore test. */
 export const PASSPHRASE = 'the lamp room key';
 
-/** Text that does not compress well, so that half of a file is half of its data. */
+/** Returns text that compresses poorly, so that half of a file holds half of its data. */
 export const noise = (seed: number): string => createHash('sha512').update(String(seed)).digest('hex');
 
 export const LAMPS_SQL = `CREATE TABLE lamps(id int PRIMARY KEY, note text); INSERT INTO lamps VALUES ${Array.from(
@@ -32,14 +34,17 @@ export const LAMPS_SQL = `CREATE TABLE lamps(id int PRIMARY KEY, note text); INS
   (_, id) => `(${id}, '${noise(id)}')`,
 ).join(',')};`;
 
-/** @returns the folder */
+/** Writes `count` text files and returns the folder. */
 export function writeDocuments(folder: string, count = ITEMS): string {
   mkdirSync(folder, { recursive: true });
   for (let id = 0; id < count; id++) writeFileSync(join(folder, `lamp-${id}.txt`), noise(id));
   return folder;
 }
 
-/** Runs a program that makes a backup. @param home where it runs, and keeps its own files */
+/**
+ * Runs a program that creates a backup.
+ * @param home working directory and home folder of the program
+ */
 export function runIn(home: string, [program = '', ...words]: readonly string[], env: object = {}): string {
   return execFileSync(program, words, {
     cwd: home,
@@ -49,7 +54,7 @@ export function runIn(home: string, [program = '', ...words]: readonly string[],
   });
 }
 
-/** A repository with `ITEMS` commits. @returns the folder */
+/** Creates a repository with `ITEMS` commits and returns its folder. */
 export function commitDocuments(folder: string): string {
   const commits = Array.from(
     { length: ITEMS },

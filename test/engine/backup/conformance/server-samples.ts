@@ -1,4 +1,4 @@
-/** Samples that a running database server gives. */
+/** Samples that are taken from a running database server. */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, chownSync, cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,10 +8,13 @@ import { type MariaDbSource, startMariaDbSource } from '../../../support/mariadb
 import { makeBench } from '../../../support/probe.ts';
 import { LAMPS_SQL, type Sample } from './sample.ts';
 
-/** Runs a program beside the server, in its folder. @returns what it prints */
+/** Runs a program in the server's folder and returns its output. */
 type BesideServer = (program: string, ...words: string[]) => Buffer;
 
-/** @param back is called with a server that has the table, and with its folder @param settings lines of postgresql.conf */
+/**
+ * @param back called with a server that contains the table, and with its folder
+ * @param settings returns extra lines for postgresql.conf
+ */
 function withPostgres(back: (run: BesideServer, home: string) => void, settings = (_home: string) => ''): void {
   const [bench, account] = [makeBench(), serverAccount()];
   const home = join(bench.folder, 'pg');
@@ -61,7 +64,7 @@ export const pgBackRestSample: Sample = {
         for (const words of [['stanza-create'], ['--start-fast', 'backup']])
           run('pgbackrest', ...backrestOptions(home), `--pg1-socket-path=${home}`, ...words);
         cpSync(join(home, 'repo'), join(into, 'backup'), { recursive: true, verbatimSymlinks: true });
-        // As root, the proof reads it under the account of PostgreSQL.
+        // When run as root, the restore test reads the backup as the PostgreSQL account.
         execFileSync('chmod', ['-R', 'a+rX', into]);
       },
       (home) => `archive_mode=on\narchive_command='pgbackrest ${backrestOptions(home).join(' ')} archive-push %p'`,
@@ -102,7 +105,7 @@ conninfo=${server}\nstreaming_conninfo=${server}\nbackup_method=postgres\narchiv
     ),
 };
 
-/** @param back is called with a server that has the table */
+/** @param back called with a server that contains the table */
 export const fromMariaDb = (back: (into: string, source: MariaDbSource) => void): Sample => ({
   isSlow: true,
   async make(into) {

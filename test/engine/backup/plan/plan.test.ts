@@ -1,4 +1,4 @@
-/** The plan of a restore, without a server. */
+/** Tests restore planning without a server. */
 import { describe, expect, it } from 'vitest';
 import type { StepAction } from '../../../../electron/contract/step.ts';
 import type { OwnedDump } from '../../../../electron/engine/backup/formats/format.ts';

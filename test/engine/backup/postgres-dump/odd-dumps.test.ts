@@ -1,4 +1,4 @@
-/** Dumps that pg_dump's users really end up with, and that are neither plainly sound nor plainly truncated. */
+/** Tests real-world pg_dump output that is neither clearly intact nor clearly truncated. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

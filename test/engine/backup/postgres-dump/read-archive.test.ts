@@ -29,7 +29,10 @@ function compress(rows: string, compression: Compression): Buffer {
   }
 }
 
-/** A table of one column in pg_dump's custom format, as PostgreSQL's sources describe each version. */
+/**
+ * Builds a custom-format pg_dump archive with a one-column table, following the PostgreSQL source for each format
+ * version.
+ */
 function archive(version: number, compression: Compression, rows: string): Buffer {
   const entry = (id: number, type: string, sql: string, copy: string, hasData: boolean): Buffer =>
     Buffer.concat([

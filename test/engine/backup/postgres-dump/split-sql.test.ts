@@ -7,7 +7,7 @@ import {
 } from '../../../../electron/engine/backup/formats/postgres-dump/named-objects.ts';
 import { readStatement } from '../../../../electron/engine/backup/formats/postgres-dump/statement.ts';
 
-/** In chunks of so many bytes; rows are joined, since they come as they lie in the chunks. */
+/** Feeds the text in chunks of `size` bytes. Row data is joined afterwards, because it is emitted chunk by chunk. */
 function split(text: string, size = text.length): string[] {
   const splitter = new SqlSplitter();
   const bytes = Buffer.from(text);
@@ -111,7 +111,7 @@ describe('a very long statement', () => {
     return pieces.flatMap((piece) => (piece.type === 'statement' ? piece.sql.length : []));
   }
 
-  // A copy of all for each chunk would move 130 GB.
+  // Copying the entire buffer for each chunk would move 130 GB.
   it('is read in time that grows with its length', { timeout: 20_000 }, () => {
     expect(pushLong("INSERT '", 2048, "'; SELECT 1;")).toEqual([2 ** 27 + 9, 8]);
   });

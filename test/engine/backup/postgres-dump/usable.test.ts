@@ -51,7 +51,7 @@ afterAll(async () => {
 
 describe('a restored dump of PostgreSQL', () => {
   it('that is whole passes, and names a locale that this laptop lacks', async () => {
-    // pg_dump 18 does not quote this name
+    // pg_dump 18 does not quote this identifier.
     const text = source
       .dump(['--create'])
       .toString()

@@ -17,7 +17,7 @@ beforeEach(() => {
 });
 afterEach(() => bench.remove());
 
-/** Process ids of servers that work in a folder; zombies have no command line and do not count. */
+/** Returns the PIDs of the servers running in a folder. Zombies have no command line, so they are not counted. */
 function serversIn(folder: string): number[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/u.test(name))
@@ -47,7 +47,7 @@ describe('a scratch server', () => {
     expect(await server.query("SELECT current_database(), current_setting('listen_addresses'), NULL, 'ä'")).toBe(
       'lanterns\t\t\\N\tä',
     );
-    expect(await server.query('SHOW dynamic_shared_memory_type')).toBe('mmap'); // nothing in /dev/shm that a kill would leave
+    expect(await server.query('SHOW dynamic_shared_memory_type')).toBe('mmap'); // A kill must leave nothing in /dev/shm.
     expect(statSync(server.host).mode & 0o077).toBe(0);
     expect(Buffer.byteLength(join(server.host, '.s.PGSQL.5432'))).toBeLessThan(104);
     await expect(server.query('SELECT no_such_thing')).rejects.toMatchObject({
@@ -150,7 +150,7 @@ describe('a restore', () => {
   });
 });
 
-/** A small disk can only be made by root; elsewhere these say that they were skipped. */
+/** Mounting a small disk requires root, so these tests are skipped for other users. */
 describe.skipIf(process.getuid?.() !== 0 || process.platform !== 'linux')('a full disk', () => {
   const onSmallDisk = async (size: string, work: (folder: string) => Promise<void>): Promise<void> => {
     const folder = join(bench.folder, 'small');

@@ -3,7 +3,7 @@ import { parseTimeInName } from '../../../../electron/engine/base/files/date-in-
 import { dateBackup } from '../../../../electron/engine/backup/names/made-at.ts';
 
 const HOUR = 3_600_000;
-/** In this laptop's time zone, as a name without one is read. */
+/** Parses a time in the local time zone, which is the default for names without a zone. */
 const local = (text: string): number => new Date(text).getTime();
 
 describe('the time in a name', () => {
@@ -18,7 +18,7 @@ describe('the time in a name', () => {
     ['wiki-2026-12-10_to_2026-12-17.sql', local('2026-12-17T00:00')],
     ['wiki-17.12.2026.sql', local('2026-12-17T00:00')],
     ['wiki_12-17-2026.sql', local('2026-12-17T00:00')],
-    ['wiki-05-04-2026.sql', undefined], // May or April
+    ['wiki-05-04-2026.sql', undefined], // Ambiguous: May or April.
     ['wiki-2026-02-31.sql', undefined],
     ['wiki-8.0.32.sql', undefined],
     ['wiki-120261217.sql', undefined],
@@ -63,14 +63,14 @@ describe('a backup was made', () => {
       at: fileMs - 20_000,
       atLatest: fileMs - 20_000,
     });
-    // a server further east wrote down a time that has not come here yet
+    // A server further east recorded a time that is still in the future locally.
     expect(dateBackup({ name: '', fileMs, stated: stated(9, -2) })).toMatchObject({ at: fileMs, atLatest: fileMs });
-    // a server further west, or a copy that was made five hours later: nobody can tell
+    // Ambiguous: either a server further west, or a file that was copied five hours later.
     expect(dateBackup({ name: '', fileMs, stated: stated(-5, -2) })).toMatchObject({
       at: fileMs - 5 * HOUR - 2_000,
       atLatest: fileMs,
     });
-    // no clock on Earth is thirty hours behind: a copy
+    // No time zone is 30 hours behind, so the file must have been copied later.
     expect(dateBackup({ name: '', fileMs, stated: stated(-30) })).toMatchObject({
       at: fileMs - 30 * HOUR,
       atLatest: expect.toSatisfy((at: number) => at <= fileMs - 4 * HOUR),

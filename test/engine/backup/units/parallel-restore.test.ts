@@ -9,7 +9,7 @@ import { RowSpool } from '../../../../electron/engine/backup/formats/postgres-du
 import { startSource, type Source } from '../../../support/postgres.ts';
 import { makeBench } from '../../../support/probe.ts';
 
-/** While the first session loads the large table, another takes the small ones. */
+/** While the first session loads the large table, a second session loads the small ones. */
 const SHOP = `
   CREATE TABLE a_large AS SELECT n AS id, repeat(md5(n::text), 30) AS body FROM generate_series(1, 6000) n;
   ALTER TABLE a_large ADD PRIMARY KEY (id);

@@ -12,7 +12,7 @@ import { startSource, type Source } from '../../../support/postgres.ts';
 import { makeBench, type Bench } from '../../../support/probe.ts';
 import { TEXTS } from '../../../support/texts.ts';
 
-/** What production has and a laptop has not, and texts that look like parts of a dump. */
+/** Contains objects that exist in production but not on a laptop, and data that looks like dump syntax. */
 const HARBOUR = String.raw`
   CREATE ROLE keeper; CREATE ROLE "night; watch"; CREATE SCHEMA quay AUTHORIZATION keeper;
   CREATE EXTENSION postgres_fdw; CREATE TYPE quay.colour AS ENUM ('red', 'green; white');
@@ -43,7 +43,7 @@ const at = (name: string): string => join(bench.folder, name);
 beforeAll(async () => {
   bench = makeBench();
   source = await startSource(bench, HARBOUR);
-  // as --verbose adds it
+  // Add the start time header that --verbose writes.
   writeFileSync(
     at('a.sql'),
     source
@@ -81,7 +81,7 @@ describe('a dump of a whole application', () => {
     for (const name of ['a.sql', 'a.tar']) {
       expect(await listed(name)).toBe('pass');
       const bytes = readFileSync(at(name));
-      // pg_restore does not need the script at the end of a tar archive.
+      // pg_restore does not need the SQL script at the end of a tar archive.
       const needed = name === 'a.tar' ? bytes.lastIndexOf('blobs') : bytes.length;
       for (let part = 1; part < 12; part += 1) {
         writeFileSync(at('cut'), bytes.subarray(0, Math.floor((needed * part) / 12)));

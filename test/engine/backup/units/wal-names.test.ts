@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { findWalGap, segmentOf } from '../../../../electron/engine/backup/contents/postgres-files/wal-names.ts';
 
-/** "1/0/FE" is the segment FE of the log 0 on the timeline 1. */
+/** "1/0/FE" means timeline 1, log 0, segment FE. */
 const named = (short: string): string =>
   short
     .split('/')

@@ -1,4 +1,7 @@
-/** conda-forge has no MariaDB server, Borg or pgBackRest. Those of Debian 13 make backups in a clean root, where Blackstart tests them. */
+/**
+ * conda-forge has no MariaDB server, Borg or pgBackRest, so the Debian 13 versions create the backups in a clean root,
+ * and Blackstart tests them there.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

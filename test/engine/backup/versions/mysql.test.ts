@@ -1,4 +1,4 @@
-/** Each MySQL that `kit add` offers makes dumps with its own mysqldump, and restores them. */
+/** Tests that each MySQL version offered by `kit add` can restore dumps from its own mysqldump. */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ import { isLongRun } from '../../../support/property-seed.ts';
 import { proveIn } from '../../../support/prove.ts';
 import { restoreIn } from '../../../support/restore.ts';
 
-/** MariaDB knows neither this index nor MEMBER OF. */
+/** MariaDB supports neither this index nor MEMBER OF. */
 const SHOP = `CREATE TABLE orders(id int PRIMARY KEY, data json, made_at datetime, KEY tags ((CAST(data->'$.tags' AS UNSIGNED ARRAY))),
   city varchar(20) AS (data->>'$.city')); INSERT INTO orders(id, data, made_at) VALUES (1, '{"tags": [1], "city": "Köln"}', '2020-03-01'), (2, '{}', NULL);
   CREATE VIEW cities AS SELECT city, id MEMBER OF (data->'$.tags') AS tagged FROM orders; CREATE FUNCTION twice(n int) RETURNS int DETERMINISTIC RETURN n * 2`;

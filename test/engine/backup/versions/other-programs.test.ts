@@ -1,4 +1,4 @@
-/** Backups that the current MongoDB, Valkey, SQLite and restic of conda-forge write. */
+/** Tests backups written by the current conda-forge versions of MongoDB, Valkey, SQLite and restic. */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,11 +10,11 @@ import { proveIn, rowsOf } from '../../../support/prove.ts';
 
 interface Program {
   packages: string[];
-  /** Writes the backups into the current folder, and leaves no server running. */
+  /** Writes the backups to the current folder and leaves no server running. */
   script: string;
-  /** Only the first is tested in the usual run. `file` is what gets truncated, if the backup is a folder. */
+  /** The default test run only tests the first backup. If a backup is a folder, `file` is the file to truncate. */
   backups: { name: string; file?: string }[];
-  /** Of rows, documents, keys or files. */
+  /** Expected number of rows, documents, keys or files. */
   count: number;
 }
 

@@ -1,4 +1,4 @@
-/** Dumps that each supported pg_dump really writes: every format and compression, through every kind of output. */
+/** Tests real dumps from each supported pg_dump version, with every format, compression and output method. */
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, readdirSync, statSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
@@ -39,7 +39,7 @@ interface Form {
   outputs: readonly Output[];
 }
 
-/** conda-forge builds PostgreSQL with lz4 and zstd from version 17 on. */
+/** conda-forge builds PostgreSQL 17 and later with lz4 and zstd. */
 function formsOf(major: number): Form[] {
   const compressions = ['-Z0', '-Z6', ...(major >= 17 ? ['-Zlz4', '-Zzstd'] : [])];
   return [
@@ -55,10 +55,10 @@ function formsOf(major: number): Form[] {
   ];
 }
 
-/** The usual run reads every dump, but starts a server only for these. */
+/** The default test run reads every dump, but only restores these into a server. */
 const RESTORED_IN_USUAL_RUN = ['pg_dump -Fc --statistics', 'pg_dump -Fd -j2 -Zzstd', 'pg_dumpall'];
 
-/** Sorted, since the formats differ in the order of tables and in the end marker. */
+/** Sorts the rows, because the formats differ in table order and end marker. */
 async function readRows(items: DumpItems): Promise<string> {
   const chunks: Buffer[] = [];
   let isTable = false;
@@ -74,7 +74,10 @@ async function readRows(items: DumpItems): Promise<string> {
     .join('\n');
 }
 
-/** Halves the file, or the largest file of a folder. Most of each dump is the rows of one table. */
+/**
+ * Truncates a copy of the file, or of the largest file in a folder, to half its size. One table's rows make up most of
+ * each dump.
+ */
 function copyTruncated(path: string): string {
   const copy = `${path}-truncated`;
   cpSync(path, copy, { recursive: true });
@@ -84,7 +87,7 @@ function copyTruncated(path: string): string {
   return copy;
 }
 
-/** @param major null for the installed PostgreSQL */
+/** @param major PostgreSQL major version, or null for the installed version */
 function testVersion(major: number | null): void {
   let place: CommandFolder;
   let bench: Bench;

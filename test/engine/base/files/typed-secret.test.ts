@@ -9,7 +9,7 @@ import {
 import { openWithPassphrase } from '../../../../electron/engine/base/secrets/seal.ts';
 
 const TYPED = 'grüner Hafen, 3 Möwen';
-/** As editors and shells save it. */
+/** The same text as saved by various editors and shells. */
 const SAVED: [string, Buffer][] = [
   ['by an editor, with a final newline', Buffer.from(`${TYPED}\n`)],
   ['by Notepad, in UTF-8', Buffer.from(`\ufeff${TYPED}\r\n`)],
@@ -21,7 +21,7 @@ describe('a passphrase out of a file', () => {
   it.each(SAVED)('is what a person types: %s', (_way, bytes) => {
     expect(normalizePassphrase(bytes, 'The passphrase').toString()).toBe(TYPED);
     expect(passphraseSpellings(bytes, 'NFKC')[0]?.toString()).toBe(TYPED);
-    expect(passphraseSpellings(bytes, null).some((one) => one.equals(bytes))).toBe(true); // as it may have been sealed before
+    expect(passphraseSpellings(bytes, null).some((one) => one.equals(bytes))).toBe(true); // Existing data may be encrypted with the raw bytes.
     expect(Buffer.from(normalizeSecret(bytes)).toString()).toBe(TYPED);
   });
 
@@ -53,7 +53,7 @@ describe('a passphrase out of a file', () => {
   });
 });
 
-/** Sealed by version 0.1.0 out of files of Windows, marks and line ends included. */
+/** Version 0.1.0 encrypted these with the raw bytes of Windows files, including byte order marks and line endings. */
 describe('what was sealed with the bytes of a file', () => {
   const seed = Buffer.alloc(32, 7);
 
@@ -87,7 +87,8 @@ describe('what was sealed with the bytes of a file', () => {
 });
 
 it('a key of random bytes stays as it is, whatever its bytes look like', () => {
-  // The same bytes every time: behind a byte-order mark, a few keys in a million are a Chinese text.
+  // Use deterministic bytes, because a few random keys in a million decode as valid Chinese text after a byte order
+  // mark.
   const bytesOf = (seed: number): Buffer => hash('sha256', String(seed), 'buffer');
   const keys = [
     Buffer.from('fffe3934fb9e5a68ec21932a0c348544a55fc87dc29a029ae17a3c342d29ee3d', 'hex'),

@@ -1,4 +1,4 @@
-/** What people write into YAML and YAML reads as something else: each is told with its line and what to write. */
+/** Tests common mistakes that YAML parses differently than intended. Each error must give the line and the fix. */
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { BLOCKS, Contacts } from '../../../../electron/contract/runbook.ts';
@@ -174,7 +174,7 @@ describe('what a word processor makes of a command', () => {
 });
 
 describe('the example of a field', () => {
-  /** Every field that a schema of JSON names, with its path. */
+  /** Yields the path of every field in a JSON Schema. */
   function* pathsOf(schema: unknown, path: readonly (string | number)[]): Generator<(string | number)[]> {
     if (typeof schema !== 'object' || schema === null || path.length > 4) return;
     const { properties, items, anyOf, oneOf } = Object.fromEntries(Object.entries(schema));

@@ -189,7 +189,7 @@ describe.skipIf(!hasKeyring || keytar === null)('one keyring by both libraries',
       'locked',
     ]);
     expect(ask('unlocked', 'both state', 'otherwise read none')).toEqual(['open', 'absent']);
-    // Since it was looked at once while it was open, the two are told apart.
+    // Once the keyring has been seen unlocked, "locked" can be distinguished from "absent".
     expect(ask('locked', 'both read pg', 'otherwise read pg', 'both state')).toEqual(['locked', 'locked', 'locked']);
   });
 });

@@ -18,7 +18,7 @@ function mask(redactor: Redactor, chunks: readonly Uint8Array[]): Buffer {
   return Buffer.concat([...chunks.map((chunk) => Buffer.from(stream.push(chunk))), stream.end()]);
 }
 
-/** Cuts bytes at the given places. */
+/** Splits the bytes at the given offsets. */
 function split(bytes: Buffer, cuts: readonly number[]): Buffer[] {
   const places = [0, ...cuts.map((cut) => cut % (bytes.length + 1)).sort((a, b) => a - b), bytes.length];
   return places.slice(1).map((end, index) => bytes.subarray(places[index], end));
@@ -63,7 +63,7 @@ describe('a secret in the output is masked', () => {
       const masked = mask(redactorFor(SECRET), [Buffer.from(text)]).toString();
       expect(masked).toContain('‹masked:s0›');
       const [before = '', after = ''] = masked.split('‹masked:s0›');
-      // At most the two characters that it shares with its neighbours are left of it.
+      // At most the two boundary characters shared with the adjacent data stay unmasked.
       expect(text.length - before.length - after.length).toBeGreaterThanOrEqual(Math.floor((raw.length * 8) / 6) - 1);
     }
   });
@@ -78,7 +78,7 @@ describe('a secret in the output is masked', () => {
     const store = createSecretStore();
     const redactor = createRedactor([store.put('s0', Buffer.from(key), 'test')]);
     const { stdout } = await runTool(toolRequest(argv, { redactor, stdin: { bytes: Buffer.from(key) } }));
-    // What is left are the characters that the secret shares with its neighbours, and at most the beginning of a folded line.
+    // Only the boundary characters shared with the adjacent data may remain, plus at most the start of a wrapped line.
     expect(stdout.text.replace('‹masked:s0›', '').length).toBeLessThan(32);
     expect(stdout.text).toContain('‹masked:s0›');
   });
@@ -123,7 +123,7 @@ describe('masking a stream', () => {
             parts.flatMap(([between, which, form]) => {
               const chosen = forms[which % forms.length] ?? [];
               const whole = chosen[form % chosen.length]?.bytes ?? new Uint8Array();
-              // Every third only begins like a secret; every fifth is folded into lines.
+              // Every third item is only a prefix of a secret, and every fifth is wrapped across lines.
               if (form % 3 === 0) return [between, whole.subarray(0, which % whole.length)];
               return [between, form % 5 === 0 ? fold(whole, 1 + (which % 20), form % 2 === 0 ? '\n' : '\r\n') : whole];
             }),

@@ -55,7 +55,7 @@ describe('a destructive command in a script', () => {
     'echo "DROP TABLE orders" | psql',
     `echo 'dropdb shop' | sh`,
     'dropdb {{database}}',
-    // not valid shell
+    // Invalid shell syntax.
     'echo "never closed; dropdb shop',
     'echo $(ls; fi; dropdb shop',
     'echo "$(fi; dropdb shop)"',

@@ -13,7 +13,7 @@ import {
 } from '../../../../electron/engine/base/signed-note/note.ts';
 import { TEXTS } from '../../../support/texts.ts';
 
-/** Published vectors: golang.org/x/mod/sumdb/note, note_test.go. */
+/** Published test vectors from golang.org/x/mod/sumdb/note, note_test.go. */
 const PETER_VKEY = 'PeterNeumann+c74f20a3+ARpc2QcUPDhMQegwxbzhKqiBfsVkmqq/LDE4izWy10TW';
 const PETER_SKEY = 'PRIVATE+KEY+PeterNeumann+c74f20a3+AYEKFALVFGyNhPJEMzD1QIDr+Y7hfZx09iUvxdXHKDFz';
 const ENOCH_VKEY = 'EnochRoot+af0cfe78+ATtqJ7zOtqQtYqOo0CpvDXNlMhV3HeJDpjrASKGLWdop';

@@ -12,7 +12,7 @@ const MEGABYTE = 1_000_000;
 const MEGABYTES = process.env['BLACKSTART_LONG_TESTS'] === '1' ? 10_000 : 200;
 const HEADROOM = 200 * MEGABYTE;
 
-/** Counts, and looks how much memory is in use on the way. */
+/** Returns a sink that counts bytes and tracks peak memory use. */
 function countingSink(): OutputSink & { peak: () => number } {
   let size = 0;
   let peak = 0;

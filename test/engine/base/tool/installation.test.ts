@@ -10,7 +10,7 @@ import type { ToolOutcome } from '../../../../electron/engine/base/tool/tool.ts'
 
 const runTool = createRunTool();
 
-/** A launcher for Windows with a program where the bundle lies. */
+/** Sets up a Windows launcher with a test program in place of the bundle. */
 function laidOut(): string {
   const folder = mkdtempSync(join(tmpdir(), 'installation-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));

@@ -17,7 +17,7 @@ import {
 
 const tty = { columns: 80, rows: 24 };
 
-/** Aborts once the tool has said "ready", so that every child is there to be killed. */
+/** Aborts only after the tool prints "ready", so that all of its children have started. */
 async function killWhenReady(
   argv: readonly string[],
   graceMs: number,
@@ -68,7 +68,7 @@ describe.each(WAYS)('%s:', (_, options) => {
       const { outcome } = await killWhenReady([fixtureProgram('obedient.sh')], 120_000, { options });
       expect(outcome).toMatchObject({ how: 'killed', ok: false, stages: [{ exitCode: 0 }] });
       expect(outcome.stdout.text).toContain('cleaned up');
-      expect(outcome.durationMs).toBeLessThan(120_000); // nobody waits for the rest of that time
+      expect(outcome.durationMs).toBeLessThan(120_000); // The rest of the grace period is not waited out.
     });
   });
 
@@ -132,7 +132,7 @@ describe('survivors of a crash', () => {
   });
 
   it('do not count when they have ended and nobody has reaped them', async () => {
-    // The parent execs a program that never reaps, so the child stays a zombie.
+    // The parent execs a program that never reaps its children, so the child remains a zombie.
     const parent = spawn('/bin/sh', ['-c', 'sleep 0 & exec sleep 600'], {
       detached: true,
       stdio: 'ignore',

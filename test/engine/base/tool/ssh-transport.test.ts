@@ -1,4 +1,4 @@
-/** Commands at a place, over a real OpenSSH server on loopback. */
+/** Tests running commands on a target through a real OpenSSH server on loopback. */
 import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { appendFileSync, chmodSync, existsSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The First drill's material in a temporary folder, made by the real maker, for the tests of this folder. */
+/** Generates the demo's files in a temporary folder with the production code, for the tests in this folder. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import {
 export const RUNBOOK_DIR = join(import.meta.dirname, '../../../../runbooks', 'first-drill');
 export const NOW = Date.parse('2026-11-20T18:00:00Z');
 
-/** What a drill tool prints. */
+/** Runs a demo tool and returns its output. */
 export async function drillTool(...argv: string[]): Promise<string> {
   let printed = '';
   await runDrillTool(argv, (text) => {
@@ -43,10 +43,10 @@ export function drillHost(dataDir: string, change: Partial<DrillMaterialOptions>
 
 export interface Material {
   dataDir: string;
-  /** Absolute path of a part, such as `kit/master.key`. */
+  /** Returns the absolute path of a demo file, such as `kit/master.key`. */
   path(part: string): string;
   text(part: string): string;
-  /** A file with the master key in one piece, as only a quorum makes it. */
+  /** Path of a file with the master key, reconstructed from a quorum of shares. */
   masterKey: string;
 }
 
@@ -54,13 +54,13 @@ export async function makeMaterial(): Promise<Material> {
   const dataDir = mkdtempSync(join(tmpdir(), 'bs-first-drill-'));
   await prepareDrillMaterial(drillHost(dataDir));
   const path = (part: string) => join(dataDir, 'lanterns', part);
-  const masterKey = `${dataDir}.key`; // beside, so that the drill's folder holds what the drill made
+  const masterKey = `${dataDir}.key`; // Outside the demo folder, which must hold only the demo's own files.
   process.once('exit', () => rmSync(masterKey, { force: true }));
   writeFileSync(masterKey, `${await rebuiltKey(path('custodians'))}\n`);
   return { dataDir, path, text: (part) => readFileSync(path(part), 'utf8'), masterKey };
 }
 
-/** What three of the custodians' shares make. */
+/** Reconstructs the key from three of the custodians' shares. */
 export async function rebuiltKey(folder: string): Promise<string> {
   const shares = readdirSync(folder)
     .sort()

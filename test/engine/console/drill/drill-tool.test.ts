@@ -167,7 +167,7 @@ describe('the service', () => {
   const Where = z.object({ port: z.int(), pid: z.int() });
 
   interface Running {
-    /** Its first line, which it prints once it listens; '' when it ended before. */
+    /** First line of output, printed once the server is listening, or '' if it exited before that. */
     first: string;
     ended: Promise<number | null>;
   }

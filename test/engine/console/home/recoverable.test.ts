@@ -1,4 +1,4 @@
-/** The data loss of a backup with a WAL archive never counts from its full backup. */
+/** For a backup with a WAL archive, data loss must never be measured from the full backup. */
 import { expect, it } from 'vitest';
 import { secondsLostWith } from '../../../../electron/contract/copies.ts';
 import { answerForSystem } from '../../../../electron/engine/console/home/recoverable.ts';

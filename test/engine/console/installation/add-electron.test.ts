@@ -16,7 +16,7 @@ import {
 import { findInstallation } from '../../../../electron/engine/base/tool/installation.ts';
 import { MODULES } from '../../../../scripts/places.mjs';
 
-/** Laid out as Electron's download is, in a folder from which it can be fetched. */
+/** Creates a fake Electron download with the real layout, in a folder that it can be fetched from. */
 async function standInElectron() {
   const from = mkdtempSync(join(tmpdir(), 'electron-'));
   onTestFinished(() => rmSync(from, { recursive: true }));

@@ -1,4 +1,7 @@
-/** Updates and the way back, with real kits and records. The versions are stand-ins; test/install does it with the real package. */
+/**
+ * Tests updates and rollbacks with real kits and audit logs. The versions are stubs; test/install covers the real
+ * package.
+ */
 import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';

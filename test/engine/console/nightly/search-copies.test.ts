@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { searchCopies } from '../../../../electron/engine/console/nightly/search-copies.ts';
 
-/** @param days oldest first: `+` good, `-` bad, `?` unknown. A copy's name is its day, from 0. */
+/**
+ * @param days one character per backup, oldest first: `+` good, `-` bad, `?` unknown. Each backup is named after its
+ * zero-based day.
+ */
 function search(days: string, crossChecks?: number, engine: 'tar' | 'pgbackrest' = 'tar') {
   const copies = Array.from(days, (_, day) => ({
     name: String(day),

@@ -1,4 +1,4 @@
-/** The requests are held against the rules that each service documents. None is sent. */
+/** Validates the requests against each service's documented rules. No request is sent. */
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import type { NightlyItem, NightlyResult } from '../../../../electron/contract/nightly.ts';
@@ -13,7 +13,7 @@ const item = (runbook: string, outcome: NightlyItem['outcome']): NightlyItem => 
   ...{ runbook, outcome, check: null, copy: 'newest', summary: 'private', brief: outcome },
   ...{ made_at: null, duration_ms: null },
 });
-/** The only failure is the last of many. */
+/** A result with many backups, of which only the last failed. */
 const NIGHT: NightlyResult = {
   outcome: 'fail',
   summary: '500 of 501 backups proven.',

@@ -14,7 +14,7 @@ import {
 import { diskFolder } from '../../../support/record/disk-folder.ts';
 import { hasStrace } from '../../../support/record/syscall-trace.ts';
 
-/** How many acknowledgements each stage has behind it. */
+/** Number of acknowledgements after which each stage is complete. */
 const [SAVED, ADDED, EDITED] = [1, 2, 3];
 
 async function holdsOwnFiles({ disk, acknowledged }: Image): Promise<void> {

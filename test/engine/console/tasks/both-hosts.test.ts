@@ -1,4 +1,4 @@
-/** Where terminal and window once differed. */
+/** Regression tests for cases where the CLI and the window behaved differently. */
 import { mkdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import Database from 'better-sqlite3';

@@ -1,4 +1,4 @@
-/** The window's engine and real commands on one data folder. */
+/** Runs the window's engine and real CLI commands concurrently on one data folder. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
@@ -55,7 +55,7 @@ async function keepBackup(): Promise<void> {
 }
 const waitsForPerson = (): string =>
   cli.write('wiki.runbook.md', wikiRunbook(wikiStep('look', 'kind: manual\nconfirm: The wiki is back.')));
-/** A command that goes on until the test ends. */
+/** Starts a command that keeps running until the test ends. */
 function startInTerminal(...argv: string[]) {
   const child = spawn(BLACKSTART, [...argv, '--data-dir', cli.data], { stdio: 'ignore' });
   const ended = once(child, 'exit');

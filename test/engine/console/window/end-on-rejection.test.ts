@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 
-/** As a utility process of Electron 37 and newer does it: a warning, and on it goes. */
+/** Mimics a utility process in Electron 37 and later, which only logs a warning on an unhandled rejection. */
 const run = (program: string): { status: number | null; stdout: string; stderr: string } =>
   spawnSync(process.execPath, ['--unhandled-rejections=warn', '--input-type=module', '-e', program], {
     encoding: 'utf8',

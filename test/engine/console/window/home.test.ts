@@ -1,4 +1,4 @@
-/** Home and the switch for the examples, over one own runbook beside the shipped ones. */
+/** Tests Home and the examples toggle, with one user runbook alongside the built-in ones. */
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import type { MethodName, MethodParams } from '../../../../electron/contract/methods.ts';
 import type { Mode } from '../../../../electron/contract/vocabulary.ts';

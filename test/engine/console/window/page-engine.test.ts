@@ -1,4 +1,4 @@
-/** The engine as a page calls it, on real data folders, without a window. */
+/** Tests the engine through the renderer's API, on real data folders and without a window. */
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -91,7 +91,7 @@ describe('a secret that a person gave for checks', () => {
     engine = open([book()]);
   });
 
-  /** The outcome of a round of checks: the last report that one gives. */
+  /** Runs a round of checks and returns the outcome from its last report. */
   async function round(): Promise<string | undefined> {
     const before = (await call('readiness.view', { id: 'live-lab' })).checks.find(
       ({ id }) => id === 'vault-key',

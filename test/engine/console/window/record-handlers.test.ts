@@ -1,4 +1,4 @@
-/** The page's calls about the record, on a laptop where nothing was run yet: each says plainly what it lacks. */
+/** Tests the renderer's audit log calls before any run exists. Each call must report clearly what is missing. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

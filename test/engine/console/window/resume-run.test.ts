@@ -1,4 +1,4 @@
-/** Runs that were begun elsewhere, as a page goes on with them: each state in which a terminal can leave one. */
+/** Tests resuming a run from the renderer, for every state in which the CLI can leave it. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -21,7 +21,7 @@ interface Page {
   resume(operator?: { operator: string; passphrase: string }): Promise<RunView>;
 }
 
-/** The window's engine over the folder that a terminal has left. */
+/** Opens the window's engine on a data folder left by the CLI. */
 async function openPage(dataDir: string): Promise<Page> {
   const { node, launcher } = findInstallation(process.execPath);
   const engine = openConsoleEngine({

@@ -1,4 +1,4 @@
-/** What the projector shows: no answers, no notes, nothing of what is still to come; and its port only goes one way. */
+/** Tests that the projector shows no answers, notes or upcoming content, and that its port is one-way. */
 import { describe, expect, it } from 'vitest';
 import { ParticipantsView } from '../../../../electron/contract/tabletop/view.ts';
 import { viewParticipants } from '../../../../electron/contract/tabletop/view-exercise.ts';

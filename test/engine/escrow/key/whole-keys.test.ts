@@ -28,7 +28,7 @@ const sh = (command: string, input?: string): Buffer =>
   });
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), 'wk-')); // short: gpg's sockets lie below it
+  folder = mkdtempSync(join(tmpdir(), 'wk-')); // Keep the path short, because gpg creates its sockets here.
   sh(`openssl genpkey -algorithm RSA -pkeyopt rsa_keygen_bits:2048 -out rsa.pem
       openssl rsa -in rsa.pem -traditional -out rsa1.pem
       openssl pkcs8 -topk8 -in rsa.pem -out rsa-locked.pem -passout pass:geheim
@@ -137,10 +137,10 @@ describe('a private key of openssl', () => {
     const same: number[] = [];
     for (let bit = 0; bit < der.length * 8; bit++) {
       const key = await open('pkcs8', flipped(der, bit));
-      // 32 bytes are all there is of an Ed25519 key: another one comes out, and its commitment differs
+      // Any 32 bytes are a valid Ed25519 key, so a flipped bit gives a different key with a different public hash.
       if (typeof key !== 'string' && key.material.equals(material)) same.push(bit);
     }
-    expect(same).toEqual([32]); // the version of PKCS#8, of which both are read
+    expect(same).toEqual([32]); // This bit is the PKCS#8 version, and both versions are accepted.
   });
 
   it("whose public numbers are somebody else's is refused", async () => {
@@ -172,7 +172,7 @@ describe('a PKCS#12 file', () => {
   });
 });
 
-/** As other programs write them today; none of them is damaged. */
+/** Valid keys in the formats that other tools currently write. */
 describe('a sound key', () => {
   beforeAll(() => {
     sh(`openssl genpkey -algorithm RSA-PSS -pkeyopt rsa_keygen_bits:2048 -pkeyopt rsa_pss_keygen_md:sha384 -out pss.pem
@@ -253,7 +253,7 @@ describe('a sound key', () => {
   });
 });
 
-/** The OpenSSL of today's systems cannot write it yet: a MAC by RFC 9579 over a file that has none. */
+/** Adds an RFC 9579 MAC to a file that has none, because the OpenSSL in current distributions cannot write one yet. */
 function withPbmac1(bytes: Buffer, password: string): Buffer {
   const der = (tag: number, ...parts: Buffer[]): Buffer => {
     const body = Buffer.concat(parts);
@@ -268,7 +268,7 @@ function withPbmac1(bytes: Buffer, password: string): Buffer {
     (hex: string) => der(6, Buffer.from(hex, 'hex')),
   ];
   const hmacSha256 = sequence(oid('2a864886f70d0209'), der(5));
-  const data = oid('2a864886f70d010701'); // then a tag and a string, each with a length in two bytes
+  const data = oid('2a864886f70d010701'); // Followed by a tag and a string, each with a two-byte length.
   const content = bytes.subarray(bytes.indexOf(data) + data.length + 8);
   const salt = randomBytes(16);
   const derivation = sequence(
@@ -450,7 +450,7 @@ describe('an OpenPGP key', () => {
 });
 
 it('a message by RFC 9580, which gpg does not read, is not called damaged', () => {
-  // A session key under a passphrase (version 6), then the sealed data (version 2).
+  // A passphrase-encrypted session key (version 6), followed by the encrypted data (version 2).
   const message = Buffer.concat([
     Buffer.from([0xc3, 30, 6]),
     Buffer.alloc(29, 7),
@@ -531,7 +531,10 @@ describe('a CBC sample with an authentication code', () => {
     'hex',
   );
 
-  /** By openssl alone: AES-256-CBC under the second half, HMAC-SHA-256 over IV and cipher text under the first. */
+  /**
+   * Uses only openssl: AES-256-CBC with the second half of the key, and HMAC-SHA-256 over the IV and ciphertext with
+   * the first half.
+   */
   function sealed(): Buffer {
     const iv = randomBytes(16);
     writeFileSync(at('plain'), 'a value of the vault');

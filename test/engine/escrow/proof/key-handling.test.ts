@@ -4,13 +4,13 @@ import { KnownAnswer } from '../../../../electron/contract/known-answer.ts';
 import { systemClock } from '../../../../electron/engine/base/platform/clock.ts';
 import { proveKnownAnswer, toSample } from '../../../../electron/engine/escrow/proof/known-answer.ts';
 
-/** Every form in which a key could be found again. */
+/** The tests search for this marker in every encoding in which a key could leak. */
 const MARKER = 'MARKER-key-4711-correct-horse';
 const forms = ['utf8', 'hex', 'base64', 'base64url'] as const;
 const found = (text: string): boolean =>
   forms.some((form) => text.includes(Buffer.from(MARKER).toString(form).replace(/=+$/u, '')));
 
-/** A derivation that takes long enough to look at the child while it works: scrypt with 2¹⁷ × 8. */
+/** A key derivation that is slow enough to inspect the child while it runs (scrypt with 2¹⁷ × 8). */
 const SLOW = KnownAnswer.parse({
   kind: 'aead',
   alg: 'aes-256-gcm',
@@ -26,7 +26,7 @@ interface Seen {
   coreLimit: string;
 }
 
-/** Children of this process alone: other test files may have theirs at the same time. */
+/** Returns only children of this process, because other test files may be running their own concurrently. */
 function keyChildren(): Seen[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/u.test(name))
@@ -47,7 +47,7 @@ function keyChildren(): Seen[] {
           },
         ];
       } catch {
-        return []; // it ended while we looked
+        return []; // The process exited during the scan.
       }
     });
 }

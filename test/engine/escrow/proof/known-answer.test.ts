@@ -27,7 +27,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 type AnswerInput = z.input<typeof KnownAnswer>;
 
-/** In the real child process, as the product does it. */
+/** Runs the check in the real child process, as in production. */
 function proof(
   answer: AnswerInput,
   secret: string | Buffer,
@@ -42,7 +42,7 @@ function proof(
   });
 }
 
-/** The same judgement without a process for each case. */
+/** Runs the same check in-process, to avoid spawning a child for each case. */
 async function verdict(
   answer: AnswerInput,
   secret: string | Buffer,
@@ -58,7 +58,7 @@ async function verdict(
   return `${found.verdict} ${found.strength}`;
 }
 
-/** Sealed by python-cryptography 48 with the secret above. */
+/** Encrypted by python-cryptography 48 with the secret above. */
 const SEALED = {
   kravn: 'enc:v1:AAECAwQFBgcICQoLdKyyMh7U2Mq__N34Kcv6yQMAjpKTNGUUy71d3LQcDSrRscEK2Z5z-Eo',
   withAad: '000102030405060708090a0b74acb2321ed441ffa3fd7b6d524192997d76d8044444',
@@ -180,7 +180,7 @@ describe('several samples', () => {
   });
 });
 
-/** Tokens of github.com/fernet/spec: generate.json and invalid.json. */
+/** Test vectors from github.com/fernet/spec (generate.json and invalid.json). */
 describe('a Fernet token', () => {
   const KEY = 'cw_0x689RpI-jtRR7oE8h_eQsKImvJapLeSbXpwF4e4=';
   const OTHER = 'AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=';

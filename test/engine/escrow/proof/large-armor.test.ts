@@ -9,7 +9,7 @@ import { proveSamples } from '../../../../electron/engine/escrow/proof/prove.ts'
 
 const ANSWER = KnownAnswer.parse({ kind: 'age' });
 const LINE = `${'A'.repeat(64)}\n`;
-/** Larger than what is read whole. */
+/** Exceeds the size limit for reading a file into memory. */
 const BODY_LINES = Math.ceil((65 * 1024 * 1024) / LINE.length);
 
 let folder = '';
@@ -20,7 +20,10 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-/** A real beginning of 3 MB, then as many further lines as make it large. @param end what stands last */
+/**
+ * Writes 3 MB of real armored data, followed by filler lines up to the required size.
+ * @param end text at the end of the file
+ */
 async function largeFile(name: string, end: string): Promise<string> {
   const encrypter = new Encrypter();
   encrypter.addRecipient(await identityToRecipient(identity));

@@ -21,7 +21,10 @@ import { filesWith } from '../../../support/secret-traces.ts';
 
 const CHILD = fileURLToPath(new URL('../../../../electron/engine/escrow/quorum/escrow-child.ts', import.meta.url));
 
-/** What must be found nowhere: the key and every share, as they are written, raw, hex, base64, base64url and URL. */
+/**
+ * Returns the forms of the key and shares that must never leak: as written, raw, hex, base64, base64url and
+ * URL-encoded.
+ */
 function traces(secrets: readonly Uint8Array[]): Buffer[] {
   return secrets.flatMap((secret) => {
     const bytes = Buffer.from(secret);
@@ -55,7 +58,7 @@ interface Seen {
   coreLimit: string;
 }
 
-/** Children of this process alone: other test files may have theirs at the same time. */
+/** Returns only children of this process, because other test files may be running their own concurrently. */
 function escrowChildren(): Seen[] {
   return readdirSync('/proc')
     .filter((name) => /^\d+$/u.test(name))
@@ -75,7 +78,7 @@ function escrowChildren(): Seen[] {
           },
         ];
       } catch {
-        return []; // it ended while we looked
+        return []; // The process exited during the scan.
       }
     });
 }

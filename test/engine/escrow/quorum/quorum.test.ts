@@ -35,7 +35,7 @@ import { sealedSample } from '../../../support/secret-traces.ts';
 import { TEXTS } from '../../../support/texts.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 
-/** A key in the form that runbooks have it: text, so that known answers take it as it is. */
+/** A text key, as runbooks use them, so that canary checks can use it unchanged. */
 const SECRET = randomBytes(32).toString('hex');
 
 let folder = '';
@@ -55,7 +55,7 @@ function setOf(scheme: ShareScheme, shares: readonly Uint8Array[], threshold: nu
 
 const commitments = (): ShareCommitment[] => enrolled.shares.map((share) => share.commitment);
 
-/** The same work without a process for each case. */
+/** Runs the same verification in-process, to avoid spawning a child for each case. */
 async function examined(set: ShareSet, asked: Partial<VerificationQuestion>): Promise<EscrowVerdict> {
   const source = {
     scheme: set.scheme,

@@ -1,4 +1,4 @@
-/** The window's ceremony over a real register: real shares, real children, real signatures. */
+/** Tests the window's key ceremony with a real register, shares, child processes and signatures. */
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ import { useCheapScryptStandIn } from '../../../support/scrypt.ts';
 useCheapScryptStandIn();
 
 const KEY = randomBytes(32);
-const LONG = 600_000; // many processes, each with scrypt, on machines that do other things as well
+const LONG = 600_000; // Many processes run scrypt, possibly on a loaded machine.
 let folder: string;
 let engine: ConsoleEngine;
 let sent: EngineEvent[];
@@ -163,7 +163,7 @@ describe('a ceremony', { timeout: LONG }, () => {
       bytes: Uint8Array.from(pasted),
     });
     expect(after.shares.find(({ x }) => x === numbers[0])?.result).toBe('unreadable');
-    expect(JSON.stringify([after, sent])).not.toContain('staple'); // the other words can occur in a checkpoint
+    expect(JSON.stringify([after, sent])).not.toContain('staple'); // The other words can occur in a checkpoint.
     expect(filesWith(join(folder, 'data'), pasted.toString())).toEqual([]);
     expect((await enter(id, 0)).entered).toBe(0);
     expect((await call('escrow.ceremony.finish', { ceremony: id })).state).toBe('signing');

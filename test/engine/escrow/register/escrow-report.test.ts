@@ -1,4 +1,4 @@
-/** What the first line of a verification's report says, and that every format says it. */
+/** Tests the headline of a verification report, and that every format includes it. */
 import { describe, expect, it } from 'vitest';
 import type { VerificationRecord } from '../../../../electron/contract/escrow-register.ts';
 import { renderVerificationReport } from '../../../../electron/engine/escrow/register/escrow-report.ts';

@@ -1,4 +1,4 @@
-/** What a person writes as a known answer: read strictly, and refused with the line that is wrong. */
+/** Tests that user-written canary files are parsed strictly, and that errors name the offending line. */
 import { describe, expect, it } from 'vitest';
 import { EngineError } from '../../../../electron/contract/errors.ts';
 import { parseKnownAnswer } from '../../../../electron/engine/escrow/register/known-answer-file.ts';

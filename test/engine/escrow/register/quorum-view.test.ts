@@ -1,4 +1,4 @@
-/** People get sentences about a quorum; JSON keeps its released words. */
+/** Tests that users see the quorum status as a sentence, while the JSON keeps its released values. */
 import { expect, it } from 'vitest';
 import { quorumSentences } from '../../../../electron/engine/escrow/register/quorum-view.ts';
 

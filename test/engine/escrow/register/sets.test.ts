@@ -1,4 +1,4 @@
-/** Sets of backups as the window names, changes and removes them: the events and the words of the command line. */
+/** Tests adding, changing and removing backup sets from the window, with the same events and messages as the CLI. */
 import { mkdirSync, mkdtempSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -77,7 +77,7 @@ describe('a set of backups', () => {
     expect(changed.keys[0]?.sets).toMatchObject([{ id: 'daily', title: 'Daily dumps', oldest: '/a', newest: '/b' }]);
     const answer = changed.keys[0]?.sets[0]?.definition?.answer ?? '';
     expect(answer).toContain('magic: gzip');
-    expect((await set({ answer })).keys[0]?.sets[0]?.definition?.answer).toBe(answer); // what is shown can be sent back as it is
+    expect((await set({ answer })).keys[0]?.sets[0]?.definition?.answer).toBe(answer); // The displayed definition round-trips unchanged.
     expect(
       (await call('escrow.set-remove', { key: 'door', set: 'daily', reason: 'gone', by: BY })).keys[0],
     ).toMatchObject({ sets: [], matrix: [] });

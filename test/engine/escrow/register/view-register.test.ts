@@ -1,4 +1,4 @@
-/** The register's fold over time: what is due, which quorums can be reached, what turns red. */
+/** Tests the register view over time: what is due, which quorums are reachable, and what raises an alarm. */
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { EscrowKeyView } from '../../../../electron/contract/escrow-register.ts';
 import type { JournalEvent, NewEvent } from '../../../../electron/engine/record/journal/journal.ts';
@@ -357,7 +357,7 @@ describe('the matrix', () => {
       '2026-02-04T00:00:00.000Z',
       toEscrowEvent('escrow.fingerprint', { key: 'k', set: 'daily', fingerprint: 'SHA256:AA BB', by: 'x' }),
     );
-    expect(viewAt('2026-02-05T00:00:00Z').alarms.map(({ kind }) => kind)).not.toContain('silent-rotation'); // nothing to compare with
+    expect(viewAt('2026-02-05T00:00:00Z').alarms.map(({ kind }) => kind)).not.toContain('silent-rotation'); // There is nothing to compare with.
   });
 
   it('shows a rehearsal that used the key as L5', () => {

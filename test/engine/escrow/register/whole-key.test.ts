@@ -1,4 +1,6 @@
-/** The ceremony of a key that is held whole, over a real register: real files of real programs, real children. */
+/**
+ * Tests the key ceremony for an unsplit key, with a real register, key files from real tools and real child processes.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -113,10 +115,10 @@ describe('a key that is held whole', { timeout: LONG }, () => {
       shares: [{ slot: 'the whole key', result: 'match', level: 'L3', bag_found: 'T-1', new_bag: 'T-2' }],
     });
     const [key] = (await call('escrow.view', {})).keys;
-    expect(key).toMatchObject({ state: 'warning', matrix: [{ level: 'L4', state: 'good' }] }); // held in one place, so one loss ends recovery
+    expect(key).toMatchObject({ state: 'warning', matrix: [{ level: 'L4', state: 'good' }] }); // A single copy is a single point of failure.
     expect(key?.versions[0]?.shares).toMatchObject([
       { state: 'verified', last: { level: 'L3', ok: true }, seen: { bag: 'T-2' } },
-    ]); // nobody is named as its custodian
+    ]); // No custodian is assigned.
     const { html } = await call('escrow.card', { key: 'tide' });
     expect(html).toContain('blackstart escrow verify --key tide --secret-file FILE');
     expect(html).not.toContain('verify-share');
@@ -135,7 +137,7 @@ describe('a key that is held whole', { timeout: LONG }, () => {
     const typed = text(LOCK);
     expect(await enter(id, bytesOf('locked.pem'), typed)).toMatchObject({ shares: [{ result: 'match' }] });
     expect(typed.every((byte) => byte === 0)).toBe(true);
-    expect(await enter(id, bytesOf('ed.pem'))).toMatchObject({ shares: [{ result: 'match' }] }); // the same key, unlocked
+    expect(await enter(id, bytesOf('ed.pem'))).toMatchObject({ shares: [{ result: 'match' }] }); // The same key, without a passphrase.
   });
 
   it('has no share to look at by itself, and no ceremony where a key service keeps it', async () => {

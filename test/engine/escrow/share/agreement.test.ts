@@ -15,7 +15,7 @@ interface Word {
   columns: number[][];
 }
 
-/** Shares of a random secret. */
+/** Splits a random secret into shares. */
 function splitting(n: number, t: number, length: number, firstPoint = 1): Word {
   const points = Array.from({ length: n }, (_, at) => at + firstPoint);
   const polynomials = Array.from({ length }, () => [...randomBytes(t)]);
@@ -25,7 +25,7 @@ function splitting(n: number, t: number, length: number, firstPoint = 1): Word {
   };
 }
 
-/** Every column of these shares gets another value. */
+/** Changes every column of the given shares. */
 function damage(word: Word, bad: readonly number[]): Word {
   return {
     points: word.points,
@@ -36,9 +36,10 @@ function damage(word: Word, bad: readonly number[]): Word {
 }
 
 /**
- * What the specification asks for, literally: all t-subsets are compared; shares outside the largest group that agrees are bad.
- * Their keys alone do not suffice: two subsets with the same bad share can make the same wrong key (their weights for it are
- * equal), so the polynomials are compared at further places as well.
+ * Reference implementation that follows the specification literally: it compares all t-subsets, and shares outside the
+ * largest consistent group are bad.
+ * Comparing only the keys is not enough. Two subsets that contain the same bad share can produce the same wrong key if
+ * they weight that share equally, so the polynomials are also compared at other points.
  */
 function bySubsets(word: Word, t: number): number[] | null {
   const keys = new Map<string, Set<number>>();

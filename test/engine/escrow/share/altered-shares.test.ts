@@ -1,6 +1,6 @@
 /**
- * A bit flipped anywhere in any share must never lead to another key unnoticed. Every bit of one share's file is flipped, in a
- * set of five of which three are needed; the share is then refused, named, or provably still the same one.
+ * A flipped bit in a share must never silently produce a different key. The test flips every bit of one share file in a
+ * 3-of-5 set. The share must then be rejected, be identified as bad, or still decode to the same share.
  */
 import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
@@ -57,7 +57,7 @@ const SETS: Set5[] = [
   { name: 'horcrux', scheme: 'horcrux', diffusion: true, shares: () => horcruxParts() },
 ];
 
-/** What becomes of the set: the altered share is out, or the key is the same. */
+/** Returns the outcome for the set: either the altered share is excluded, or the key is unchanged. */
 async function outcome(kind: Set5, shares: readonly Buffer[], altered: number, secret: Buffer): Promise<string> {
   return withScheme({ scheme: kind.scheme, diffusion: kind.diffusion, threshold: null }, async (scheme) => {
     const settled = selectUsableShares(
@@ -92,7 +92,7 @@ async function outcome(kind: Set5, shares: readonly Buffer[], altered: number, s
   });
 }
 
-/** Every fifth bit still meets each place in a byte. */
+/** A step of five still covers every bit position in a byte. */
 const BIT_STEP = isLongRun ? 1 : 5;
 
 describe.each(SETS)('one bit of a share flipped: $name', (kind) => {

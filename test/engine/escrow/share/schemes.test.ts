@@ -28,7 +28,7 @@ function read<S extends Share>(scheme: ShareSchemeReader<S>, bytes: Uint8Array |
   return first;
 }
 
-/** Of a text that must be refused. */
+/** Returns the parse error for a share that should be rejected. */
 function refusal<S extends Share>(scheme: ShareSchemeReader<S>, bytes: Uint8Array | string): string {
   const readings = scheme.parse(Buffer.from(bytes));
   return isShareFault(readings) ? `${readings.code}: ${readings.detail}` : 'accepted';
@@ -148,7 +148,7 @@ describe('shares of ssss-split', () => {
   });
 
   it('made by our own arithmetic are what ssss-combine takes', () => {
-    // ssss-combine is the judge: a polynomial of degree 2 over every size, evaluated here
+    // Evaluate a degree-2 polynomial here for every size, and use ssss-combine as the reference.
     for (const bits of [8, 16, 24, 56, 64, 72, 128, 136, 192, 256, 512, 520, 1016, 1024]) {
       for (const diffusion of [true, false]) {
         const secret = randomBytes(bits / 8);
@@ -225,7 +225,7 @@ describe('shares of ssss-split', () => {
 });
 
 describe('the moduli of ssss', () => {
-  /** x^(2^k) mod f by repeated squaring. */
+  /** Computes x^(2^k) mod f by repeated squaring. */
   function frobenius(degree: number, low: bigint, times: number): bigint {
     const [size, mask] = [BigInt(degree), (1n << BigInt(degree)) - 1n];
     let value = 2n;
@@ -245,7 +245,7 @@ describe('the moduli of ssss', () => {
     return a;
   }
 
-  /** Rabin's test. */
+  /** Rabin's irreducibility test. */
   function irreducible(degree: number, low: bigint): boolean {
     const whole = (1n << BigInt(degree)) | low;
     const primes = Array.from({ length: degree }, (_, at) => at + 2).filter(
@@ -275,7 +275,7 @@ describe('the moduli of ssss', () => {
   });
 });
 
-/** Degree 3, monic, as ssss does it: y = x³ + c₂x² + c₁x + secret. */
+/** Splits with a monic polynomial of degree 3, as ssss does: y = x³ + c₂x² + c₁x + secret. */
 function splitHere(secret: Buffer, diffusion: boolean): Buffer[] {
   const degree = 8 * secret.length;
   const [size, mask, low] = [BigInt(degree), (1n << BigInt(degree)) - 1n, pentanomial(degree)];
@@ -396,7 +396,7 @@ describe('parts of horcrux', () => {
       parts.map((part, at) => (at === position ? part.subarray(0, -70) : part));
     expect(await secretOf(horcrux, cut(0))).toContain('one is cut off');
     expect(await secretOf(horcrux, cut(2))).toContain('one is cut off');
-    // the part that ends the file: a shorter file looks the same, and only a commitment tells
+    // Truncating the part that holds the end of the file looks like a shorter file. Only the public hash can detect it.
     expect(
       Buffer.from(await secretOf(horcrux, cut(1)), 'hex').equals(horcruxFixture('letter.txt').subarray(0, -70)),
     ).toBe(true);

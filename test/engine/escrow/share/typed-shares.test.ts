@@ -1,4 +1,7 @@
-/** Shares as people type, copy and scan them: unchanged they match their commitment, changed they never do. */
+/**
+ * Tests shares as users type, copy and scan them. An unchanged share must match its public hash, and a changed one must
+ * not.
+ */
 import { randomBytes } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { SLIP39_WORDS } from '../../../../electron/engine/escrow/share/slip39-words.ts';
@@ -17,7 +20,7 @@ const inWords = (text: string): string[] => text.split(' ');
 const numbered = (words: readonly string[], form: (number: number, word: string) => string, between: string): string =>
   words.map((word, at) => form(at + 1, word)).join(between);
 
-/** For every scheme whose share is one text. */
+/** Applies to every scheme whose shares are plain text. */
 const SAVED: Record<string, Way> = {
   'with a byte-order mark': (share) => `\ufeff${share}`,
   'as UTF-16, by Notepad': (share) => Buffer.from(`\ufeff${share}\r\n`, 'utf16le'),
@@ -34,7 +37,7 @@ const SAVED: Record<string, Way> = {
   'in quotes and with a comma': (share) => `“${share}”,`,
 };
 
-/** Of shares without blanks in them. */
+/** Applies only to shares that contain no spaces. */
 const IN_TABLES: Record<string, Way> = {
   'in a table': (share) => `| 3 | ${share} |`,
   'in a spreadsheet': (share) => `number,share\r\n3,${share}\r\n`,
@@ -141,7 +144,7 @@ describe.each(KINDS)('a share of $scheme that is unchanged', ({ scheme: name, wa
         const [entry] = parseShares(scheme, name, [Buffer.from(typed)], [commitment]);
         return entry?.verdict.fault?.detail ?? entry?.verdict.commitment ?? 'none';
       };
-      // of words only the first four letters count
+      // In mnemonic shares, only the first four letters of each word are significant.
       const changed = /\s/u.test(share) ? /\S(?=\S*$)/u : /.(?=.{6}$)/u;
       const another = share.replace(changed, (letter) => (letter === 'b' ? 'c' : 'b'));
       return Object.entries(ways).map(([way, write]) => ({
@@ -164,14 +167,14 @@ it('reads a digit at the beginning of a SLIP-39 word as the letter that it looks
   });
 });
 
-/** As `vault operator init -pgp-keys` prints them, and as people send them to each other. */
+/** Shares as `vault operator init -pgp-keys` prints them, and as users send them to each other. */
 describe('a share that is still encrypted for its custodian', () => {
   const message = Buffer.concat([
     Buffer.from([0x84, 94, 3]),
     randomBytes(93),
     Buffer.from([0xd2, 90, 1]),
     randomBytes(89),
-  ]); // a session key, then sealed data
+  ]); // A session key, followed by encrypted data.
   const armor = (kind: string): string =>
     `-----BEGIN ${kind}-----\n\n${message.toString('base64')}\n-----END ${kind}-----\n`;
 

@@ -1,4 +1,4 @@
-/** Sheets are held against the programs that they name: ssss-combine, xxd, age, sha256sum and zbarimg. */
+/** Tests share sheets against the tools that they refer to: ssss-combine, xxd, age, sha256sum and zbarimg. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -42,7 +42,7 @@ const pagesOf = async (key: Buffer): Promise<string[]> => (await sheetsOf(key)).
 const digitsOf = (page: string, label: RegExp): string[] =>
   linesOfPage(page).flatMap((line) => (label.test(line.label) ? [line.groups] : []));
 
-/** As the sheets say. */
+/** Reconstructs the key by following the instructions on the sheets. */
 function byStockPrograms(pages: readonly string[]): Buffer {
   const input = [2, 4, 5]
     .map(

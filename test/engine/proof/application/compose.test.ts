@@ -1,4 +1,4 @@
-/** What of a Compose file reaches the engine. */
+/** Tests which parts of a Compose file are passed to the container engine. */
 import { hash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,4 @@
-/** Checksums as the programs of three systems write them, over one small file. */
+/** Tests the checksum formats written by the tools of three operating systems, using one small file. */
 import { createHash } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -44,7 +44,7 @@ interface Office {
   clock: { day: string };
 }
 
-/** A finished run of a runbook with a known gap; the date can be set. */
+/** Sets up a finished run of a runbook with a known issue, and an adjustable date. */
 async function openOffice(): Promise<Office> {
   const clock = { day: '2026-09-20' };
   const lab = openLab();
@@ -121,7 +121,7 @@ describe('a finding', () => {
       message: expect.stringContaining('needs a retest'),
     });
     expect(fault(() => findings.change({ ...close, without_retest: '  ' })).code).toBe('refused');
-    // lowering the severity in the same breath is no way around it
+    // Lowering the severity in the same change must not bypass the rule.
     expect(fault(() => findings.change({ ...close, set: { status: 'done', severity: 'low' } })).code).toBe('refused');
     expect(fault(() => findings.change({ ...close, set: { status: 'done', retest_run: run } })).message).toContain(
       'the run in which this was found',
@@ -199,7 +199,7 @@ describe('the improvement plan', () => {
       'Action item “No date yet” (low) is open, no date; no owner.',
       '1 known problem of this runbook is not solved yet: “Nobody looks on at night”.',
     ]);
-    // a reader sees the same
+    // A read-only view gives the same result.
     expect(
       createImprovementPlan(
         readActionItems(lab.journal),
@@ -285,7 +285,7 @@ describe('the report', () => {
       owner: 'Priya Raman',
       due: '2026-10-01',
     });
-    // a finding that is raised later is something new, and makes the next revision
+    // An action item that is raised later is new content, so it starts the next revision.
     findings.raise({ ...LATE, title: 'Seen later', run });
     const draft = readReport(record, view());
     expect(draft.approval.revision.number).toBe(2);

@@ -39,7 +39,9 @@ afterEach(() => rmSync(data, { recursive: true }));
 
 const bytes = (text: string): Buffer => Buffer.from(text);
 
-/** Cheap to open: one test goes the whole way, and tells that the age program takes what we write by default. */
+/**
+ * A low work factor keeps the tests fast. One test uses the default, to check that the age CLI can read what we write.
+ */
 const QUICK = 10;
 
 async function open(passphrase = PASSPHRASE, workFactor: number | undefined = QUICK): Promise<CredentialFile> {
@@ -53,7 +55,7 @@ async function textOf(vault: CredentialFile, account: string): Promise<string> {
   return answer.kind === 'found' ? Buffer.from(answer.bytes).toString() : answer.kind;
 }
 
-/** A vault's file with content of its own. */
+/** Writes a credential store file with arbitrary content. */
 async function sealText(text: string, workFactor = 10): Promise<void> {
   const encrypter = new Encrypter();
   encrypter.setPassphrase(PASSPHRASE);
@@ -102,7 +104,7 @@ describe('the vault', () => {
         entries: { 'blackstart/pg': { text: MARKER }, 'blackstart/raw': { base64: '/wA=' } },
       }),
     );
-    // age asks twice for a new passphrase.
+    // age prompts twice for a new passphrase.
     expect(
       (
         await runOnTerminal(
@@ -219,7 +221,7 @@ describe('a vault that is not as it was', () => {
     });
     const later = openCredentialFile(data, async () => bytes(PASSPHRASE));
     expect((await later.read('blackstart', 'pg')).kind).toBe('unavailable');
-    // What cannot be read is not written over.
+    // An unreadable file must not be overwritten.
     expect((await later.write('blackstart', 'pg', bytes('another'))).kind).toBe('unavailable');
     expect(readFileSync(path).equals(sealed)).toBe(true);
   });
@@ -333,7 +335,7 @@ describe.skipIf(!hasStrace)('a vault whose writer dies', () => {
         vault.lock();
         if (cut.stdout === 'done\n') break;
       }
-      // It was cut off before the rename and after, and at last not at all: the test has met every place.
+      // The test must have hit every case: killed before the rename, killed after it, and not killed at all.
       expect(new Set(outcomes)).toEqual(new Set(['old-value-1', 'new-value-1', 'new-value-1done']));
     } finally {
       rmSync(folder, { recursive: true });

@@ -12,10 +12,10 @@ import { traceKeeper, type Image, type PowerCuts } from '../../../support/record
 import { hasStrace } from '../../../support/record/syscall-trace.ts';
 
 const [OLD, NEW] = ['four-words-at-first', 'four-others-later'];
-/** Several sectors, so that a write can be torn. */
+/** Spans several sectors so that a write can be torn. */
 const KEY = 'k'.repeat(3000);
 const CHANGES = ['set pg one', `set key ${KEY}`, 'set pg two', `passphrase ${NEW}`, 'remove key'];
-/** Before the first change, and after each. */
+/** Expected state before the first change and after each change. */
 const STATES = [
   null,
   { passphrase: OLD, values: ['one'] },

@@ -91,7 +91,7 @@ describe('a secret in an environment', () => {
 });
 
 describe('a marker key', () => {
-  /** Every file below a folder, as one text. */
+  /** Returns the concatenated contents of all files under a folder. */
   function everythingIn(path: string): string {
     const state = lstatSync(path, { throwIfNoEntry: false });
     if (state?.isDirectory() !== true) return state?.isFile() === true ? readFileSync(path, 'latin1') : '';
@@ -100,7 +100,7 @@ describe('a marker key', () => {
       .join('\n');
   }
 
-  // The tool prints the key raw, in base64 and in hex, and shows its own arguments.
+  // The tool prints the key raw, in base64 and in hex, and then prints its own arguments.
   const PRINT =
     'key=$(cat); echo "got ${#key}: $key"; printf %s "$key" | base64 -w0; printf %s "$key" | od -An -tx1 -v | tr -d " \\n"; cat /proc/$$/cmdline >&2';
 

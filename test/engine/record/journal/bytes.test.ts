@@ -67,7 +67,7 @@ describe('the canonical spelling', () => {
 });
 
 describe('the Merkle tree', () => {
-  /** The leaves and roots of the Certificate Transparency test suite (RFC 6962). */
+  /** Leaves and roots from the Certificate Transparency test suite (RFC 6962). */
   const leaves = ['', '00', '10', '2021', '3031', '40414243', '5051525354555657', '606162636465666768696a6b6c6d6e6f'];
   const roots = [
     'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855',
@@ -110,7 +110,7 @@ describe('the Merkle tree', () => {
 });
 
 it('a root has twelve words, as the BIP-39 list spells its first bits', () => {
-  // Two published BIP-39 vectors: 128 bits of entropy and the four bits of checksum that belong to them.
+  // Two published BIP-39 test vectors, each with 128 bits of entropy and the matching 4-bit checksum.
   expect(hashToWords(`${'0'.repeat(32)}3${'0'.repeat(31)}`)).toBe(`${'abandon '.repeat(11)}about`);
   expect(hashToWords(`${'7f'.repeat(16)}8${'0'.repeat(31)}`)).toBe(
     'legal winner thank year wave sausage worth useful legal winner thank yellow',

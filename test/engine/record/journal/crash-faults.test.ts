@@ -11,7 +11,10 @@ import { testProgram } from '../../../support/test-programs.ts';
 
 const WRITER = testProgram('writer');
 const isLong = process.env['BLACKSTART_LONG_TESTS'] === '1';
-/** Every 11th call fails, beginning with the first, then with the second, …: after 11 runs each call has failed once. Opening takes fewer. */
+/**
+ * Every 11th call fails, and the offset shifts by one per run, so every call has failed once after 11 runs. Opening the
+ * journal takes fewer than 11 calls.
+ */
 const STRIDE = 11;
 
 let root: string;
@@ -27,7 +30,7 @@ interface Outcome {
   stderr: string;
 }
 
-/** @param fault as strace takes it: `pwrite64:error=EIO:when=3+13` */
+/** @param fault in strace syntax, such as `pwrite64:error=EIO:when=3+13` */
 function runWithFault(dir: string, fault: string, steps: number): Outcome {
   const call = fault.split(':')[0] ?? '';
   const { status, stdout, stderr } = spawnSync(
@@ -62,7 +65,7 @@ function makeRecord(dir: string): void {
   openJournal({ dataDir: dir, clock: systemClock() }).close();
 }
 
-/** Once the disk is well again: what the journal holds of steps, and whether the record verifies. */
+/** Reopens the journal without faults, verifies the audit log, and returns its step events. */
 async function readBack(dir: string): Promise<string[]> {
   const journal = openJournal({ dataDir: dir, clock: systemClock() });
   const present = [...journal.events()]
@@ -138,7 +141,8 @@ describe.skipIf(!hasStrace)('when the disk fails at one call after the other', (
           `${fault}:when=${fault.startsWith('fsync') ? Math.round(from / 3) : from}+`,
           7,
         );
-        // The disk may be dead before the journal is open: then nothing was acknowledged, and that was said too.
+        // The disk may fail before the journal opens. In that case nothing is acknowledged, and the writer reports the
+        // failure.
         expect({ from, status, stderr }).toEqual({
           from,
           status: acknowledged.length > 0 ? 0 : expect.toBeOneOf([0, 3]),

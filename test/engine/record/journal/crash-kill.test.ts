@@ -13,9 +13,12 @@ import { testProgram } from '../../../support/test-programs.ts';
 
 const isLong = process.env['BLACKSTART_LONG_TESTS'] === '1';
 const KILLS = isLong ? 2000 : 25;
-/** Every record is verified after every kill, and that takes as long as the record is: a new one is begun after so many. */
+/**
+ * The audit log is verified after every kill, which gets slower as it grows, so a new one is started after this many
+ * kills.
+ */
 const KILLS_A_RECORD = Math.min(KILLS, 50);
-/** Records that grow side by side: a writer waits for its disk most of the time. */
+/** Number of audit logs written in parallel. A writer spends most of its time waiting for the disk. */
 const LANES = isLong ? 2 : 1;
 const WRITER = testProgram('writer');
 const random = seededRandom();
@@ -26,7 +29,7 @@ beforeAll(() => {
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
-/** Starts the writer and kills it a random while after a random acknowledgement. Returns what it said. */
+/** Starts the writer, kills it at a random delay after a random acknowledgement, and returns its output lines. */
 async function killOne(dir: string): Promise<string[]> {
   const writer = spawn(process.execPath, [WRITER, dir, '100000', '192'], { stdio: ['ignore', 'pipe', 'inherit'] });
   const lines = createInterface({ input: writer.stdout });
@@ -34,7 +37,7 @@ async function killOne(dir: string): Promise<string[]> {
   const killAt = 1 + random.below(25);
   lines.on('line', (line) => {
     said.push(line);
-    // The instant is what is random here: up to a few milliseconds into whatever comes next.
+    // The random delay makes the kill land up to a few milliseconds into the next operation.
     if (said.length === killAt) setTimeout(() => writer.kill('SIGKILL'), random.below(4));
   });
   const [, signal] = await once(writer, 'exit');
@@ -47,7 +50,7 @@ function lastType(said: readonly string[]): string {
   return said.at(-1)?.split(' ')[3] ?? 'nothing yet';
 }
 
-/** Kills the writers of one record again and again. Returns what was acknowledged and is not there. */
+/** Repeatedly kills the writers of one audit log. Returns the events that were acknowledged but lost. */
 async function killWritersOf(dir: string, instants: Map<string, number>): Promise<string[]> {
   const acknowledged = new Set<string>();
   for (let kill = 0; kill < KILLS_A_RECORD; kill += 1) {
@@ -76,6 +79,7 @@ it(`${KILLS} times SIGKILL at a random instant: no acknowledged event is lost, n
   const lost = (await Promise.all(Array.from({ length: LANES }, lane))).flat();
   console.log(`seed ${random.seed}; killed after:`, Object.fromEntries(instants));
   expect(lost).toEqual([]);
-  // After an acknowledged intent comes the effect: that is where an unknown outcome is made.
+  // Enough kills must land between an acknowledged intent and its result, because that is what causes an unknown
+  // outcome.
   expect(instants.get('step.intent') ?? 0).toBeGreaterThanOrEqual(KILLS / (isLong ? 4 : 25));
 }, 3_600_000);

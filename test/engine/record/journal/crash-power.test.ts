@@ -27,7 +27,7 @@ function trace(name: string, script: TestProgram, ...args: string[]): Operation[
   return traceNode(folder, join(root, `${name}.trace`), testProgram(script), [folder, ...args]);
 }
 
-/** Calls `judge` with one image after the other and removes each. */
+/** Calls `judge` on each disk image in turn and then removes the image. */
 async function eachImage(
   operations: readonly Operation[],
   count: number,
@@ -42,7 +42,7 @@ async function eachImage(
   }
 }
 
-/** What is missing of the acknowledged after the journal was opened again. */
+/** Reopens the journal and returns the acknowledged events that are missing. */
 function lostEvents(image: string, said: readonly string[]): string[] {
   const journal = openJournal({ dataDir: image, clock: systemClock() });
   const present = new Set([...journal.events()].map(({ seq, id, type }) => `ack ${seq} ${id} ${type}`));
@@ -50,7 +50,7 @@ function lostEvents(image: string, said: readonly string[]): string[] {
   return said.filter((line) => line.startsWith('ack ') && !present.has(line));
 }
 
-/** How many acknowledged rows of the control are missing in images of its trace. */
+/** Returns the number of disk images from the control program's trace that are missing acknowledged rows. */
 async function controlLosses(name: string, mode: string, synchronous: string): Promise<number> {
   let losing = 0;
   await eachImage(trace(name, 'control', mode, synchronous, '20'), 200, (image, said) => {

@@ -33,7 +33,7 @@ import { TEXTS } from '../../../support/texts.ts';
 import { testProgram } from '../../../support/test-programs.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 
-// Whatever keyring the machine has, these tests shall not touch it.
+// These tests must not touch the machine's keyring.
 process.env['DBUS_SESSION_BUS_ADDRESS'] = 'unix:path=/nowhere';
 
 const PASSPHRASE = 'four slow grey herons';
@@ -86,7 +86,7 @@ async function expectWhole(): Promise<void> {
   expect((await verifyRecord(dir)).problems).toEqual([]);
 }
 
-/** A record whose key a passphrase guards; closed. */
+/** Creates an audit log with a passphrase-protected device key, and closes it. */
 async function wrappedRecord(): Promise<void> {
   const journal = open();
   await protect(journal);
@@ -149,7 +149,7 @@ describe('a device key under a passphrase', () => {
     expect(journal.device.locked).toBeNull();
     expect(typesOf(journal).slice(-2)).toEqual(['device.unlocked', 'record.checkpoint']);
     expect(readdirSync(join(dir, 'checkpoints'))).toContain(`${journal.head.size}.note`);
-    await unlock(journal, 'whatever is said now'); // an open key stays open
+    await unlock(journal, 'whatever is said now'); // An unlocked key stays unlocked.
     expect(journal.device.locked).toBeNull();
     await expectWhole();
     expect(describeDeviceKeyForReport(dir, journal, [{ seq: 1 }, { seq: journal.head.size }])).toMatch(
@@ -354,7 +354,7 @@ describe.skipIf(!hasStrace)('a change of guards that is cut off', () => {
           const last = [
             ...journal.events({ types: ['device.protecting', 'device.protected', 'device.protect-failed'] }),
           ].at(-1);
-          // The record says what became of it, as soon as it said that it was tried.
+          // Once the attempt is in the audit log, its outcome must be logged too.
           if (last !== undefined)
             expect({ call, type: last.type }).toEqual({
               call,
@@ -400,7 +400,7 @@ describe.skipIf(!hasKeyring)('a device key in a real keyring', () => {
       expect(deed('locked', 'look', 'three quick grey herons')).toMatchObject({
         locked: expect.stringContaining(TEXTS.notItsPassphrase),
       });
-      // The keyring alone, and then its loss: the key says what it lacks.
+      // Protect the key with only the keyring, then delete the keyring. The locked key must report the cause.
       expect(deed('unlocked', 'keyring')).toEqual({ guards: ['keyring'] });
       rmSync(join(session.home, 'data', 'keyrings'), { recursive: true });
       expect(deed('unlocked', 'look')).toMatchObject({ locked: 'the keyring has lost the key that opens it' });

@@ -41,7 +41,7 @@ let dir: string;
 const indexFile = (): string => join(dir, 'index', 'entries');
 const open = (dataDir = dir): Journal => openJournal({ dataDir, clock: systemClock() });
 
-/** Each has data that looks like the end of another entry. */
+/** Each event contains data that looks like the end of another entry. */
 function randomEvents(count: number): NewEvent[] {
   return Array.from({ length: count }, () => ({
     type: TYPES[random.below(TYPES.length)] ?? 'test.a',
@@ -51,7 +51,7 @@ function randomEvents(count: number): NewEvent[] {
   }));
 }
 
-/** @param asks whether a question is asked; without one the index stays as it is, as with a version that has none */
+/** @param asks whether to run a query; without one the index is not updated, as with a version that has no index */
 function write(dataDir: string, count: number, asks: boolean): void {
   const journal = open(dataDir);
   journal.appendAll(randomEvents(count));
@@ -74,7 +74,7 @@ function askAndSave(reader: JournalReader): void {
   reader.index?.save();
 }
 
-/** Against a plain pass over all entries, which uses no index. */
+/** Compares query results with a full scan that does not use the index. */
 function expectTrueAnswers(reader: JournalReader): void {
   const all = [...reader.events()];
   const after = random.below(all.length);

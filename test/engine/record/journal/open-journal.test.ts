@@ -58,7 +58,7 @@ function failure(act: () => unknown): EngineError {
   throw new Error('nothing failed');
 }
 
-/** What another program finds: not our reader. */
+/** Reads the rows directly from SQLite, bypassing the journal reader. */
 function rows(): Buffer[] {
   const db = new Database(join(dir, 'journal.sqlite'), { readonly: true });
   const found = db.prepare<[], Buffer>('SELECT bytes FROM entry ORDER BY seq').pluck().all();
@@ -357,7 +357,7 @@ describe('a record that was changed while nobody looked', () => {
       { seq: 7, actor: 'person/amara', data: { reason: 'the disk died' } },
     ]);
     journal.close();
-    expect(open().append(said(8)).seq).toBe(9); // after the statement that covers the person's word
+    expect(open().append(said(8)).seq).toBe(9); // Follows the checkpoint that covers the user's acceptance.
   });
 
   it.each([

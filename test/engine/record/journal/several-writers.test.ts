@@ -1,4 +1,4 @@
-/** Processes that append to one journal at the same time. */
+/** Tests concurrent appends to one journal from multiple processes. */
 import Database from 'better-sqlite3';
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -35,7 +35,7 @@ it('keeps every acknowledged entry of three processes in one chain that verifies
   expect(lines.flat().filter((line) => !line.startsWith('ack '))).toEqual([]);
   const stored = new Set([...openShared().events()].map(({ seq, id, type }) => `ack ${seq} ${id} ${type}`));
   expect(lines.flat().filter((line) => !stored.has(line))).toEqual([]);
-  // They really wrote at the same time: one began before another had ended.
+  // Check that the writers actually overlapped.
   const spans = lines.map((own) => [own[0], own.at(-1)].map((line) => Number(line?.split(' ')[1])));
   expect(spans.some(([first = 0]) => spans.some(([from = 0, to = 0]) => from < first && first < to))).toBe(true);
   expect(await verifyRecordInChild(dataDir, { anchors: [] }, process.execPath)).toMatchObject({ ok: true });

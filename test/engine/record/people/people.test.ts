@@ -46,7 +46,7 @@ const helena = { name: 'Helena Brandt', roles: ['vp-engineering'], passphrase: '
 const jonas = { name: 'Jonas Weidmann', roles: ['operator', 'vp-engineering'], passphrase: 'a lamp by the door' };
 
 describe('an endorsement', () => {
-  /** Changes one entry of the journal from outside, as somebody with the disk and a database tool can. */
+  /** Tampers with a journal entry, as anyone with the disk and a database tool could. */
   function alter(python: string): void {
     journal.close();
     execFileSync(PYTHON, [

@@ -12,7 +12,7 @@ import { setClock } from '../../../support/set-clock.ts';
 import { PYTHON } from '../../../support/python.ts';
 
 const READER = fileURLToPath(new URL('../../../support/record/read_flipped.py', import.meta.url));
-/** In CI a sample that walks through all positions of a byte; in the long run every bit. */
+/** CI flips a sample that covers every bit position in a byte. `test:long` flips every bit. */
 const isLong = process.env['BLACKSTART_LONG_TESTS'] === '1';
 
 let root: string;
@@ -29,7 +29,7 @@ beforeAll(() => {
     actor: 'engine',
     data: { step: 'restore', output: { ...journal.blobs.put(Buffer.from('31 tables\n')) } },
   });
-  // Two images: with the entries still in the WAL, and with them in the database file.
+  // Take two copies: one with the entries still in the WAL, and one with them in the database file.
   cpSync(join(root, 'live'), join(root, 'in-wal'), { recursive: true });
   journal.close();
   cpSync(join(root, 'live'), join(root, 'in-database'), { recursive: true });
@@ -54,7 +54,7 @@ it.each([
     expect(flips).toBe(Math.ceil((statSync(join(dir, name)).size * 8) / (isLong ? 1 : step)));
     expect(flips - passed.length).toBeGreaterThan(0);
     expect(otherHead).toEqual([]);
-    // The verifier said that all is well: each of those is held against what another program reads.
+    // Cross-check every flip that the verifier accepted with an independent reader.
     expect(
       JSON.parse(execFileSync(PYTHON, [READER, dir, name], { input: JSON.stringify(passed), encoding: 'utf8' })),
     ).toEqual([]);

@@ -38,7 +38,7 @@ function kinds(found: BundleVerification): string[] {
   return [...new Set(found.problems.map((problem) => problem.kind))].sort();
 }
 
-/** The Python verifier of the bundle, run on a zip or a folder; it is our script, but none of our code. */
+/** Runs the bundle's Python verifier on a zip or folder. The script shares no code with the engine. */
 function runScript(target: string, ...more: string[]): { status: number | null; stdout: string } {
   const script = join(root, 'verify.py');
   writeFileSync(script, VERIFY_SCRIPT);
@@ -222,7 +222,7 @@ describe('a bundle made by our writer', () => {
     const place = join(root, 'alone');
     mkdirSync(place);
     renameSync(file, join(place, 'evidence.zip'));
-    // All bits where the long run asks for them; else every 101st, which walks through all eight positions of a byte.
+    // `test:long` flips every bit. Otherwise every 101st bit is flipped, which covers all eight positions in a byte.
     const { flips, passed } = await flipAll(
       'bundle',
       place,

@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
-/** A record made by the Python builder; returns its anchor, if the case has one. */
+/** Creates an audit log with the Python builder and returns its anchor, if the test case has one. */
 function build(name: string): string[] {
   const anchor = execFileSync(PYTHON, [BUILDER, dir, name], { encoding: 'utf8' }).trim();
   return anchor === '' ? [] : [anchor];
@@ -103,7 +103,7 @@ describe('a record made by another program', () => {
   });
 });
 
-/** Every file's content and times. */
+/** Returns the content and timestamp of every file. */
 function snapshot(folder: string): [string, string, number][] {
   return readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .sort()

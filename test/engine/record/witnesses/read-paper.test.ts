@@ -8,7 +8,7 @@ import { readPrintedCheckpoint } from '../../../../electron/engine/record/witnes
 const NOTE =
   'device/kit-03\n83\nBMnywiH2NRbW3bxx/7WU532w0YekgFw9z23YDPOaPoo=\n\n\u2014 device/kit-03 v0/WG6K3GbYr4XrPdvO8t24rHK/i9DrtCahPaMDmty1PYa05iaf5qqq1ExPxTywzKVv37JazqlV50N7Rto2GUfjYigE=\n';
 
-/** The code of that note, as pnmtopng saved it in each kind of PNG. */
+/** Returns that note's QR code as saved by pnmtopng in the given PNG variant. */
 const scan = (kind: string): Buffer => readFileSync(new URL(`../../../fixtures/scans/${kind}.png`, import.meta.url));
 
 function chunk(type: string, data: Buffer): Buffer {
@@ -18,7 +18,7 @@ function chunk(type: string, data: Buffer): Buffer {
   return whole;
 }
 
-/** The header of a grey, interlaced square. */
+/** Builds the header of a square, greyscale, interlaced image. */
 function header(side: number): Buffer {
   const data = Buffer.of(0, 0, 0, 0, 0, 0, 0, 0, 8, 0, 0, 0, 1);
   for (const at of [0, 4]) data.writeUInt32BE(side, at);

@@ -20,7 +20,7 @@ const MAIL: Mail = {
   at: new Date('2026-11-21T10:00:00Z'),
 };
 
-/** Headers unfolded, and the decoded words of the body. */
+/** Returns the unfolded headers and the decoded body. */
 async function read(mail: Mail): Promise<{ headers: Map<string, string[]>; text: string; raw: string }> {
   const raw = (await composeMail(mail)).toString('latin1');
   const cut = raw.indexOf('\r\n\r\n');
@@ -48,7 +48,7 @@ function quoted(text: string): Buffer {
   );
 }
 
-/** Encoded words of RFC 2047. */
+/** Decodes RFC 2047 encoded words. */
 function words(header: string): string {
   return header
     .replace(/\?=\s+=\?/gu, '?==?')

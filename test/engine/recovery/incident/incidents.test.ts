@@ -96,7 +96,7 @@ describe('an incident', () => {
       { runbook: 'dns', system: 'sys-dns', state: 'ready', target_s: 7200, after: [], run: null },
       { runbook: 'shop', state: 'blocked', after: ['dns'], lacking: ['dns'] },
     ]);
-    expect(view.total.forecast_s).toBeGreaterThanOrEqual(80 * 60); // 40 min so far, 20 for each, one after the other
+    expect(view.total.forecast_s).toBeGreaterThanOrEqual(80 * 60); // 40 min elapsed, plus 20 min for each in sequence.
     expect(view.total.forecast_s).toBeLessThan(82 * 60);
     expect(view.critical.map(({ runbook, measured }) => [runbook, measured])).toEqual([
       ['dns', false],
@@ -142,7 +142,7 @@ describe('an incident', () => {
         steps: 2,
       },
     });
-    await confirm(dns.id, 'restore'); // its service is back, its run goes on
+    await confirm(dns.id, 'restore'); // The service is restored, but its run continues.
     expect(data.incidents.show(id).members).toMatchObject([
       { state: 'recovered', met: true },
       { state: 'ready', lacking: [] },

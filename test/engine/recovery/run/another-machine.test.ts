@@ -1,4 +1,7 @@
-/** A program that this laptop lacks is run on another machine, and what it printed there is pasted: judged as if it had run here. */
+/**
+ * Tests running a program that is missing locally on another machine. The pasted output must be evaluated as if the
+ * program had run locally.
+ */
 import { describe, expect, it } from 'vitest';
 import type { StepView } from '../../../../electron/contract/run.ts';
 import { openLab, step, type RunLab } from '../../../support/run-lab.ts';
@@ -23,7 +26,7 @@ const paste = (output: string, exit_code = 0): unknown => ({
   },
 });
 
-/** The kept output of the first step, as the output panel and the report have it. */
+/** Returns the stored output of the first step, as shown in the output panel and the report. */
 function kept(lab: RunLab, run: string): string {
   const output = lab.runs.view(run).steps[0]?.output;
   return output === null || output === undefined

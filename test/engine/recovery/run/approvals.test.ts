@@ -23,7 +23,7 @@ const drop = step(
 const gate = step('gate', 'kind: approve\nby: [vp]') + step('after', 'kind: run\nrun: ["true"]');
 const roles = 'roles:\n  operator: { min: 1 }\n  vp: { approves: true }\n  dba: { approves: true }';
 
-/** A folder in which four people are enrolled; sealing their keys is slow on purpose, so it is done once. */
+/** A data folder with four enrolled people. Encrypting their keys is slow by design, so it is only done once. */
 const staffed = mkdtempSync(join(tmpdir(), 'bs-staff-'));
 const copies: string[] = [];
 afterAll(() => [staffed, ...copies].forEach((folder) => rmSync(folder, { recursive: true, force: true })));
@@ -175,7 +175,7 @@ describe('an approval', () => {
     const lab = openStaffed();
     const earliest = lab.people.all().get('olga-operator')?.enrolled_at ?? '';
     await expect(veraApproves(lab, earliest)).rejects.toThrow('after the outage');
-    // Nor after the outage was moved to a time at which nobody was enrolled.
+    // It must still be rejected after the incident start is moved to before anyone was enrolled.
     lab.runs.correctOutageTime({
       run: 'last',
       outage_at: '2020-01-01 00:00',
@@ -222,7 +222,7 @@ describe('a point of no return', () => {
     const body = step('drop', 'kind: run\nrun: [touch, "{{run_dir}}/{{db}}"]\npoint_of_no_return: true');
     const params = (more: string): string => `params:\n  db: { type: string, default: production${more} }`;
     const answers = { point_of_no_return: { drop: 'drop' } };
-    /** The files that the step's program made. */
+    /** Returns the files that the step's program created. */
     const touched = (lab: RunLab): string[] =>
       globSync('**/{production,scratch}', { cwd: lab.dataDir }).map((path) => basename(path));
 

@@ -1,4 +1,4 @@
-/** A live recovery onto another server or from another restore point reports what is really on the server. */
+/** Tests that a live recovery to another server or from another restore point reports the server's actual state. */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
@@ -61,7 +61,7 @@ async function begin(folder: string, system: object, steps: object[], params = {
   return { data, send, change, view: await settled(), report: () => incidentReportText(data, 'last', 'html') };
 }
 
-/** Three web servers with the same port. */
+/** Starts three web servers on the same port at different addresses. */
 async function startServers(): Promise<{ port: number; asked: string[] }> {
   const lab = { port: 0, asked: new Array<string>() };
   for (const host of [OLD, NEW, OTHER]) {

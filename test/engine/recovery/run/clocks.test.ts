@@ -1,4 +1,4 @@
-/** A clock that is set, a laptop that sleeps or starts again: the run goes on, and whoever reads its times is told. */
+/** Tests clock changes, suspend and reboot. The run must continue, and its timings must be flagged. */
 import { rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { clockEventsDuring } from '../../../../electron/engine/recovery/run/manager/clock-changes.ts';
@@ -93,7 +93,7 @@ describe('a laptop that was asleep', () => {
     const clock = setClock();
     const lab = openLab({ clock });
     const run = await begin(lab);
-    clock.pass(5 * HOUR); // both clocks go on in suspend
+    clock.pass(5 * HOUR); // Both clocks advance during suspend.
     await finish(lab, run);
     const view = lab.runs.view(run);
     expect(view.rto).toMatchObject({ met: false });

@@ -1,4 +1,4 @@
-/** A real engine process carrying a real run is killed with SIGKILL, and another one takes the run up. */
+/** Kills a real engine process with SIGKILL during a run, and resumes the run in a new process. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -13,7 +13,7 @@ import { testProgram } from '../../../support/test-programs.ts';
 import { isLongRun } from '../../../support/property-seed.ts';
 
 const CHILD = testProgram('run-child');
-/** Not under /tmp, which can be memory: a real disk is what the engine promises for. */
+/** Avoids /tmp, which may be a tmpfs. The engine's durability guarantees apply to real disks. */
 const HERE = fileURLToPath(new URL('../../../../build', import.meta.url));
 const ROUNDS = Number(process.env['BLACKSTART_CRASHES'] ?? (isLongRun ? 40 : 4));
 const folders: string[] = [];
@@ -22,7 +22,7 @@ afterEach(() => folders.splice(0).forEach((folder) => rmSync(folder, { recursive
 interface Carrier {
   child: ChildProcess;
   lines: string[];
-  /** Resolves with true when such a line has come, with false when the process has ended before. */
+  /** Resolves to true when a matching line is printed, or to false if the process exits first. */
   until(test: (line: string) => boolean): Promise<boolean>;
   kill(): Promise<void>;
 }
@@ -204,7 +204,10 @@ describe('after the engine was killed', () => {
 });
 
 describe('killed at random instants', () => {
-  /** `flock` holds while the step's program lives, whoever its parent is: a second copy beside it would leave its mark. */
+  /**
+   * `flock` holds the lock as long as the step's program runs, even if it is orphaned, so a concurrent second instance
+   * is detected.
+   */
   const one = (id: string): string =>
     step(
       id,
@@ -229,7 +232,7 @@ describe('killed at random instants', () => {
         const target = 1 + Math.floor(random() * 34);
         const reached = await carrier.until((line) => Number(line.split(' ')[0]) >= target);
         if (reached) {
-          const at = performance.now() + random() * 25; // between events too
+          const at = performance.now() + random() * 25; // Also kill between events.
           while (performance.now() < at) await new Promise((resolve) => setImmediate(resolve));
         }
         await carrier.kill();

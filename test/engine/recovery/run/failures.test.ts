@@ -257,7 +257,7 @@ describe('time', () => {
         step('b', 'kind: run\nneeds: []\nrun: [sh, -c, "sleep 300 & wait"]'),
     );
     const live = await lab.runs.start({ id: path, mode: 'tabletop', params: {} }, 'auto');
-    expect((await finish(lab, live)).state).toBe('succeeded'); // nothing runs in a tabletop
+    expect((await finish(lab, live)).state).toBe('succeeded'); // A tabletop exercise executes nothing.
     const real = await lab.runs.start({ id: path, mode: 'rehearsal', params: {} }, 'auto');
     while (lab.events(real.id, 'step.process').length < 2) await real.nextChange();
     await lab.runs.executeCommand(real.id, { do: 'abort', reason: 'enough' });

@@ -1,4 +1,4 @@
-/** A run on a real disk that gets full, or that turns read-only, in the middle. */
+/** Tests a run on a real disk that fills up or becomes read-only partway through. */
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -42,7 +42,7 @@ afterEach(async () => {
 });
 
 const flag = (name: string): string => join(outside, name);
-/** A tool that says that it runs and ends when the test lets it. */
+/** Returns a command that signals when it has started and blocks until the test releases it. */
 const gated = (name: string, after = ''): string =>
   `[sh, -c, 'touch ${flag(`${name}-runs`)}; until test -e ${flag(`${name}-may-end`)}; do sleep 0.02; done; ${after === '' ? 'echo done' : after}']`;
 const until = (what: () => boolean): Promise<void> =>
@@ -54,7 +54,7 @@ const until = (what: () => boolean): Promise<void> =>
   );
 const letEnd = (name: string): void => writeFileSync(flag(`${name}-may-end`), '');
 
-/** Notes until one is refused: the room that the write-ahead log has left is not known. */
+/** Adds notes until one is rejected, because the remaining space in the write-ahead log is unknown. */
 async function note(run: string, most: number): Promise<unknown> {
   for (let count = 0; count < most; count += 1) {
     const refused = await lab.runs.executeCommand(run, { do: 'note', step: null, text: 'x'.repeat(1900) }).then(
@@ -89,7 +89,7 @@ describe.skipIf(!mayMount)('a disk that gets full in the middle of a run', () =>
       /^The disk is full\..*Nothing that was acknowledged is lost; the run waits/u,
     );
     expect(live.view()).toMatchObject({ state: 'running', steps: [{ state: 'running' }, { state: 'pending' }] });
-    // a note that is not refused is kept, and one that is refused says why
+    // Accepted notes must be persisted, and a rejected note must give the reason.
     const refused = await note(live.id, 400);
     expect(refused).toMatchObject({ code: 'disk', message: expect.stringContaining(TEXTS.diskFull) });
     disk.empty();

@@ -1,4 +1,7 @@
-/** Values that a person or a tool supplies: they reach a program as they are, or the step says why not; nothing else ever starts. */
+/**
+ * Tests malicious values from users and tools. They either reach the program unchanged or fail the step with a reason,
+ * and never execute anything else.
+ */
 import { chmodSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -10,7 +13,7 @@ const SHOW = step(
   "kind: run\nrun: [printf, '[%s]\\n', '{{x}}', 'a{{x}}z']\nverify: [{ stdout: { contains: '[' } }]",
 );
 
-/** A program in a folder of its own on the PATH that leaves a mark when it runs, and shows its arguments. */
+/** Creates a program in its own PATH folder that writes a marker file and prints its arguments. */
 function withProgram(lab: RunLab, name: string): { PATH: string; mark: string } {
   const bin = join(lab.folder, 'bin');
   const mark = join(lab.folder, `${name}-ran`);

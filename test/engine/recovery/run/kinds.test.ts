@@ -233,7 +233,7 @@ describe('a run step', () => {
         stop: ['stop-it', 'wiki now'],
       },
     ]);
-    await new Promise((resolve) => setTimeout(resolve, 300)); // it has printed since, and nobody has closed its pipe
+    await new Promise((resolve) => setTimeout(resolve, 300)); // Let the service write more output; its pipe must still be open.
     expect(existsSync(`/proc/${pidOf('tunnel')}`)).toBe(false);
     process.kill(-pidOf('wiki'));
   });

@@ -1,4 +1,4 @@
-/** Steps whose dependencies the outage has taken. */
+/** Tests steps whose dependencies are down because of the incident. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';

@@ -9,7 +9,7 @@ import { startSource, type Source } from '../../../support/postgres.ts';
 import { makeBench, type Bench } from '../../../support/probe.ts';
 import { type Done, openLab, step } from '../../../support/run-lab.ts';
 
-/** None of them in the order of the cases; the first is never meant. */
+/** The symptoms are deliberately not in test case order, and the first one is never the expected match. */
 const SYMPTOMS = `
 \`\`\`yaml symptoms
 - { id: tired-operator, see: A typing error, cause: It is three in the morning, fix: Ask the second person }
@@ -42,7 +42,7 @@ beforeAll(async () => {
   write('a.sql', source.dump([]));
   execFileSync('gzip', ['-k', at('a.sql')]);
   const enc = ['enc', '-aes-256-cbc', '-pbkdf2'];
-  // With one salt in 256, a wrong key leaves valid padding, and openssl reports no error.
+  // For about 1 salt in 256, a wrong key produces valid padding and openssl reports no error.
   do
     execFileSync('openssl', [
       ...enc,
@@ -62,7 +62,7 @@ afterAll(async () => {
   bench.remove();
 });
 
-/** As the Run screen shows them. */
+/** Returns the suspected causes in the order shown on the run screen. */
 const ranked = (
   done: Pick<Done, 'live'>,
   id: string,

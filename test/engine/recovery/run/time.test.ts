@@ -1,4 +1,4 @@
-/** Time that the test decides: hours pass at once. */
+/** Uses a fake clock so that hours pass instantly. */
 import { describe, expect, it } from 'vitest';
 import { openLab, step } from '../../../support/run-lab.ts';
 import { setClock } from '../../../support/set-clock.ts';

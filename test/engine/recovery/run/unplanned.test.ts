@@ -1,4 +1,4 @@
-/** A live run that leaves its runbook: changed values, commands of the operator's own, and a second attempt. */
+/** Tests a live run that deviates from its runbook: changed parameters, ad-hoc commands and a second attempt. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -66,7 +66,7 @@ async function laptop(body: string, name = 'first'): Promise<DataFolder> {
     clock: systemClock(),
     nodePath: process.execPath,
     launcher: 'blackstart',
-    env: { ...process.env, HOME: at }, // a shell reads its settings there, and writes its history
+    env: { ...process.env, HOME: at }, // The shell reads its config and writes its history in HOME.
   });
   opened.push(data);
   await data.people.enroll({ name: 'Olga Operator', roles: ['operator'], passphrase: OLGA.passphrase });
@@ -77,7 +77,7 @@ async function laptop(body: string, name = 'first'): Promise<DataFolder> {
 interface Going {
   id: string;
   view(): RunView;
-  /** Resolves when the run needs somebody again. */
+  /** Resolves when the run next needs user input. */
   send(command: RunCommand): Promise<RunView>;
   approve(step: string): Promise<RunView>;
 }
@@ -102,7 +102,7 @@ async function begin(data: DataFolder, mode: Mode = 'live', params = {}): Promis
 const problemsOf = async ({ dataDir }: DataFolder): Promise<string[]> =>
   (await verifyRecordInChild(dataDir, { anchors: [] }, process.execPath)).problems.map(({ kind }) => kind);
 
-/** The problems that each verifier finds in the bundle of a run, in the same spelling. */
+/** Returns the problems that each verifier finds in a run's bundle, normalised to the same format. */
 async function bundleProblemsOf(data: DataFolder, run: string): Promise<{ own: string[]; python: string[] }> {
   const bundle = join(mkdtempSync(join(folder, 'bundle-')), 'run.zip');
   await data.record.exportRun(run, bundle);

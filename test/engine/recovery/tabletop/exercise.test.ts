@@ -1,4 +1,7 @@
-/** A tabletop as its facilitator leads it: the exercise clock, injects, answers, people, and the end. */
+/**
+ * Tests a tabletop exercise from the facilitator's side: the exercise clock, injects, responses, participants and the
+ * end.
+ */
 import { describe, expect, it } from 'vitest';
 import type { RunView } from '../../../../electron/contract/run.ts';
 import {

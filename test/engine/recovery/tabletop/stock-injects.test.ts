@@ -1,4 +1,4 @@
-/** The stock library: data in the runbook format, read by the same schema, and fit for every shipped runbook. */
+/** Tests that the built-in injects use the runbook format and schema, and work with every built-in runbook. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -45,7 +45,7 @@ describe('the stock library', () => {
     onTestFinished(() => {
       rmSync(folder, { recursive: true, force: true });
     });
-    expect(readStockInjects([folder])).toHaveLength(10); // the installation's own
+    expect(readStockInjects([folder])).toHaveLength(10); // Falls back to the built-in injects.
     mkdirSync(join(folder, 'stock'));
     writeFileSync(join(folder, STOCK_FILE), '# Ours\n\n```yaml inject\nid: ours\nat: manual\ntitle: Ours\n```\n');
     expect(readStockInjects([folder, join(ROOT, 'runbooks')]).map(({ id }) => id)).toEqual(['ours']);

@@ -1,4 +1,6 @@
-/** An exercise with nobody there: the clock jumps, and what the answers file says happens where it belongs. */
+/**
+ * Tests an unattended exercise: the clock skips ahead, and each entry in the answers file is applied at the right time.
+ */
 import { describe, expect, it } from 'vitest';
 import { openLab, step } from '../../../support/run-lab.ts';
 import { setClock } from '../../../support/set-clock.ts';
@@ -73,7 +75,7 @@ describe('an unattended tabletop', () => {
       ['late', 180 * MIN],
       ['passed', 45 * MIN],
     ]);
-    expect(done.run.rto.achieved_s).toBe(120 * 60); // the retry took its time as well, and no step restored the service
+    expect(done.run.rto.achieved_s).toBe(120 * 60); // Includes the retry; no step restored the service.
   });
 
   it('fires, moves and withdraws as the answers say, and scores what came', async () => {

@@ -1,4 +1,4 @@
-/** Replication into a real object store with Object Lock (Ceph's gateway): what it keeps, nobody deletes. */
+/** Tests replication to a real object store with Object Lock (Ceph RGW), where retained objects cannot be deleted. */
 import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -174,7 +174,8 @@ describe.skipIf(missing.length > 0)('a record in a locked bucket of a real store
           },
         ),
       ).rejects.toThrow('was stopped');
-      // The store still finishes uploads that it had received whole; a copy that begins before that would not see them.
+      // The store still completes uploads that it has fully received. Wait for them, or the next replication would miss
+      // them.
       let listed = -1;
       await vi.waitUntil(async () => listed === (listed = (await versions('cut')).length), {
         interval: 1500,

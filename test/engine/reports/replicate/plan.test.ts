@@ -61,7 +61,7 @@ describe('the plan of a copy', () => {
   it('sends what is larger than a gibibyte in parts, which are its bytes in order', async () => {
     const { sha256, size } = journal.blobs.put(randomBytes(100));
     journal.append({ type: 'test.output', run: null, actor: 'engine', data: { output: { sha256, size } } });
-    truncateSync(journal.blobs.path(sha256), 2.5 * 2 ** 30); // a file with a hole: only its size is looked at
+    truncateSync(journal.blobs.path(sha256), 2.5 * 2 ** 30); // A sparse file is enough, since only the size is used.
     const parts = planCopy(journal, folder, journal.head.size, [])
       .groups.flat()
       .filter(({ key }) => key.includes('.part-'));

@@ -1,4 +1,4 @@
-/** The laptop loses its power while it copies its record; the bucket keeps what it had been sent. */
+/** Simulates a power loss during audit log replication. The bucket keeps whatever it has already received. */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -18,7 +18,7 @@ interface StoredObject {
   body: Buffer;
 }
 
-/** In the order in which they came. */
+/** Returns the objects in upload order. */
 function objectsAtCut({ said }: Image): StoredObject[] {
   return said
     .map((line) => line.split(' '))
@@ -27,7 +27,9 @@ function objectsAtCut({ said }: Image): StoredObject[] {
     );
 }
 
-/** What somebody who has only the bucket would miss: entries that a checkpoint signs, outputs that an entry names. */
+/**
+ * Returns what is missing from the bucket alone: entries covered by a checkpoint, and outputs referenced by an entry.
+ */
 function findMissing(objects: readonly StoredObject[]): string[] {
   const entries = objects
     .filter(({ key }) => key.includes('/journal/'))

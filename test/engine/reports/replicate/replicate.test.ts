@@ -1,4 +1,4 @@
-/** Replication against a stand-in: what goes wrong, and what a store says that heeds conditions. The real store has a test of its own. */
+/** Tests replication errors and conditional writes against an S3 mock. A separate test covers the real store. */
 import { randomBytes } from 'node:crypto';
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -45,7 +45,7 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-/** Entries with an output each. */
+/** Appends entries that each have an output. */
 function write(count: number): void {
   for (let index = 0; index < count; index += 1) {
     const { sha256, size } = journal.blobs.put(randomBytes(64));
@@ -133,7 +133,7 @@ describe('a replication', () => {
       );
       expect(stopped.code).toBe('waiting');
       expect(keys().length).toBeGreaterThanOrEqual(Math.min(cut, size));
-      // whatever was cut: an entry that is there has its outputs there
+      // Wherever the upload was interrupted, any uploaded entry must have its outputs uploaded too.
       if (keys().some((key) => key.startsWith('journal/')))
         expect(keys().filter((key) => key.startsWith('blobs/'))).toHaveLength(5);
       const after = await go();

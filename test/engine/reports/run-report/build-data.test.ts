@@ -1,4 +1,4 @@
-/** Backups in a report: what an engine does not know of one never hides the backup. */
+/** Tests that a backup appears in a report even when the backup engine lacks some of its details. */
 import { describe, expect, it } from 'vitest';
 import { backupRows, foundBackups } from '../../../../electron/engine/reports/run-report/build-data.ts';
 import { check } from '../../../support/full-report.ts';

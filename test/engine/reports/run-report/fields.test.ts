@@ -1,10 +1,13 @@
-/** The fourteen groups, field by field: each is in the JSON, in the HTML, in the Markdown, and those of a step in the CSV. */
+/**
+ * Checks that every field of the 14 groups appears in the JSON, HTML and Markdown reports, and that step fields appear
+ * in the CSV.
+ */
 import { describe, expect, it } from 'vitest';
 import { Report } from '../../../../electron/contract/report.ts';
 import { bareReport, fullReport } from '../../../support/full-report.ts';
 import { renderReport } from '../../../../electron/engine/reports/run-report/render-report.ts';
 
-/** Group and field, where it lies in the JSON, and what a reader sees of it. */
+/** Group, field, JSON path and expected visible text. */
 const FIELDS: readonly (readonly [string, string, string, string])[] = [
   ['1 Identity', 'run id', 'identity.run', '26-09-15-a'],
   ['1 Identity', 'type', 'identity.type', 'Rehearsal'],
@@ -175,7 +178,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
   '&lt;': '<',
 };
 
-/** What a reader sees of the HTML. */
+/** Extracts the visible text from the HTML. */
 function visibleText(html: string): string {
   return html
     .replace(/^[\s\S]*<main>/u, '')
@@ -184,7 +187,7 @@ function visibleText(html: string): string {
     .replace(/&[#\w]+;/gu, (entity) => ENTITIES[entity] ?? entity);
 }
 
-/** The part of a group: HTML and Markdown name it in the same way. */
+/** Returns the section for a group. HTML and Markdown use the same headings. */
 function partOf(text: string, group: string): string {
   const lines = text.split('\n');
   const begins = lines.findIndex((line) => line.replace(/^## /u, '') === group);
@@ -257,7 +260,7 @@ describe('a run of which everything is known has each field', () => {
   });
 });
 
-/** Of one line of CSV; quoted cells may hold commas. */
+/** Splits a CSV line into cells. Quoted cells may contain commas. */
 function cells(line: string): string[] {
   return [...line.matchAll(/(?:^|,)(?:"((?:[^"]|"")*)"|([^,]*))/gu)].map(
     ([, quoted, bare]) => quoted?.replaceAll('""', '"') ?? bare ?? '',

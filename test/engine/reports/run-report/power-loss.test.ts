@@ -13,7 +13,7 @@ import { hasStrace } from '../../../support/record/syscall-trace.ts';
 const PASSPHRASE = 'four quiet words here';
 const ROLES = ['operator', 'witness'];
 
-/** -1 for a report that does not verify. */
+/** Returns -1 if the report fails verification. */
 function countSignatures({ reports }: DataFolder, read: () => Uint8Array): number {
   const verified = attempt(() => reports.verify(read()));
   return verified?.ok === true ? verified.signatures.length : -1;

@@ -43,7 +43,7 @@ interface Office {
   known: LocalKnowledge;
 }
 
-/** A finished run with everybody enrolled. */
+/** Sets up a finished run with everyone enrolled. */
 async function openOffice(more: readonly (readonly [string, string])[] = []): Promise<Office> {
   const lab = openLab();
   for (const [name, role] of [...PEOPLE, ...more]) await lab.people.enroll({ name, roles: [role], passphrase: PASS });
@@ -97,7 +97,7 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
   let known: LocalKnowledge;
   let report: Report;
   let device: Signer;
-  // a lab lives as long as the test that opens it; the files and what is known of them are kept for the others
+  // The lab is closed when this test ends, so the files and verification context are saved for the following tests.
   it('is signed over a record that holds', async () => {
     const office = await openOffice();
     for (const [name, role] of PEOPLE) await office.sign(name.toLowerCase().replace(' ', '-'), role);
@@ -169,7 +169,7 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
 
   it.each(['html', 'json'] as const)('shows one changed byte anywhere in the %s', (format) => {
     const whole = format === 'html' ? html : json;
-    // the two typefaces are most of the HTML: half of the places are chosen outside of them
+    // The two embedded fonts make up most of the HTML, so choose half of the offsets outside them.
     const after = Math.max(0, whole.lastIndexOf('format("woff2")'));
     const place = fc.oneof(fc.nat(whole.length - 1), fc.integer({ min: after, max: whole.length - 1 }));
     fc.assert(
@@ -182,7 +182,10 @@ describe('a report that three people signed', { timeout: 120_000 }, () => {
     );
   });
 
-  /** Refused as no report at all is as plain an answer as "altered"; only "holds" would be wrong. */
+  /**
+   * A file that is rejected as not being a report also counts as altered. Only a successful verification would be
+   * wrong.
+   */
   function isAltered(bytes: Buffer): boolean {
     try {
       return !verifyReport(bytes, known).ok;
@@ -325,7 +328,7 @@ describe('the files of a signed report', () => {
     const { text } = reader.fileOfRun(run, format);
     await office.sign('jonas-weidmann', 'operator');
     expect(reader.verify(Buffer.from(text))).toMatchObject({ ok: true, run, revision: 1 });
-    expect(reader.verify(Buffer.from(text)).signatures).toHaveLength(format === 'md' ? 1 : 2); // CSV names no signers
+    expect(reader.verify(Buffer.from(text)).signatures).toHaveLength(format === 'md' ? 1 : 2); // The CSV does not list signers.
     expect(reader.verify(Buffer.from(text.replace('hello', 'hallo'))).problems).toMatchObject([
       { kind: 'report.shape' },
     ]);

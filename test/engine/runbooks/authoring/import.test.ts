@@ -1,4 +1,7 @@
-/** Pages, scripts and jobs as drafts: the same meaning, or a step by hand that says why. */
+/**
+ * Tests importing pages, scripts and jobs as drafts. Each command keeps its meaning or becomes a manual step that
+ * explains why.
+ */
 import { afterAll, expect, it } from 'vitest';
 import { checkRunbookText } from '../../../../electron/engine/runbooks/authoring/save-runbook.ts';
 import { findSecrets } from '../../../../electron/engine/runbooks/authoring/find-secrets.ts';

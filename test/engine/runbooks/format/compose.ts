@@ -1,4 +1,4 @@
-/** Small runbooks for tests: only what a test is about has to be written. */
+/** Builds minimal runbooks so that a test only has to specify what it cares about. */
 import { parseRunbook, type ParsedRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
 const FRONT = `blackstart: 1
@@ -11,23 +11,26 @@ severity: high
 scenario: The service is gone.
 `;
 
-/** A runbook has a step; one that is about something else gets this one. */
+/** Default step for samples that have none, because a runbook needs at least one. */
 const LOOK = '### Look\n\n```yaml step\nid: look\nkind: manual\nconfirm: It runs.\nbudget: 1m\n```\n';
 
 export interface Sample {
-  /** Further lines of front matter. */
+  /** Extra front matter lines. */
   front?: string;
-  /** Markdown after the heading of the only phase. */
+  /** Markdown after the heading of the only stage. */
   body?: string;
 }
 
-/** The file's text; its front matter has 8 lines of its own, so `front` begins on line 10. */
+/** Returns the runbook text. The default front matter has 8 lines, so `front` starts on line 10. */
 export function compose({ front = '', body = '' }: Sample): string {
   const steps = /^#{3} /mu.test(body) ? body : `${body}\n${LOOK}`;
   return `---\n${FRONT}${front === '' || front.endsWith('\n') ? front : `${front}\n`}---\n\n## Phase\n\n${steps}\n`;
 }
 
-/** A step under its heading. `yaml` holds the lines after `id`; without `kind` it is a run of `true`. */
+/**
+ * Returns a step with its heading. `yaml` holds the lines after `id`. Without `kind`, it defaults to a harmless `run`
+ * step.
+ */
 export function step(id: string, yaml = ''): string {
   const kind = /^kind:/mu.test(yaml) ? '' : 'kind: run\n';
   const run = kind === '' || /^(?:run|pipe):/mu.test(yaml) ? '' : 'run: [systemctl, is-active, sample]\n';
@@ -44,7 +47,7 @@ export function parse(sample: Sample | string | Uint8Array): ParsedRunbook {
   return parseRunbook(bytes, 'sample.runbook.md');
 }
 
-/** Rules of all findings, in the order of the file. */
+/** Returns the rule names of all findings, in file order. */
 export function rulesOf(sample: Sample | string | Uint8Array): string[] {
   return parse(sample).findings.map((finding) => finding.rule);
 }

@@ -1,12 +1,12 @@
 /**
- * False alarms teach people to ignore the linter. For each rule: commands as the tools' own manuals have them, of which no rule may find
- * anything, and wrong ones that the rule still finds.
+ * False positives teach users to ignore the linter. For each rule, this tests commands from the tools' own manuals,
+ * which no rule may flag, and incorrect commands, which the rule must still flag.
  */
 import { expect, it } from 'vitest';
 import { lintDraft } from '../../../../electron/engine/runbooks/format/lint.ts';
 import { parse, step } from './compose.ts';
 
-/** What these look for stands in other steps than the command. */
+/** These rules depend on other steps, not only on the command itself. */
 const OF_THE_PLAN = new Set([
   'aws-async',
   'rollout-check',
@@ -15,7 +15,7 @@ const OF_THE_PLAN = new Set([
   'restore-without-copy',
 ]);
 
-/** Words as a shell would split them; the runbook gets them as argv. */
+/** Splits a command line into argv the way a shell would. */
 function argvOf(line: string): string[] {
   return [...line.matchAll(/(?:"[^"]*"|'[^']*'|[^\s"'])+/gu)].map(([word]) =>
     word.replace(
@@ -25,7 +25,7 @@ function argvOf(line: string): string[] {
   );
 }
 
-/** A step around a command, or around several that feed each other, with everything that rules want beside it. */
+/** Wraps a command or pipeline in a step, with the other fields that the rules require. */
 function stepOf(id: string, line: string, beside: string): string {
   const argvs = line.split(' ¦ ').map(argvOf);
   return step(
@@ -51,7 +51,7 @@ const lines = (text: string): string[] =>
     .split('\n')
     .map((line) => line.trim());
 
-/** `beside`: what the step has, where the rule looks for its lack. */
+/** `beside` holds extra step fields, for rules that flag their absence. */
 const TABLE: readonly { rule: string; beside?: string; right: string; wrong: string }[] = [
   {
     rule: 'glob-in-argv',

@@ -9,14 +9,14 @@ import { block, compose, parse, rulesOf, step } from './compose.ts';
 import { TEXTS } from '../../../support/texts.ts';
 import { parseRunbook } from '../../../../electron/engine/runbooks/format/parse.ts';
 
-/** The rule that refuses a step with these lines, and that nothing came out of it. */
+/** Asserts that a step with this YAML is rejected and produces no runbook, and returns the rules that failed. */
 function refusal(yaml: string): string[] {
   const { runbook, findings } = parse({ body: step('a', yaml) });
   expect(runbook).toBeNull();
   return findings.filter((finding) => finding.severity === 'error').map((finding) => finding.rule);
 }
 
-/** Milliseconds of processor time. No mark for speed: work that explodes takes hours. */
+/** CPU time limit in milliseconds. This is not a performance goal: exponential blow-up would take hours. */
 const EXPLODED_MS = 30_000;
 
 function quickly<T>(work: () => T): T {
@@ -239,7 +239,6 @@ describe('a hostile runbook is refused', () => {
   });
 });
 
-/** The first finding of a sample. */
 function first(sample: Parameters<typeof parse>[0]) {
   return parse(sample).findings[0];
 }

@@ -13,7 +13,7 @@ afterEach(() => {
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true });
 });
 
-/** Rules of the warnings, sorted. A sample with an error is a mistake in the test. */
+/** Returns the sorted rule names of the warnings. A sample with an error is a bug in the test. */
 function warnings(sample: { front?: string; body: string }): string[] {
   const { draft, findings } = parse(sample);
   if (draft === null) throw new Error(JSON.stringify(findings));
@@ -24,7 +24,7 @@ function warnings(sample: { front?: string; body: string }): string[] {
     .sort();
 }
 
-/** A run step around one argv that no other rule finds fault with. */
+/** Wraps one argv in a run step that triggers no other rule. */
 function run(argv: readonly string[], extra = ''): string {
   return step(
     'a',
@@ -41,7 +41,7 @@ const poll = 'wait_until: {run: [kubectl, -n, x, get, pods], expect: {stdout: {c
 const gate = 'point_of_no_return: true\n';
 const status = step('s', 'budget: 1m\nrun: [kubectl, -n, prod, rollout, status, deploy/web, --timeout=5m]');
 
-/** The rule, a body that breaks it, and a body that does not. */
+/** Each row has a rule, a body that violates it and a body that does not. */
 const RULES: readonly [rule: string, bad: string, good: string][] = [
   [
     'psql-several-statements',

@@ -49,7 +49,7 @@ const lines = [
   line('b.runbook.md', 'runbook b\n'),
 ];
 
-/** Puts a manifest there that is signed as it should be, whatever it says. */
+/** Writes a validly signed manifest with arbitrary content. */
 function plant(body: string, signers = [release]): void {
   writeFileSync(join(dir, 'MANIFEST'), signNote(`blackstart/runbooks/v1\nversion 7\n${body}`, signers));
 }
@@ -147,7 +147,7 @@ describe('a hostile bundle is refused', () => {
     try {
       execFileSync('mknod', [join(dir, 'b.runbook.md'), 'c', '1', '5'], { stdio: 'ignore' });
     } catch {
-      symlinkSync('/dev/zero', join(dir, 'b.runbook.md')); // no right to make devices here
+      symlinkSync('/dev/zero', join(dir, 'b.runbook.md')); // Fallback if mknod is not permitted.
     }
     expect(verify).toThrow(/is not a regular file|symbolic link/u);
   });

@@ -19,7 +19,7 @@ it.each([
     ['sh', '-c', 'PGDATABASE=wiki vacuumdb'],
     ['sh', 'vacuumdb'],
   ],
-  [['sh', '-c', 'for name in a b; do restore-one "$name"; done'], ['sh']], // what runs is not certain
+  [['sh', '-c', 'for name in a b; do restore-one "$name"; done'], ['sh']], // The programs cannot be determined statically.
   [['sh', '-c', 'echo "$(date) done"; $TOOL x'], ['sh']],
   [['ssh', 'db1', 'systemctl', 'restart', 'postgresql'], ['ssh']],
   [['kubectl', 'exec', 'db-0', '--', 'psql'], ['kubectl']],

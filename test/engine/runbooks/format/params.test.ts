@@ -22,7 +22,7 @@ afterAll(() => {
   rmSync(dir, { recursive: true });
 });
 
-/** The outcome for one parameter `p` of this type. */
+/** Resolves a single parameter `p` with the given spec. */
 function resolve(spec: string, given?: string, mode: Mode = 'live') {
   const { runbook, findings } = parse({
     front: `params:\n  p: ${spec}\nscratch: { pg: { kind: postgres } }\n`,

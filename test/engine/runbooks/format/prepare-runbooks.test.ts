@@ -23,7 +23,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-/** As the built command line reads it, which carries the shipped runbooks. */
+/** Reads a runbook through the built CLI, which embeds the built-in runbooks. */
 function shown(path: string): Runbook {
   const { stdout } = spawnSync(
     process.execPath,

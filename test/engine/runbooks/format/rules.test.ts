@@ -9,7 +9,7 @@ const rehearsed =
 
 type Row = [rule: string, what: string, sample: { front?: string; body: string }];
 
-/** Each breaks one sentence of the format. */
+/** Each sample violates one rule of the format. */
 const BAD: readonly Row[] = [
   ['run-or-pipe', 'neither run nor pipe', { body: step('a', 'kind: run') }],
   ['run-or-pipe', 'both run and pipe', { body: step('a', 'run: [x]\npipe: [[a], [b]]') }],
@@ -261,7 +261,7 @@ const BAD: readonly Row[] = [
   ['rehearsal-hits-production', 'a destructive undo', { body: step('a', 'undo: {run: [kubectl, delete, ns, prod]}') }],
 ];
 
-/** Each is the good twin of a bad one. */
+/** Each sample is the valid counterpart of an invalid one. */
 const GOOD: readonly [what: string, sample: { front?: string; body: string }][] = [
   [
     'a terminal with a text assertion',

@@ -1,4 +1,4 @@
-/** Steps that stand in the wrong place, each beside the same steps in the right one. */
+/** Tests steps in the wrong order, each paired with the same steps in the right order. */
 import { expect, it } from 'vitest';
 import { lintDraft } from '../../../../electron/engine/runbooks/format/lint.ts';
 import { block, parse, step } from './compose.ts';

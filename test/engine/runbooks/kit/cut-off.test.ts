@@ -1,4 +1,7 @@
-/** SIGKILL at one system call after the other of an import, as a power cut would: the kit is the old one or the new one, whole. */
+/**
+ * Simulates power loss by sending SIGKILL at each system call of an import in turn. Either the old or the new kit must
+ * remain intact.
+ */
 import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -30,7 +33,7 @@ afterAll(() => {
   rmSync(root, { recursive: true, force: true });
 });
 
-/** @param kill as strace takes it, `fsync:when=3`; null lets it come to its end */
+/** @param kill in strace syntax, such as `fsync:when=3`, or null to let the import finish */
 function bring(dataDir: string, stick: KitStick, kill: string | null): NodeJS.Signals | null {
   const child = [process.execPath, CHILD, dataDir, stick.folder, stick.signer.vkey];
   if (kill === null) return spawnSync(child[0] ?? '', child.slice(1)).signal;
@@ -72,7 +75,7 @@ describe.skipIf(!hasStrace)('an import that is cut off', () => {
       expect(found, point).toEqual(Object.fromEntries(filesOf(which).sort()));
       const journal = openJournal({ dataDir, clock: systemClock() });
       const verifiers = [parseVerifier(old.signer.vkey)];
-      // a reader that comes before the next start finds runbooks that it can trust
+      // A reader that runs before the next startup must still see validly signed runbooks.
       expect(judgeKitRunbooks(dataDir, readKitState(journal), verifiers)?.judged.signature, point).toMatchObject({
         state: 'signed',
         version: which === newer ? 8 : 7,

@@ -56,7 +56,7 @@ describe('a kit from a stick', () => {
     const made = new Date('2026-11-01T02:00:00Z');
     utimesSync(join(stick.folder, 'wiki/backups/wiki.dump'), made, made);
     await stick.sign(8);
-    // a stick of another kind of filesystem keeps neither times nor modes
+    // A USB drive with a different file system preserves neither timestamps nor permissions.
     utimesSync(join(stick.folder, 'wiki/backups/wiki.dump'), new Date(), new Date());
     await bring();
     const files = kitFiles(dataDir);
@@ -342,7 +342,7 @@ describe('a stick that changes while it is read', () => {
     await stick.sign(8);
   });
 
-  /** Does something once, after the first bytes were copied. */
+  /** Runs the callback once, after the first bytes are copied. */
   const afterFirstBytes = (deed: () => void): Pick<KitImportRequest, 'onProgress'> => {
     let done = false;
     return {

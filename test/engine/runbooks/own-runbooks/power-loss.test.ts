@@ -14,7 +14,7 @@ import {
 } from '../../../support/record/power-cuts.ts';
 import { hasStrace } from '../../../support/record/syscall-trace.ts';
 
-/** It makes the backup data: copied by the system, and covered by no signature. */
+/** This check marks the backup as data, which is copied by the OS and not covered by the signature. */
 const CHECK = `\`\`\`yaml check
 id: dump
 title: The backup is here
@@ -27,7 +27,7 @@ expires: 1d
 \`\`\`
 `;
 
-/** Every file differs from version to version, and each version has a folder that the other lacks. */
+/** Every file differs between versions, and each version has a folder that the other does not. */
 function filesOf(version: number): Record<string, string> {
   return {
     'wiki.runbook.md': wikiRunbook(

@@ -3,7 +3,7 @@ import { allowedActions } from '../../../../renderer/src/screens/run/allowed-act
 import { waitingLabel } from '../../../../renderer/src/screens/run/waiting-label.ts';
 import { stepView } from '../../../support/run-view.ts';
 
-/** The names of what is offered. */
+/** Returns the names of the allowed actions. */
 function offered(step: Partial<Parameters<typeof stepView>[0]>): string[] {
   return Object.entries(allowedActions(stepView({ id: 'a', number: 1, ...step })))
     .flatMap(([name, is]) => (is ? [name] : []))

@@ -1,7 +1,7 @@
 /**
- * A step that ends at once, in every order in which a page can hear of it. The engine's side is played here, over a real port:
- * it moves on, sends an event, answers the oldest question with what it has by then, or the answer gets lost. Which of these
- * happens next is chosen systematically until every order was tried.
+ * Tests a step that finishes immediately, for every order in which the renderer can learn about it. The engine is
+ * simulated over a real port. At each point it can advance, send an event, answer the oldest request with its current
+ * data, or lose the response. The test explores all interleavings.
  */
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { EngineEvent } from '../../../../electron/contract/methods.ts';
@@ -12,7 +12,9 @@ import { runView, stepView } from '../../../support/run-view.ts';
 const PIECES = ['31 tables\n', 'restored\n'];
 const WHOLE = PIECES.join('');
 const bytes = (text: string): Uint8Array<ArrayBuffer> => new Uint8Array(Buffer.from(text));
-/** What the engine has when so much has happened: two pieces of output, then the result. */
+/**
+ * Returns the engine's output after the given number of events. There are two output chunks, followed by the result.
+ */
 const text = (happened: number): string => PIECES.slice(0, happened).join('');
 const ended = runView({
   id: 'r',
@@ -36,7 +38,7 @@ interface Question {
 }
 type Deed = 'happens' | 'event' | 'drawn' | 'answer' | 'lost' | 'restart';
 
-/** Plays one order. `choose` says which of the deeds that are possible now is next. */
+/** Plays one interleaving. `choose` selects the next action from those that are currently possible. */
 class Play {
   readonly #pair: PortClient;
   readonly #questions: Question[] = [];
@@ -81,7 +83,7 @@ class Play {
       this.#do(deed);
       await this.#settle();
     }
-    // What the screen has anyway: it is drawn from a view that says how much there is.
+    // The screen always knows the total size, because it is rendered from a view that includes it.
     this.#source.know(WHOLE.length);
     await this.#settle();
     while (this.#questions.length > 0) {
@@ -128,7 +130,7 @@ class Play {
         return;
       }
       case 'restart':
-        // The engine that comes back knows the end from its journal, and tells of nothing that was before.
+        // After a restart, the engine has the result from its journal, but does not resend earlier events.
         this.#faults -= 1;
         become('starting');
         this.#questions.length = 0;
@@ -137,13 +139,13 @@ class Play {
     }
   }
 
-  /** Frames keep their order, so once two echoes are back everything sent before them was heard on both sides. */
+  /** Frames are delivered in order, so after two echo round trips both sides have received all earlier frames. */
   async #settle(): Promise<void> {
     for (let round = 0; round < 2; round += 1) await this.#pair.client.call('app.echo', { text: '' });
   }
 }
 
-/** Every sequence of choices, one after the other: the last choice that can still be another one is. */
+/** Enumerates all choice sequences by backtracking to the last choice that still has an untried alternative. */
 async function everyOrder(faults: number): Promise<{ orders: number; wrong: string[] }> {
   const wrong: string[] = [];
   let choices: { taken: number; of: number }[] = [];

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Keystrokes } from '../../../../renderer/src/screens/run/use-run.ts';
 
-/** Sends that wait until the test answers them. */
+/** Creates a fake sender whose calls stay pending until the test resolves them. */
 function slowDoor(): { sent: string[]; keys: Keystrokes; answer(taken: boolean): Promise<void> } {
   const sent: string[] = [];
   const open: ((taken: boolean) => void)[] = [];

@@ -7,7 +7,7 @@ import { RunbookDocument } from '../../../../renderer/src/screens/runbooks/Runbo
 
 const ROOT = join(import.meta.dirname, '..', '..', '..', '..');
 
-/** What a person reads of a runbook, on screen and on paper, as one line. */
+/** Returns the visible text of a runbook, on screen and in print, as a single line. */
 function readAloud(file: string, folder = join(ROOT, 'runbooks', 'ampora')): string {
   const runbook = loadRunbook(join(folder, file));
   const numbers = new Map(runbook.steps.map((step, index) => [step.id, index + 1]));
@@ -36,7 +36,7 @@ function readAloud(file: string, folder = join(ROOT, 'runbooks', 'ampora')): str
   return text.replace(/\s+/gu, ' ');
 }
 
-/** One fact for each kind of thing that a runbook says. `test/runbooks/facts.test.ts` looks for all facts. */
+/** One sample fact for each kind of runbook content. `test/runbooks/facts.test.ts` checks all facts. */
 const SHOWN: readonly (readonly [string, RegExp])[] = [
   ['the scenario', /The data centre is gone and the cluster with it.*backups, the secret manager/su],
   ['the introduction', /Read this once before you ever need it/su],
@@ -55,7 +55,7 @@ const SHOWN: readonly (readonly [string, RegExp])[] = [
 ];
 
 describe('the runbook of Ampora, as it is read on screen and on paper', () => {
-  // A long command is wrapped with backslashes.
+  // Long commands are wrapped with backslashes.
   const text = readAloud('ampora-total-loss.runbook.md').replaceAll(' \\ ', ' ');
 
   it.each(SHOWN)('shows %s', (_what, fact) => {

@@ -73,7 +73,7 @@ describe('the exercise clock between views', () => {
     [4000, 9 * MIN],
   ])('goes on at %i thousandths of real speed', (speed, shown) => {
     expect(exerciseNow({ h_ms: 5 * MIN, speed }, 1_000_000, 1_000_000 + MIN)).toBe(shown);
-    expect(exerciseNow({ h_ms: 5 * MIN, speed }, 1_000_000, 999_000)).toBe(5 * MIN); // the page's clock was set back
+    expect(exerciseNow({ h_ms: 5 * MIN, speed }, 1_000_000, 999_000)).toBe(5 * MIN); // The renderer's clock was set back.
   });
 });
 

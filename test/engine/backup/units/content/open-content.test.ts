@@ -10,7 +10,7 @@ import { makeBench, type Bench } from '../../../../support/probe.ts';
 import type { FoundFault } from '../../../../../electron/engine/backup/core/fault.ts';
 import { InconclusiveError } from '../../../../../electron/engine/backup/core/outcome.ts';
 
-/** Enough for several blocks of every format, and not the same everywhere. */
+/** Non-repeating data that is large enough to span several blocks in every format. */
 const TEXT = Buffer.from(
   Array.from({ length: 60_000 }, (_, line) => `${line} lantern ${(line * 7919) % 10_007}\n`).join(''),
 );

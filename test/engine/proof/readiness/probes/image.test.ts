@@ -27,7 +27,7 @@ const tar = (name: string, folder: string, ...entries: string[]): void =>
 const blobs = (layout: string): string[] =>
   readdirSync(at(layout, 'blobs', 'sha256')).map((name) => at(layout, 'blobs', 'sha256', name));
 
-/** The layout's parts in the form of `docker save` (config and layers under their own names). */
+/** Repacks the layout in `docker save` format, with the config and layers under their own names. */
 function makeDockerArchive(name: string, change: (folder: string) => void = () => {}): void {
   rmSync(at('docker'), { recursive: true, force: true });
   mkdirSync(at('docker'));
@@ -135,7 +135,7 @@ describe('an OCI layout', () => {
   });
 });
 
-/** A layout as today's builders write it: lists below lists, what describes an image beside it, several platforms. */
+/** Layouts as current builders write them, with nested indexes, attached image metadata and multiple platforms. */
 describe('an image of today', () => {
   const IMAGE = 'application/vnd.oci.image.';
   const put = (layout: string, bytes: Buffer, mediaType: string, more: object = {}): object => {
@@ -308,7 +308,7 @@ describe('a docker archive', () => {
   });
 });
 
-/** The tool that people really copy images with; where it is missing, this test says so. */
+/** skopeo is the usual tool for copying images. These tests are skipped if it is not installed. */
 describe.skipIf(spawnSync('skopeo', ['--version']).status !== 0)('an image copied by skopeo', () => {
   it('passes in every form with the digest that skopeo names', async () => {
     const skopeo = (...args: string[]): string =>

@@ -61,7 +61,7 @@ describe.runIf(process.platform === 'linux')('power', () => {
 describe('clock', () => {
   it('cannot tell without an independent witness', async () => {
     const found = await bench.probe({ kind: 'clock' }, { env: { PATH: '/nonexistent' } });
-    expect(['unknown', 'pass']).toContain(found.outcome); // pass only where the machine has a battery clock
+    expect(['unknown', 'pass']).toContain(found.outcome); // Passes only if the machine has a hardware clock.
     if (found.outcome === 'unknown') expect(found.evidence['reason']).toBe('no-source');
   });
 

@@ -193,7 +193,7 @@ describe.skipIf(missing.length > 0)('an object in a real store', () => {
     await put('versioned', 'wal/1', dump);
     await store.client.send(new DeleteObjectCommand({ Bucket: 'versioned', Key: 'wal/0' }));
     expect((await probe({ url: 's3://versioned/wal/' })).outcome).toBe('pass');
-    // times in a store are seconds; the deleted one has to be seen as later
+    // The store's timestamps have one-second resolution, and the deleted object must be newer.
     for (const written = Date.now(); Math.floor(Date.now() / 1000) <= Math.floor(written / 1000);)
       await store.client.send(new PutObjectCommand({ Bucket: 'versioned', Key: 'wal/2', Body: dump }));
     await store.client.send(new DeleteObjectCommand({ Bucket: 'versioned', Key: 'wal/2' }));

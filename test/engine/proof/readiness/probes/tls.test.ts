@@ -76,7 +76,7 @@ describe('tls', () => {
       const { raw, publicKey } = new X509Certificate(read(`${name}.crt`));
       const changed = Buffer.from(raw);
       const spki = changed.indexOf(publicKey.export({ type: 'spki', format: 'der' }));
-      changed[changed.indexOf(0x06, spki) + 3] = 0x7f; // within the identifier of the key's algorithm
+      changed[changed.indexOf(0x06, spki) + 3] = 0x7f; // Inside the OID of the key algorithm.
       write(`odd-${name}.crt`, new X509Certificate(changed).toString());
     }
     for (const change of [{ cert: 'odd-server.crt' }, { ca: 'odd-ca.crt' }])

@@ -52,7 +52,7 @@ describe('the shelf of runs', () => {
       [waiting.run.id, 'waiting'],
       [first.run.id, 'succeeded'],
     ]);
-    const steady = ({ forecast_finish: _moves, ...rest }: RunSummary) => rest; // it moves with the clock
+    const steady = ({ forecast_finish: _moves, ...rest }: RunSummary) => rest; // The forecast depends on the current time.
     expect(lab.runs.summaries().map(steady)).toEqual(lab.runs.list().map(toRunSummary).map(steady));
     const again = new RunIndex(lab.journal);
     expect(again.summary(first.run.id)).toEqual(lab.runs.summaries()[1]);

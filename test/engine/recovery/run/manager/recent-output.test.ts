@@ -8,7 +8,7 @@ it.each([65_521, 3 * MIB])('keeps the last MiB of output that comes in chunks of
   const [recent, all] = [new RecentOutput(), randomBytes(2.5 * MIB)];
   for (let at = 0; at < all.length; at += chunk) recent.add('run', 'step', at, all.subarray(at, at + chunk));
   const part = recent.read('run', 'step', 0, 2 * MIB);
-  recent.add('run', 'step', all.length, Buffer.alloc(MIB)); // what was read stays as it is
+  recent.add('run', 'step', all.length, Buffer.alloc(MIB)); // Must not change data that was already read.
   expect([part?.offset, part?.size]).toEqual([1.5 * MIB, all.length]);
   expect(all.subarray(-MIB).equals(part?.bytes ?? Buffer.of())).toBe(true);
 });

@@ -14,7 +14,7 @@ it('shows one step as the view of the whole run does, at every event', async () 
   const pairs: [whole: unknown, one: object][] = [];
   runs.subscribe(({ run }) => {
     for (const whole of runs.view(run).steps) {
-      // The clocks go on between the two looks.
+      // Ignore the clocks, which advance between the two reads.
       const { tool_s: _tool, human_s: _human, ...one } = runs.stepProgress(run, whole.id) ?? whole;
       pairs.push([whole, one]);
     }

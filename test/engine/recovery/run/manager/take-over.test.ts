@@ -1,4 +1,7 @@
-/** A run whose laptop died, taken over on a second one from its evidence bundle: two data folders, real bundles, real programs. */
+/**
+ * Tests taking over a run from a failed laptop using its evidence bundle, with two data folders, real bundles and real
+ * programs.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -46,7 +49,7 @@ const OUTAGE = new Date(Date.now() - 30 * 60_000).toISOString();
 let folder = '';
 const opened: DataFolder[] = [];
 
-/** A laptop of its own; `books`: which version of the runbook lies on it, null for none. */
+/** Creates a separate data folder. `front` sets the version of the runbook in it, or is null for no runbook. */
 function laptop(name: string, front: string | null): DataFolder {
   const at = join(folder, name);
   mkdirSync(join(at, 'runbooks'), { recursive: true });
@@ -73,7 +76,7 @@ async function until(data: DataFolder, run: string, holds: (view: RunView) => bo
 }
 const state = (view: RunView, id: string): string | undefined => view.steps.find((one) => one.id === id)?.state;
 
-/** Runs the ferry up to its slow step, and exports it while that is under way. */
+/** Runs the ferry runbook up to its slow step and exports the run while that step is in progress. */
 async function dyingRun(first: DataFolder): Promise<{ run: string; bundle: string }> {
   const live = await first.runs.start(
     { id: 'ferry', mode: 'rehearsal', params: {}, outage_at: OUTAGE, operator: 'Mira Holm' },
@@ -194,7 +197,7 @@ describe('a run of a dead laptop', () => {
     execFileSync(PYTHON, ['-m', 'zipfile', '-e', own, unpacked]);
     expect(execFileSync(PYTHON, [join(unpacked, 'verify.py'), unpacked], { encoding: 'utf8' })).toMatch(/^VERIFIED$/mu);
     const output = report.execution.find(({ id }) => id === 'look')?.output?.sha256 ?? '';
-    expect(readdirSync(join(unpacked, 'outputs'))).toContain(output); // of a step that was done on the first laptop
+    expect(readdirSync(join(unpacked, 'outputs'))).toContain(output); // Output of a step that ran on the first laptop.
     expect(readFileSync(join(unpacked, 'outputs', output), 'utf8')).toBe('row 41\n');
   });
 

@@ -1,4 +1,4 @@
-/** Whatever people and tools do, in whatever order: what must never happen, and what must always. */
+/** Property tests for the invariants that must hold for any sequence of user and tool actions. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { RunState, StepState } from '../../../../../electron/contract/run/state.ts';
@@ -7,7 +7,7 @@ import { paperRun, type PaperRun } from '../../../../support/paper-run.ts';
 
 const IDS = ['a', 'b', 'c', 'd', 'e', 'f'] as const;
 
-/** Each step needs some of those before it. */
+/** Each step depends on a subset of the earlier steps. */
 const books = fc.record(
   {
     kinds: fc.array(
@@ -150,7 +150,7 @@ function satisfies({ state, bypassed }: StepState): boolean {
   return state === 'succeeded' || state === 'skipped' || state === 'overridden' || bypassed;
 }
 
-/** What may start now, after everything that happens by itself has; checked as it goes. */
+/** Applies all automatic transitions, checking the invariants along the way, and returns the steps that may start. */
 function settle(run: PaperRun): string[] {
   const launch = run.settle();
   for (const { step: path, purpose } of launch) {
@@ -267,7 +267,7 @@ describe('the rules of a run', () => {
   });
 });
 
-/** Everybody says yes, and every tool works, until the run is over. */
+/** Drives the run to its end, with every prompt confirmed and every tool succeeding. */
 function finishAll(run: PaperRun, ok: boolean): void {
   for (let turn = 0; turn < 200 && run.runState.finished === null; turn += 1) {
     for (const path of settle(run)) make(run, { move: 'begin', at: IDS.findIndex((id) => id === path) });

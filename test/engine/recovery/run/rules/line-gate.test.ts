@@ -25,7 +25,7 @@ function open(blocks: unknown[], options: PaperOptions = {}): PaperRun {
   return paper;
 }
 
-/** The steps that run, each with success, until a person is needed. */
+/** Completes steps successfully until user input is needed, and returns the steps that ran. */
 function work(paper: PaperRun, command?: Parameters<PaperRun['does']>[0]): string[] {
   if (command !== undefined) expect(paper.does(command).ok).toBe(true);
   const [next] = paper.settle();

@@ -1,4 +1,4 @@
-/** The Markdown of a scenario, and the four that ship. */
+/** Tests the scenario Markdown format and the four built-in scenarios. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
