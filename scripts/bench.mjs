@@ -1,5 +1,5 @@
-// `npm run bench [NAME…]`: the measurements in test/bench, one after the other, each in a process of its own.
-// BENCH_SCALE=0.1 takes a tenth of the usual size in those that use `benchSize`.
+// `npm run bench [NAME…]` runs the benchmarks in test/bench sequentially, each in its own process.
+// BENCH_SCALE=0.1 scales those that use `benchSize` to a tenth of their usual size.
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureBuilt } from './build.mjs';

@@ -1,4 +1,4 @@
-// `npm run -s blackstart -- ARGS`: the command line from a checkout, in the caller's folder.
+// `npm run -s blackstart -- ARGS` runs the CLI from a checkout, in the caller's working directory.
 import { ensureBuilt } from './build.mjs';
 import { ensureInstalled } from './install.mjs';
 import { runCommandLine } from './run-child.mjs';

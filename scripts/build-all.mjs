@@ -1,4 +1,4 @@
-// `npm run build`: every bundle that is older than its sources.
+// `npm run build` rebuilds every bundle that is out of date.
 import { ALL, ensureBuilt } from './build.mjs';
 import { ensureInstalled } from './install.mjs';
 

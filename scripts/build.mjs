@@ -1,4 +1,5 @@
-// Builds what is older than its sources. One target a bundle; each has its own stamp, so the command line never waits for the page.
+// Rebuilds out-of-date bundles. Each bundle has its own target and stamp, so the CLI never waits for the renderer
+// build.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -7,7 +8,7 @@ import { withLock } from './lock.mjs';
 import { findNode } from './node.mjs';
 import { BUILD, MODULES, ROOT, say, stop } from './places.mjs';
 
-/** What each bundle is made of. Folders are read whole; a file that is not there counts as absent. */
+/** Inputs of each bundle. Folders are scanned recursively, and missing files are allowed. */
 const TARGETS = {
   engine: {
     config: 'vite.engine.config.ts',
@@ -26,7 +27,7 @@ const TARGETS = {
     sources: ['electron/contract', 'renderer', 'assets'],
   },
 };
-/** A bundle takes seconds; on a machine that is busy with something else, a minute. */
+/** A build normally takes seconds, or about a minute on a busy machine. */
 const BUILD_MS = 10 * 60 * 1000;
 const EVERY_TARGET = ['package-lock.json', 'package.json', 'scripts', 'electron/tsconfig.base.json'];
 /** @typedef {keyof typeof TARGETS} Target */
@@ -47,7 +48,10 @@ function* filesOf({ sources, flat }) {
   for (const name of readdirSync(folder).sort()) if (name.endsWith('.ts')) yield* filesUnder(join(folder, name));
 }
 
-/** Names, sizes and times of the sources: reading them takes milliseconds, hashing the content would not. */
+/**
+ * Fingerprints the sources by name, size and mtime, which takes milliseconds and is much faster than hashing their
+ * contents.
+ */
 function stateOf(target, isShipping) {
   const hash = createHash('sha256').update(
     `${isShipping}\0${process.platform}\0${process.env.BLACKSTART_RELEASE_VKEY ?? ''}\0`,
@@ -68,7 +72,7 @@ function isFresh(target, { out, isShipping }) {
 function buildTarget(target, { out, isShipping }) {
   const state = stateOf(target, isShipping);
   const final = outputOf(target, out);
-  // Of one's own name: a bundler whose command was killed may still be writing.
+  // Use a unique name, because the bundler of a killed build may still be writing.
   for (const name of readdirSync(out))
     if (name.startsWith(`${target}.new`)) rmSync(join(out, name), { recursive: true, force: true, maxRetries: 3 });
   const fresh = `${final}.new-${process.pid}`;
@@ -91,22 +95,25 @@ function buildTarget(target, { out, isShipping }) {
       );
   }
   writeFileSync(join(fresh, '.stamp'), state);
-  // The old bundle stays whole until the new one is; a command that has it open keeps its files.
+  // Keep the old bundle intact until the new one is complete. A running command keeps its open files.
   rmSync(`${final}.old`, { recursive: true, force: true });
   if (existsSync(final)) renameSync(final, `${final}.old`);
   renameSync(fresh, final);
   rmSync(`${final}.old`, { recursive: true, force: true });
-  if (target === 'engine') rmSync(join(out, 'compiled'), { recursive: true, force: true }); // what Node compiled of the former one
+  if (target === 'engine') rmSync(join(out, 'compiled'), { recursive: true, force: true }); // Node's compile cache for the old bundle.
 }
 
-/** Whether what lies in `build/` is newer than its sources. @param {Target} target */
+/**
+ * Returns true if the bundle in `build/` is up to date.
+ * @param {Target} target
+ */
 export function isBuilt(target) {
   return isFresh(target, { out: BUILD, isShipping: false });
 }
 
 /**
  * @param {Target[]} targets
- * @param {{out?: string, isShipping?: boolean}} [options] `isShipping` decides at build time what the shell can do
+ * @param {{out?: string, isShipping?: boolean}} [options] `isShipping` selects the shell's features at build time.
  */
 export async function ensureBuilt(targets, { out = BUILD, isShipping = false } = {}) {
   const place = { out, isShipping };

@@ -1,10 +1,10 @@
 /**
- * The package's own signed manifest. Electron checks its archive on some systems only, and never the files beside it;
- * this note covers every file, in the line format of the runbooks' manifest:
+ * The signed manifest of the application package. Electron only verifies its archive on some platforms, and never the
+ * files outside it. This note covers every file, in the same line format as the runbook manifest:
  *
  *     blackstart/bundle/v1
  *     version 1.2.0
- *     SHA256 SIZE PATH        (sorted by path, one line a file; a link counts as the path that it names)
+ *     SHA256 SIZE PATH        (one line per file, sorted by path; a symlink is hashed as its target path)
  */
 import { createHash } from 'node:crypto';
 import {
@@ -38,7 +38,7 @@ function* filesBelow(folder: string, root = folder): Generator<{ file: string; p
   }
 }
 
-/** Streamed: the executable alone is larger than what should be held in memory. */
+/** Streams the file, because the executable is too large to buffer. */
 async function measure({ file, path, link }: { file: string; path: string; link: boolean }): Promise<Line> {
   const hash = createHash('sha256');
   if (link) {
@@ -57,7 +57,10 @@ async function measureAll(folder: string): Promise<Line[]> {
 
 const format = ({ sha256, size, path }: Line): string => `${sha256} ${size} ${path}`;
 
-/** @param version the product's @returns how many files are covered */
+/**
+ * @param version The product version.
+ * @returns The number of files covered.
+ */
 export async function signBundle(folder: string, signers: readonly Signer[], version: string): Promise<number> {
   const lines = await measureAll(folder);
   writeFileSync(
@@ -68,8 +71,8 @@ export async function signBundle(folder: string, signers: readonly Signer[], ver
 }
 
 /**
- * @returns what differs, one sentence each; empty when the bundle is, file by file, the one that was signed
- * @throws EngineError `refused` when no trusted key signed the manifest
+ * @returns One sentence per difference, or an empty array if every file matches the manifest.
+ * @throws EngineError `refused` if the manifest is not signed by a trusted key.
  */
 export async function checkBundle(folder: string, verifiers: readonly Verifier[]): Promise<string[]> {
   const file = join(folder, BUNDLE_MANIFEST);

@@ -1,4 +1,5 @@
-// `check-package.mjs FOLDER VKEY`: whether an unpacked application is, file by file, the one that was signed. Exit status 1 when it is not.
+// `check-package.mjs FOLDER VKEY` verifies an unpacked application against its signed manifest, and exits with 1 on any
+// mismatch.
 import { existsSync, readFileSync } from 'node:fs';
 import { parseVerifier } from '../electron/engine/base/signed-note/note.ts';
 import { checkBundle } from './bundle-manifest.ts';

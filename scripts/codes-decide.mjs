@@ -1,17 +1,17 @@
 // @ts-check
-// Refuses code that looks for words in one of our own messages: the next rewording would change what it does.
-// It goes by the name of what is searched, so it finds the common forms, not all.
+// Forbids matching on the text of our own messages, because rewording a message would then change behaviour.
+// The rule goes by the name of the searched expression, so it only catches the common forms.
 
-/** Always sentences for people. */
+/** Names that always hold user-facing text. */
 const SENTENCE = /^(?:message|detail|summary|hint|why|doubt|advice|warning)$/u;
-/** A code in some places and a sentence in others: only a search for several words is refused. */
+/** Names that can hold either a code or a sentence. Only multi-word searches are reported. */
 const MAYBE_SENTENCE = /^(?:reason|fault|problem|title|words|said)$/u;
 const SEARCHES = /^(?:includes|startsWith|endsWith|indexOf|match|matchAll|search|replace|replaceAll|split)$/u;
 
 /** @typedef {import('estree').Node} Node */
 
 /**
- * `message` of `error?.message.trim()`.
+ * Returns `message` for `error?.message.trim()`.
  * @param {Node | undefined} node
  * @returns {string}
  */
@@ -32,7 +32,7 @@ export const codesDecide = {
   },
   create(context) {
     /**
-     * The fixed text of a string, a template or a regular expression, also behind a constant of this file.
+     * Returns the literal text of a string, template or regex, resolving constants in the same file.
      * @param {Node | null | undefined} node
      * @returns {string}
      */

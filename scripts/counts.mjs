@@ -1,13 +1,15 @@
 /**
- * @typedef {{passed: number, failed: number, skipped: number, flaky: string[], failures?: string[], leftOut?: string[]}} Counts
- * @typedef {{numPassedTests: number, numFailedTests: number, numPendingTests: number}} Totals of vitest's JSON report
- * @typedef {{testResults: {name: string, status: string, assertionResults: {status: string, fullName: string}[]}[]}} Files of that report
+ * @typedef {{passed: number, failed: number, skipped: number, flaky: string[], failures?: string[], leftOut?:
+ * string[]}} Counts
+ * @typedef {{numPassedTests: number, numFailedTests: number, numPendingTests: number}} Totals From Vitest's report.
+ * @typedef {{testResults: {name: string, status: string, assertionResults: {status: string, fullName: string}[]}[]}}
+ * Files
  */
 
 /**
- * What a test run amounts to. A run that wrote no counts, failed outside of its tests, or ran no test has failed.
- * @param {Totals | null} report null when it wrote none
- * @param {boolean} good whether the run's exit status was 0
+ * Summarises a test run. A run fails if it wrote no report, failed outside its tests, or ran no tests.
+ * @param {Totals | null} report Null if no report was written.
+ * @param {boolean} good Whether the run exited with 0.
  * @returns {Counts}
  */
 export function readCounts(report, good) {
@@ -20,12 +22,17 @@ export function readCounts(report, good) {
   return { passed, failed: failed + (broken ? 1 : 0), skipped, flaky: [] };
 }
 
-/** The files of a run in which something failed. @param {Files | null} report */
+/**
+ * Returns the test files that had a failure.
+ * @param {Files | null} report
+ */
 export function failedFiles(report) {
   return (report?.testResults ?? []).filter(({ status }) => status === 'failed').map(({ name }) => name);
 }
 
-/** `FILE: TEST` of every test with that outcome; a file that failed outside of its tests counts as one. */
+/**
+ * Returns `FILE: TEST` for each test with the given outcome. A file that failed outside its tests counts as one test.
+ */
 function namesOf(report, outcome) {
   return (report?.testResults ?? []).flatMap(({ name, status, assertionResults }) => {
     const file = name.replace(/^.*\/(?=test\/)/, '');
@@ -35,9 +42,11 @@ function namesOf(report, outcome) {
 }
 
 /**
- * The counts of a run whose failed files were run once more from their beginning: what the second run says of them counts.
- * What failed first and then passed is flaky, and counted apart.
- * @param {Files} report @param {{report: Files & Totals | null, good: boolean}} second @returns {Counts}
+ * Merges the results of a run with a retry of its failed files. The retry's results take precedence, and tests that
+ * only passed on retry are counted separately as flaky.
+ * @param {Files} report
+ * @param {{report: Files & Totals | null, good: boolean}} second
+ * @returns {Counts}
  */
 export function countsWithSecond(report, second) {
   const again = readCounts(second.report, second.good);
@@ -57,8 +66,10 @@ export function countsWithSecond(report, second) {
 }
 
 /**
- * The counts of a suite with the names of what failed: in the output of two lanes they are hard to find.
- * @param {Counts} counts @param {string} suite @param {Files | null} report
+ * Adds the names of the failed tests, which are hard to find in interleaved output.
+ * @param {Counts} counts
+ * @param {string} suite
+ * @param {Files | null} report
  */
 export function withFailures(counts, suite, report) {
   const named = namesOf(report, 'failed');
@@ -78,8 +89,10 @@ export function sum(all) {
 }
 
 /**
- * Suites that could not run are a failure in CI, and where nothing else ran.
- * @param {Counts} counts @param {string} why @param {boolean} isCi
+ * Suites that could not run count as a failure in CI, or if no other tests ran.
+ * @param {Counts} counts
+ * @param {string} why
+ * @param {boolean} isCi
  * @returns {Counts}
  */
 export function withLeftOut(counts, why, isCi) {
@@ -90,7 +103,10 @@ export function withLeftOut(counts, why, isCi) {
   return { ...named, failed: counts.failed + 1, failures: [...(counts.failures ?? []), failure] };
 }
 
-/** The line that a run ends with; what was left out, failed or is flaky is named above it. @param {Counts} counts */
+/**
+ * Returns the summary line, preceded by any skipped suites, failures and flaky tests.
+ * @param {Counts} counts
+ */
 export function closingLines({ passed, failed, skipped, flaky, failures = [], leftOut = [] }) {
   const more = [...(skipped > 0 ? [`${skipped} skipped`] : []), ...(flaky.length > 0 ? [`${flaky.length} flaky`] : [])];
   return [

@@ -1,6 +1,6 @@
-// Who may import whom, as dependency-cruiser reads it. Paths count from the checkout's root.
+// Import rules for dependency-cruiser. Paths are relative to the repository root.
 
-/** The engine's rooms from the ground up, each with its folders. A folder imports only those that stand before it. */
+/** The engine's layers and their folders, lowest first. A folder may only import folders listed before it. */
 const ROOMS = {
   base: 'platform signed-note files secrets document shell tool assertion',
   record: 'verify journal people credentials outage witnesses action-items',
@@ -23,7 +23,7 @@ const CONTRACT = 'electron/contract/';
 const ENGINE = 'electron/engine/';
 const PLATFORM = `${ENGINE}base/platform/`;
 const SHELL = 'electron/[^/]+\\.ts$';
-/** Each part of the house, and what it may import besides itself. */
+/** The top-level components, and what each may import besides itself. */
 const PARTS = {
   contract: [CONTRACT, []],
   engine: [ENGINE, [CONTRACT]],
@@ -33,7 +33,7 @@ const PARTS = {
   renderer: ['renderer/', [CONTRACT]],
 };
 
-/** Packages that only one part may use. */
+/** Packages that are restricted to specific components. */
 const PACKAGES = {
   electron: ['electron', [SHELL, 'scripts/']],
   processes: ['(execa|@lydell/node-pty)', [`${ENGINE}base/tool/`]],
@@ -41,7 +41,7 @@ const PACKAGES = {
   s3: ['(@aws-sdk|@smithy)/[^/]+', [`${ENGINE}(backup|proof|reports/replicate)/`]],
 };
 
-/** The files outside `base/tool/` that start a program themselves, each with its reason. */
+/** Files outside `base/tool/` that may spawn processes, with the reason for each. */
 const STARTS_PROGRAMS = {
   'record/verify/verify-in-child.ts': 'The verifier shares no code with the rest of the engine.',
   'escrow/child/call-key-child.ts':
@@ -53,7 +53,7 @@ const STARTS_PROGRAMS = {
 const at = (paths) => `^(${paths.join('|')})`;
 const rule = (name, comment, from, to) => ({ name, comment, severity: 'error', from, to });
 
-/** Every module of ours that the rule covers. */
+/** Folders covered by the rule. */
 export const SCOPE = ['electron', 'renderer', 'scripts', 'test'];
 
 export const config = {
@@ -103,7 +103,7 @@ export const config = {
         `package-${name}`,
         `Only ${allowed.join(' and ')} may use it.`,
         { path: '^(electron|renderer|scripts)/', pathNot: at(allowed) },
-        { path: `(^|/)node_modules/${packages}/|^${packages}$` }, // resolved, or type-only and native ones that are not
+        { path: `(^|/)node_modules/${packages}/|^${packages}$` }, // Also matches unresolved type-only and native packages.
       ),
     ),
     rule(

@@ -1,4 +1,4 @@
-// Runs the dependency rule, and refuses to believe an answer that was reached without reading the code.
+// Runs the dependency rule, and fails if too few modules were analysed for the result to be trusted.
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -17,7 +17,7 @@ function countModules(folder) {
 }
 
 /**
- * @param {string} root a folder that holds the folders of `SCOPE`
+ * @param {string} root The folder that contains the `SCOPE` folders.
  * @returns {Promise<{read: number, present: number, violations: {rule: string, from: string, to: string}[]}>}
  */
 export async function checkDependencies(root) {

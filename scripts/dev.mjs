@@ -1,4 +1,4 @@
-// `npm run dev`: the console with a page that reloads as it is edited; a change to shell or engine starts both again.
+// `npm run dev` runs the app with live reload for the renderer. A change to the shell or engine restarts both.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { watch } from 'node:fs';
@@ -13,7 +13,7 @@ import { MODULES, ROOT, say } from './places.mjs';
 
 const SETTLE_MS = 150;
 
-/** @returns the page's address, once the server answers there */
+/** @returns The dev server URL, once the server is ready. */
 async function startPageServer() {
   const words = [
     join(MODULES, 'vite', 'bin', 'vite.js'),
@@ -46,7 +46,7 @@ function openConsole(runtime, page) {
   });
 }
 
-/** Resolves at the next change below `electron/`, when the editor has finished writing. */
+/** Resolves after the next change in `electron/`, with a delay to let the editor finish writing. */
 async function nextChange(watcher) {
   await once(watcher, 'change');
   await pause(SETTLE_MS);

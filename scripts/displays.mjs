@@ -1,14 +1,18 @@
-// The displays that a window may be shown on, and whether they still answer. Electron ends with status 0 when its display dies.
+// Checks whether the configured displays are responding. This is needed because Electron exits with 0 when its display
+// dies.
 import { createConnection } from 'node:net';
 import { isAbsolute, join } from 'node:path';
 
-/** A living display answers within milliseconds, one beyond a tunnel within a second. */
+/** A local display responds within milliseconds, and a tunnelled one within a second. */
 const PATIENCE_MS = 3_000;
-/** The first words of either protocol; both demand an answer. Little-endian, as the words themselves say or the machine is. */
+/**
+ * The opening message of each protocol, which requires a reply. X11 declares little-endian order, and Wayland uses host
+ * order.
+ */
 const X11_SETUP = Buffer.from([0x6c, 0, 11, 0, 0, 0, 0, 0, 0, 0, 0, 0]);
 const WAYLAND_SYNC = Buffer.from(new Uint32Array([1, 12 << 16, 2]).buffer);
 
-/** X(7): `[PROTOCOL/][HOST]:NUMBER[.SCREEN]`; without a host it is a socket of this machine. */
+/** Parses `[PROTOCOL/][HOST]:NUMBER[.SCREEN]` (see X(7)). An empty host means a local socket. */
 function x11Display(name) {
   const [, host, number] = /^(?:[^/:]*\/)?(.*):(\d+)(?:\.\d+)?$/.exec(name) ?? [];
   if (number === undefined) return [];
@@ -22,7 +26,7 @@ function waylandDisplay(name, runtimeDir) {
   return [{ name, address: { path: isAbsolute(name) ? name : join(runtimeDir, name) }, hello: WAYLAND_SYNC }];
 }
 
-/** A listening socket outlives a server that is closing down, so that a connection alone proves nothing. */
+/** Waits for a reply, because a server that is shutting down can still accept connections. */
 function answers({ address, hello }, patience) {
   return new Promise((resolve) => {
     const socket = createConnection(address);
@@ -38,7 +42,10 @@ function answers({ address, hello }, patience) {
   });
 }
 
-/** @param {NodeJS.ProcessEnv} env @returns {{name: string}[]} the displays that it names */
+/**
+ * @param {NodeJS.ProcessEnv} env
+ * @returns {{name: string}[]} The displays configured in the environment.
+ */
 export function displaysOf({ DISPLAY, WAYLAND_DISPLAY, XDG_RUNTIME_DIR }) {
   return [
     ...(DISPLAY ? x11Display(DISPLAY) : []),
@@ -46,7 +53,11 @@ export function displaysOf({ DISPLAY, WAYLAND_DISPLAY, XDG_RUNTIME_DIR }) {
   ];
 }
 
-/** Parts displays into those that answer and those that do not. @param {{name: string}[]} displays @param patience milliseconds */
+/**
+ * Partitions displays by whether they respond.
+ * @param {{name: string}[]} displays
+ * @param timeoutMs Timeout in milliseconds.
+ */
 export async function askDisplays(displays, patience = PATIENCE_MS) {
   const alive = await Promise.all(displays.map((display) => answers(display, patience)));
   return { alive: displays.filter((_, index) => alive[index]), dead: displays.filter((_, index) => !alive[index]) };

@@ -1,5 +1,5 @@
-// Finds an Electron to run: the one that the lockfile names, or, where its download is out of reach, a stand-in from conda-forge.
-// The stand-in serves development and tests only; it is never shipped.
+// Finds an Electron binary: the version in the lockfile or, if that cannot be downloaded, a fallback from conda-forge.
+// The fallback is only for development and tests, and is never shipped.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,9 +15,16 @@ const REACH_MS = 4_000;
 const DOWNLOAD_MS = 10 * 60 * 1000;
 const RELEASES = 'https://github.com/electron/electron/releases';
 
-/** @typedef {{dist: string, executable: string, version: string, isStandIn: boolean}} Runtime `dist` holds its files */
+/**
+ * @typedef {{dist: string, executable: string, version: string, isStandIn: boolean}} Runtime
+ * `dist` is the installation folder.
+ */
 
-/** @param {string} dist @param {string} name of the executable @returns {Runtime | null} */
+/**
+ * @param {string} dist
+ * @param {string} name The executable name.
+ * @returns {Runtime | null}
+ */
 function readRuntime(dist, name) {
   const executable = join(dist, name);
   if (!existsSync(executable)) return null;
@@ -74,7 +81,10 @@ function fetchStandIn() {
   return runtime;
 }
 
-/** @returns {Promise<Runtime>} throws when none can be had, and says why */
+/**
+ * Throws if no Electron runtime is available.
+ * @returns {Promise<Runtime>}
+ */
 export async function ensureElectron() {
   return (
     ownRuntime() ??

@@ -1,5 +1,5 @@
-// What the compiler does not see, one file at a time. Rules that need types are in `.oxlintrc.json`: tsgolint has them from the native
-// compiler in a tenth of the time. The form of the code is Prettier's, so that lines can be counted honestly.
+// Per-file lint rules. Type-aware rules are in `.oxlintrc.json`, because tsgolint uses the native compiler and is ten
+// times faster. Prettier enforces formatting, which keeps line counts meaningful.
 import js from '@eslint/js';
 import reactHooks from 'eslint-plugin-react-hooks';
 import { defineConfig } from 'eslint/config';
@@ -9,7 +9,7 @@ import { plainWords } from './plain-words.mjs';
 import { textsInOnePlace } from './texts-in-one-place.mjs';
 
 const CONFIG_FILES = ['**/*.config.ts', '**/*.config.mjs'];
-/** These read the messages of libraries, servers and other programs, which give no code. */
+/** These files parse messages from libraries, servers and other programs that provide no error codes. */
 const READ_FOREIGN_MESSAGES = [
   'electron/{cli/usage-error,contract/nesting}.ts',
   'electron/engine/base/{files/durable-file,files/explain-yaml,files/validate,secrets/keychain}.ts',
@@ -24,7 +24,7 @@ const lines = (max) => ['error', { max, skipBlankLines: true, skipComments: true
 const size = { 'max-lines': lines(600), complexity: ['error', { max: 25, variant: 'modified' }] };
 const longFunction = { 'max-lines-per-function': lines(220) };
 const noDefaultExport = { selector: 'ExportDefaultDeclaration', message: 'Export by name.' };
-// A cast over a boundary hides what a schema would find; `as const` and `satisfies` claim nothing.
+// A cast at a boundary hides errors that a schema would catch. `as const` and `satisfies` are safe.
 const noCast = {
   selector:
     "TSAsExpression[typeAnnotation.type!='TSTypeReference'], TSAsExpression > TSTypeReference[typeName.name!='const']",
@@ -48,7 +48,7 @@ export default defineConfig([
     ],
   },
   { linterOptions: { reportUnusedDisableDirectives: 'error', noInlineConfig: true } },
-  // A comment that silences oxlint would be another such line.
+  // Inline comments must not disable oxlint either.
   { rules: { 'no-warning-comments': ['error', { terms: ['oxlint-disable'], location: 'anywhere' }] } },
   js.configs.recommended,
   {
@@ -94,7 +94,7 @@ export default defineConfig([
         'error',
         { argsIgnorePattern: '^_', varsIgnorePattern: '^_', destructuredArrayIgnorePattern: '^_' },
       ],
-      // Output of tools is cleaned of control characters: expressions name them on purpose.
+      // Regexes match control characters on purpose, to strip them from tool output.
       'no-control-regex': 'off',
     },
   },
@@ -108,9 +108,9 @@ export default defineConfig([
     extends: [reactHooks.configs.flat.recommended],
     rules: { 'max-lines': lines(400), 'max-lines-per-function': lines(120) },
   },
-  // Each `&&` of a component's markup counts as a branch.
+  // The limit is higher because each `&&` in JSX counts as a branch.
   { files: ['renderer/**/*.tsx'], rules: { complexity: ['error', { max: 35, variant: 'modified' }] } },
-  // A describe block is a chapter, not a function; what a test reads untyped, its expectation checks.
+  // Length limits do not suit describe blocks, and untyped values in tests are checked by their assertions.
   {
     files: ['test/**/*.{ts,tsx}'],
     rules: {

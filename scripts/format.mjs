@@ -1,4 +1,4 @@
-// `npm run format [FILE…]`: writes all code, or the named files, in the form that the lint step asks for.
+// `npm run format [FILE…]` formats the given files, or all code, as the lint step requires.
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { ensureInstalled } from './install.mjs';

@@ -1,4 +1,4 @@
-// Installs the packages of the lockfile, once. The stamp is written last, so an interrupted install is done again.
+// Installs the packages in the lockfile if needed. The stamp is written last, so an interrupted install is retried.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,10 @@ import { MODULES, ROOT, say, stop } from './places.mjs';
 
 const STAMP = join(MODULES, '.blackstart-installed');
 const LOCKFILE = join(ROOT, 'package-lock.json');
-/** Whatever the npm that called us was told: `npm install -g git+…` and `npm pack --dry-run` also come here. */
+/**
+ * Overrides flags inherited from the calling npm, because this also runs during `npm install -g git+…` and `npm pack
+ * --dry-run`.
+ */
 const HERE_AND_WHOLE = [
   '--global=false',
   '--location=user',
@@ -30,8 +33,9 @@ function isStamped() {
 /** @typedef {{packages: Record<string, {version?: string, integrity?: string, optional?: boolean}>}} Lock */
 
 /**
- * Whether npm's own note of what it installed (written when it finished) already matches the lockfile.
- * @param {Lock} lock @param {Lock} installed
+ * Returns true if npm's hidden lockfile, which it writes after a completed install, matches the lockfile.
+ * @param {Lock} lock
+ * @param {Lock} installed
  */
 export function matchesLockfile(lock, installed) {
   return Object.entries(lock.packages).every(([path, entry]) => {
@@ -53,7 +57,11 @@ function isInPlace() {
   }
 }
 
-/** npm as it runs us, or npm from the path. @param {string[]} args @returns {[string, string[]]} */
+/**
+ * Uses the npm that started this script, or else npm from PATH.
+ * @param {string[]} args
+ * @returns {[string, string[]]}
+ */
 export function npmCommand(args) {
   const own = process.env.npm_execpath;
   return own?.endsWith('.js')
@@ -63,7 +71,7 @@ export function npmCommand(args) {
 
 function runNpm(args) {
   const [program, words] = npmCommand(args);
-  // No install scripts: nothing that we depend on needs one, and they are other people's code with our rights.
+  // Skip install scripts. No dependency needs one, and they would run third-party code with the user's privileges.
   return spawnSync(program, words, {
     cwd: ROOT,
     stdio: ['ignore', 2, 2],
@@ -71,7 +79,7 @@ function runNpm(args) {
   });
 }
 
-/** Makes sure that node_modules holds what the lockfile says; well under a second when it does. */
+/** Ensures that node_modules matches the lockfile. Takes well under a second if it already does. */
 export async function ensureInstalled() {
   if (isStamped()) return;
   demandUsableHost();

@@ -1,4 +1,4 @@
-// `npm run lab:up|lab:down|lab:status|rehearse`: the lab's commands under the toolchain's Node.
+// `npm run lab:up|lab:down|lab:status|rehearse` runs the lab commands with the toolchain's Node.
 import { join } from 'node:path';
 import { ensureBuilt } from './build.mjs';
 import { ensureInstalled } from './install.mjs';

@@ -1,6 +1,6 @@
 /**
- * The Debian package and the rpm, which hold the same files. dpkg-deb and rpmbuild make them: electron-builder would
- * download a tool for that, and put the window on the PATH in place of the command line.
+ * Builds the .deb and .rpm packages, which contain the same files. This uses dpkg-deb and rpmbuild directly, because
+ * electron-builder would download an extra tool and put the GUI on PATH instead of the CLI.
  */
 import { execFileSync } from 'node:child_process';
 import {
@@ -24,7 +24,10 @@ import { ROOT } from './places.mjs';
 const PLACE = '/opt/Blackstart';
 const { commandLine } = appLayout('linux');
 
-/** Debian 13 and Ubuntu 24.04 have some under a name with t64; there the old name of ALSA also means an emulation. */
+/**
+ * Debian 13 and Ubuntu 24.04 add a t64 suffix to some names. On those systems, the old ALSA name can also resolve to an
+ * emulation library.
+ */
 const DEPENDS = [
   ...['libasound2', 'libgtk-3-0', 'libatk-bridge2.0-0'].map((name) => `${name}t64 | ${name}`),
   ...['libnss3', 'libgbm1', 'libxss1', 'libdrm2', 'libx11-xcb1', 'libstdc++6'],
@@ -40,12 +43,12 @@ interface PackageParts {
   unpacked: string;
   systemFiles: string;
   version: string;
-  /** The folder that gets the package. */
+  /** Output folder. */
   out: string;
 }
 
 export function laySystemFiles(folder: string, unpacked: string): void {
-  // A home of its own: in the builder's, the command line might hand over to another version.
+  // Use a separate HOME, because the CLI might delegate to another version installed in the real one.
   const env = { PATH: process.env['PATH'], HOME: folder };
   const printed = (...words: string[]): Buffer => execFileSync(join(unpacked, commandLine), words, { env });
   const files = {
@@ -67,13 +70,16 @@ export function laySystemFiles(folder: string, unpacked: string): void {
   symlinkSync(`${PLACE}/${commandLine}`, join(folder, 'usr', 'bin', 'blackstart'));
 }
 
-/** The files as they are installed. Neither package has scripts: nothing runs as root, and removal leaves every home folder alone. */
+/**
+ * Creates the installed file tree. Neither package has maintainer scripts, so nothing runs as root and removal does not
+ * touch home folders.
+ */
 function layRoot(root: string, from: PackageParts): void {
   rmSync(root, { recursive: true, force: true });
   cpSync(from.systemFiles, root, { recursive: true, verbatimSymlinks: true });
   cpSync(from.unpacked, join(root, PLACE), { recursive: true, verbatimSymlinks: true });
   makeReadableForAll(root);
-  // Chromium's sandbox, where user namespaces are restricted
+  // Chromium's sandbox needs setuid where user namespaces are restricted.
   chmodSync(join(root, PLACE, 'chrome-sandbox'), 0o4755);
 }
 
@@ -136,9 +142,9 @@ ${systemFiles.join('\n')}
     _rpmdir: from.out,
     _rpmfilename: `blackstart-${from.version}-linux-%%{ARCH}.rpm`,
     _binary_payload: 'w3.zstdio',
-    // Build ids would clash with those of other Electron programs.
+    // Build ids would conflict with those of other Electron applications.
     _build_id_links: 'none',
-    // The files are signed, so nothing may strip or rewrite them.
+    // The files are signed, so they must not be stripped or rewritten.
     __spec_install_post: '%{nil}',
     debug_package: '%{nil}',
   };
@@ -147,7 +153,7 @@ ${systemFiles.join('\n')}
   rmSync(work, { recursive: true });
 }
 
-/** Whatever the builder's umask was. */
+/** Normalises permissions, regardless of the builder's umask. */
 function makeReadableForAll(root: string): void {
   for (const name of ['', ...readdirSync(root, { recursive: true, encoding: 'utf8' })]) {
     const state = lstatSync(join(root, name));

@@ -1,14 +1,16 @@
-// One installer or builder at a time: two commands started together must not write over each other.
+// File locks that prevent concurrent installs or builds from overwriting each other.
 import { mkdirSync, readFileSync, rmSync, rmdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { CACHE, say } from './places.mjs';
 
 const POLL_MS = 100;
-/** A holder writes its name within milliseconds of making the file, and a taker-over needs no longer. */
+/** Writing the PID to a new lock file, or breaking a stale lock, takes only milliseconds. */
 const PATIENCE_MS = 5_000;
 
-/** When the process began, in clock ticks since boot; null when it has ended, even if nobody has reaped it yet. Linux only. */
+/**
+ * Returns the process start time in clock ticks since boot, or null if it has exited (including zombies). Linux only.
+ */
 function beganAt(pid) {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
@@ -19,7 +21,7 @@ function beganAt(pid) {
   }
 }
 
-/** Where the system tells when a process began, a number that another process has by now is told from its holder's. */
+/** Compares start times where available, to detect PID reuse. */
 function isAlive(pid, began) {
   if (process.platform === 'linux') return began === undefined ? beganAt(pid) !== null : beganAt(pid) === began;
   try {
@@ -35,7 +37,7 @@ function ageOf(file) {
   return stat === undefined ? 0 : Date.now() - stat.mtimeMs;
 }
 
-/** @returns the holder's process id and whether it lives; id 0 when it has not written it yet; null when nobody holds the lock */
+/** @returns The holder's PID (0 if not written yet) and whether it is running, or null if the lock is free. */
 function holderOf(file) {
   try {
     const [pid = '', began] = readFileSync(file, 'utf8').trim().split(' ');
@@ -57,21 +59,27 @@ function tryTake(file) {
   }
 }
 
-/** Removes a dead holder's file. One at a time, or the second would remove the file of the first, which holds it by then. */
+/**
+ * Removes a stale lock. This is serialised, or a second process could remove the lock that the first has just acquired.
+ */
 function breakLock(file) {
   const guard = `${file}.break`;
   try {
     mkdirSync(guard);
   } catch (error) {
     if (error.code !== 'EEXIST') throw error;
-    if (ageOf(guard) > PATIENCE_MS) rmSync(guard, { recursive: true, force: true }); // its maker was killed over it
+    if (ageOf(guard) > PATIENCE_MS) rmSync(guard, { recursive: true, force: true }); // Its creator was killed.
     return;
   }
   if (holderOf(file)?.alive === false) rmSync(file, { force: true });
   rmdirSync(guard);
 }
 
-/** Waits for the named lock; one that a dead process left is taken over. @param {string} name @returns what releases it */
+/**
+ * Waits for the named lock, taking over a stale one.
+ * @param {string} name
+ * @returns A function that releases the lock.
+ */
 export async function takeLock(name) {
   mkdirSync(CACHE, { recursive: true });
   const file = join(CACHE, `${name}.lock`);
@@ -93,7 +101,12 @@ export async function takeLock(name) {
   return release;
 }
 
-/** Runs `work` while holding the named lock. @template T @param {string} name @param {() => T | Promise<T>} work */
+/**
+ * Runs `work` while holding the named lock.
+ * @template T
+ * @param {string} name
+ * @param {() => T | Promise<T>} work
+ */
 export async function withLock(name, work) {
   const release = await takeLock(name);
   try {

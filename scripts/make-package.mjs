@@ -1,4 +1,5 @@
-// Runs electron-builder. `make-package.mjs OUT UNPACKED RUNTIME-AS-JSON TARGET…`; started by package.mjs under the toolchain's Node.
+// `make-package.mjs OUT UNPACKED RUNTIME-AS-JSON TARGET…` runs electron-builder. package.mjs starts it with the
+// toolchain's Node.
 import { cpSync, existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { build, Platform } from 'electron-builder';
@@ -19,7 +20,7 @@ const layout = appLayout(process.platform);
 const isWindows = process.platform === 'win32';
 const systemFiles = join(out, 'system-files');
 
-/** The command line: a window program without a display cannot serve as one. */
+/** The CLI needs its own launcher, because the GUI executable cannot run without a display. */
 function launcherText() {
   const target = posix.relative(
     posix.dirname(layout.commandLine),
@@ -37,7 +38,9 @@ function layExtras() {
   writeFileSync(join(extras, posix.basename(layout.commandLine)), launcherText(), { mode: 0o755 });
 }
 
-/** The key that signs a release: a file in the format of Go's note package. Without one nothing is signed, and that is said. */
+/**
+ * Loads the release signing key, in the format of Go's note package. Without a key, prints a warning and signs nothing.
+ */
 function releaseSigner() {
   const file = process.env.BLACKSTART_SIGNING_KEY;
   if (file !== undefined) return parseSigningKey(readFileSync(file, 'utf8'));
@@ -60,12 +63,12 @@ function configuration() {
     directories: { buildResources: join(ROOT, config.directories.buildResources), output: join(out, 'dist') },
     electronVersion: runtime.version,
     electronDist: runtime.dist,
-    // electron-builder leaves Electron's default application in a runtime that it did not fetch itself.
+    // electron-builder does not remove Electron's default app from a runtime that it did not download itself.
     afterExtract: ({ appOutDir }) => removeDefaultApp(appOutDir),
     extraResources: [
       { from: join(extras, 'runtime'), to: 'runtime' },
       { from: join(stage, 'unpacked'), to: PROGRAM_FOLDER },
-      // Left out of a folder that is copied, but copied when it is named itself.
+      // electron-builder skips node_modules when copying a folder, unless it is listed explicitly.
       { from: join(stage, 'unpacked', 'node_modules'), to: join(PROGRAM_FOLDER, 'node_modules') },
       ...(isInResources ? launcher : []),
     ],
@@ -77,13 +80,13 @@ if (!existsSync(stage)) throw new Error(`nothing is staged in ${stage}`);
 process.stderr.write(`packaging with Electron ${runtime.version} …\n`);
 const signer = releaseSigner();
 const { version } = JSON.parse(readFileSync(join(stage, 'asar', 'package.json'), 'utf8'));
-/** Later builds count up: an older set of runbooks must not pass for a newer one. */
+/** The version is a timestamp, so older runbooks cannot be passed off as newer ones. */
 if (signer !== null) signRunbooks(join(stage, 'unpacked', 'runbooks'), [signer], Math.floor(Date.now() / 1000));
 layExtras();
-// The staged folder is the project: from the checkout electron-builder would collect every dependency again.
+// Use the staging folder as the project. In the checkout, electron-builder would collect every dependency again.
 const common = { projectDir: join(stage, 'asar'), publish: 'never', config: configuration() };
 await build({ ...common, targets: Platform.current().createTarget(['dir']) });
-// Signed when nothing changes it any more, fuses included; installers are made of the signed folder.
+// Sign after all modifications, including fuses. The installers are built from the signed folder.
 if (signer !== null)
   process.stderr.write(`signed ${await signBundle(unpacked, [signer], version)} files as ${signer.name}\n`);
 writeFileSync(
@@ -95,7 +98,7 @@ const parts = { unpacked, systemFiles, version, out: join(out, 'dist') };
 if (targets.includes('deb')) makeDeb(parts);
 if (targets.includes('rpm')) makeRpm(parts);
 const others = targets.filter((target) => target !== 'deb' && target !== 'rpm');
-// On macOS electron-builder wants the app itself, not the folder around it.
+// On macOS, electron-builder expects the app bundle rather than its parent folder.
 const prepackaged = process.platform === 'darwin' ? join(unpacked, layout.resources, '..', '..') : unpacked;
 if (others.length > 0) await build({ ...common, prepackaged, targets: Platform.current().createTarget(others) });
 const changes = signer === null || others.length === 0 ? [] : await checkBundle(unpacked, [parseVerifier(signer.vkey)]);

@@ -1,6 +1,7 @@
 /**
- * The pictures of the manual, by the test in test/e2e that takes them. `shots` maps a name in docs/pictures to a name in that test's
- * `folder` below screenshots/, which is usually named like the test. `isLong` says that the test takes them only in the long run.
+ * Screenshots for the manual, keyed by the test in test/e2e that takes them. `shots` maps a name in docs/pictures to a
+ * name in the test's `folder` under screenshots/, which is usually named after the test. `isLong` marks tests that only
+ * take them in the long run.
  * @type {Record<string, { isLong?: boolean, folder?: string, shots: Record<string, string> }>}
  */
 export const PICTURES = {

@@ -1,6 +1,7 @@
 /**
- * Prints, as JSON, the newest run that is not over of the data folder and of the First drill's below it: `[{id, title, dataDir}]`.
- * Read from the record, in the toolchain's Node; `npm start` asks for it when its window went away. Argument: `--data-dir`'s value, or nothing.
+ * Prints the latest unfinished run in the data folder and in its demo folder as JSON: `[{id, title, dataDir}]`. `npm
+ * start` runs this with the toolchain's Node to read the audit log after the window exits unexpectedly. The optional
+ * argument is the value of `--data-dir`.
  */
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
@@ -14,7 +15,7 @@ import { readRunSummaries } from '../electron/engine/recovery/run/manager/read-r
 interface OpenRun {
   id: string;
   title: string;
-  /** Null for the folder that is taken when none is named. */
+  /** Null for the default data folder. */
   dataDir: string | null;
 }
 

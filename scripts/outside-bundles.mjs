@@ -1,5 +1,5 @@
-// What the engine loads from node_modules: native modules, which find their binaries beside themselves, and the one bundled
-// dependency that prepare.mjs explains. All other libraries are inside the bundles, so package.json lists them for development.
+// Packages that the engine loads from node_modules: native modules, which locate their binaries by relative path, and
+// the bundled dependency described in prepare.mjs. All other libraries are bundled, so they are dev dependencies.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './places.mjs';

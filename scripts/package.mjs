@@ -1,4 +1,5 @@
-// `npm run package [TARGET…]`: an unpacked application in release/, or what the targets name (deb, rpm, AppImage, dmg, nsis).
+// `npm run package [TARGET…]` builds the unpacked application in release/, or the given targets (deb, rpm, AppImage,
+// dmg, nsis).
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -9,7 +10,10 @@ import { findNode, READ_TYPESCRIPT } from './node.mjs';
 import { ROOT, say } from './places.mjs';
 import { stagePackage } from './stage-package.mjs';
 
-/** @param {string[]} targets @returns {Promise<string>} the unpacked application's folder */
+/**
+ * @param {string[]} targets
+ * @returns {Promise<string>} The folder of the unpacked application.
+ */
 export async function makePackage(targets = []) {
   const out = join(ROOT, 'release', 'shipping');
   await ensureBuilt(['engine', 'renderer']);
@@ -18,7 +22,8 @@ export async function makePackage(targets = []) {
   if (runtime.isStandIn) say('Electron’s own download is out of reach: this package is for tests, do not ship it');
   stagePackage(join(out, 'stage'), join(out, 'shell'));
   const script = fileURLToPath(new URL('./make-package.mjs', import.meta.url));
-  // Under a test runner electron-builder would link files instead of copying: a file of two names could be changed from elsewhere.
+  // Under a test runner, electron-builder creates hard links instead of copies, which could be modified through the
+  // other path.
   const { NODE_OPTIONS: _options, VITEST: _runner, ...env } = process.env;
   const arch = process.arch === 'x64' ? '' : `-${process.arch}`;
   const unpacked = join(

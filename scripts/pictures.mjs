@@ -1,4 +1,4 @@
-// `npm run pictures [TEST…]`: runs the window tests that show the manual's screens, and puts their pictures into docs/pictures.
+// `npm run pictures [TEST…]` runs the window tests that take the manual's screenshots, and saves them in docs/pictures.
 import { execFileSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
-// `node scripts/pin-servers.mjs postgres` (or `mysql`): makes the table of the packages that `kit add` accepts.
-// Needs micromamba and a network.
+// `node scripts/pin-servers.mjs postgres` (or `mysql`) generates the table of packages that `kit add` accepts.
+// Requires micromamba and network access.
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,15 +7,15 @@ import { join } from 'node:path';
 import { ROOT, say, stop } from './places.mjs';
 
 const SERVERS = new Map([
-  // the extension uuid-ossp needs libuuid, and the package does not say so
+  // The uuid-ossp extension needs libuuid, which the package does not declare.
   ['postgres', { series: ['13', '14', '15', '16', '17', '18'], versioned: ['postgresql'], further: ['libuuid'] }],
   ['mysql', { series: ['8.0', '8.4', '9.6'], versioned: ['mysql-server', 'mysql-client'], further: [] }],
 ]);
 const name = process.argv[2] ?? '';
 const server = SERVERS.get(name) ?? stop('name a server: postgres or mysql');
-/** Only Linux: on macOS a program with a changed path must be signed again, which `kit add` does not do. */
+/** Linux only. On macOS, a relocated binary must be re-signed, which `kit add` does not do. */
 const PLATFORMS = { 'linux-x64': 'linux-64', 'linux-arm64': 'linux-aarch64' };
-/** The oldest C library that Node runs on. */
+/** The oldest glibc that Node supports. */
 const env = { ...process.env, CONDA_OVERRIDE_GLIBC: '2.28' };
 
 function resolvePackages(subdir, series) {

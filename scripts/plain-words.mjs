@@ -1,7 +1,7 @@
-// Refuses the words that were retired (docs/dev/words.md): in names that the code declares, and in texts for people.
-// Names of fields stay free: programs, files and stored data rely on them.
+// Forbids retired terms (docs/dev/words.md) in declared identifiers and user-facing text.
+// Field names are exempt, because programs, files and stored data depend on them.
 
-/** Parts of a name, in lower case, and what to say instead. */
+/** Lower-case identifier segments, and their replacements. */
 const RETIRED_NAMES = {
   alive: 'up',
   aside: 'a helper, or what it is',
@@ -19,7 +19,10 @@ const RETIRED_NAMES = {
   shelf: 'an index',
   told: 'notified',
 };
-/** In texts: whole words or phrases. @type {[RegExp, string][]} */
+/**
+ * Whole words or phrases in user-facing text, and their replacements.
+ * @type {[RegExp, string][]}
+ */
 export const RETIRED_TEXTS = [
   [/\blifelines?\b/iu, 'dependency'],
   [/\bleans? on\b/iu, 'depends on'],
@@ -36,7 +39,7 @@ export const RETIRED_TEXTS = [
 
 const partsOf = (name) => (name.match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])/gu) ?? []).map((part) => part.toLowerCase());
 
-/** `{ dead }` takes over the name of a field. */
+/** A shorthand property such as `{ dead }` takes its name from a field. */
 function isFieldName(node) {
   const { parent } = node;
   const pattern = parent.type === 'AssignmentPattern' ? parent.parent : parent;
@@ -60,7 +63,7 @@ export const plainWords = {
         context.report({ node, messageId: 'name', data: { word, use: RETIRED_NAMES[word] } });
     };
     const checkText = (node, text) => {
-      // One word is a key or a value of the program; a sentence has blanks.
+      // A single word is likely a key or an enum value, so only check strings that contain spaces.
       if (!/\S\s+\S/u.test(text)) return;
       for (const [pattern, use] of RETIRED_TEXTS) {
         const word = pattern.exec(text)?.[0];

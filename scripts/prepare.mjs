@@ -1,4 +1,4 @@
-// npm runs this before it packs, also for `npm install -g git+…`: the package carries only what is built.
+// npm runs this before packing, including for `npm install -g git+…`, because the package only contains build output.
 import { lstatSync, mkdirSync, realpathSync, unlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { ALL, ensureBuilt } from './build.mjs';
@@ -10,9 +10,9 @@ const isGlobal = env.npm_config_global === 'true' || env.npm_config_location ===
 const isRoot = (path) => path !== undefined && realpathSync(path) === realpathSync(ROOT);
 
 /**
- * For a git address npm first runs `npm install` in a temporary clone. That inherits `-g`, and links the clone in where the
- * package belongs; the link leads nowhere once the clone is gone. It also removes what was unpacked there meanwhile, which
- * is why package.json has a bundled dependency: npm unpacks such a package before its other dependencies.
+ * For a git URL, npm first runs `npm install` in a temporary clone. That inherits `-g` and symlinks the clone into the
+ * install location, leaving a dangling link once the clone is deleted. It also removes anything already unpacked there.
+ * package.json has a bundled dependency for this reason: npm unpacks such a package before its other dependencies.
  */
 function removeLinkToClone() {
   const place = join(

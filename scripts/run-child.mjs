@@ -1,4 +1,4 @@
-// Runs a program in our place: its input, output and exit status are ours, and signals meant for us reach it.
+// Runs a child process that inherits stdio, receives forwarded signals and determines the exit code.
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { findNode } from './node.mjs';
@@ -7,13 +7,15 @@ import { CLI } from './places.mjs';
 const FORWARDED = ['SIGTERM', 'SIGHUP', 'SIGINT'];
 
 /**
- * @param {string} program @param {string[]} words @param {import('node:child_process').SpawnOptions} options
- * @returns {Promise<number>} the exit status; 128+n after signal n
+ * @param {string} program
+ * @param {string[]} args
+ * @param {import('node:child_process').SpawnOptions} options
+ * @returns {Promise<number>} The exit code, or 128+n if killed by signal n.
  */
 export function runChild(program, words, options = {}) {
   return new Promise((resolve, reject) => {
     const child = spawn(program, words, { stdio: 'inherit', ...options });
-    // A terminal sends SIGINT to the child as well; without a listener we would end before it and lose its status.
+    // The terminal already sends SIGINT to the child. The listener keeps this process alive to collect the exit code.
     for (const signal of FORWARDED) process.on(signal, () => signal !== 'SIGINT' && child.kill(signal));
     child.once('error', reject);
     child.once('exit', (status, signal) => resolve(status ?? 128 + constants.signals[signal]));
@@ -21,9 +23,10 @@ export function runChild(program, words, options = {}) {
 }
 
 /**
- * Runs the command line. Where this process cannot be replaced, the child is told its pid, and stops when it is killed.
- * @param {string[]} args @param {string} [cwd]
- * @returns {Promise<number>} the exit status
+ * Runs the CLI. If this process cannot be replaced with exec, the child is given its PID and exits when it is killed.
+ * @param {string[]} args
+ * @param {string} [cwd]
+ * @returns {Promise<number>} The exit code.
  */
 export function runCommandLine(args, cwd) {
   const { NODE_OPTIONS: _, ...env } = process.env;

@@ -1,4 +1,4 @@
-/** What a package contains, as CycloneDX: the libraries that the bundler saw, the modules beside the bundles, Node and Electron. */
+/** Generates a CycloneDX SBOM that covers bundled libraries, unbundled modules, Node and Electron. */
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -11,7 +11,7 @@ const Library = z.object({
   license: z.string().optional(),
 });
 
-/** @param stage the folder of `stagePackage` */
+/** @param stage The folder created by `stagePackage`. */
 export function formatSbom(stage: string, electron: string): string {
   const read = (pattern: string): unknown[] =>
     globSync(pattern, { cwd: stage }).flatMap((file): unknown => JSON.parse(readFileSync(join(stage, file), 'utf8')));

@@ -1,4 +1,4 @@
-// Lays out what goes into the package: the bundles, the runbooks, and of node_modules only the native modules, for this system alone.
+// Stages the package contents: the bundles, the runbooks, and the native modules for the current platform.
 import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { OUTSIDE_BUNDLES } from './outside-bundles.mjs';
@@ -12,7 +12,7 @@ function copy(from, to, filter = () => true) {
   cpSync(from, to, { recursive: true, filter });
 }
 
-/** The packages that carry the binaries for this system: `@scope/name-linux-x64`, `@scope/name-linux-x64-gnu`. */
+/** Returns the platform-specific binary packages, such as `@scope/name-linux-x64` and `@scope/name-linux-x64-gnu`. */
 function binariesOf(name) {
   const scope = name.startsWith('@') ? name.slice(0, name.indexOf('/')) : null;
   if (scope === null) return [];
@@ -22,12 +22,12 @@ function binariesOf(name) {
     .map((entry) => `${scope}/${entry}`);
 }
 
-/** keytar is there where the machine could build it. */
+/** keytar is only included if it could be built on this machine. */
 function isBuilt(name) {
   return name !== 'keytar' || existsSync(join(MODULES, 'keytar', 'build', 'Release', 'keytar.node'));
 }
 
-/** Sources, headers and other systems' binaries stay behind. */
+/** Excludes sources, headers and binaries for other platforms. */
 function isNeeded(path) {
   const inside = path
     .slice(MODULES.length + 1)
@@ -49,8 +49,8 @@ function stageModules(folder) {
 }
 
 /**
- * Two folders: `asar` for what Electron reads, `unpacked` for what a plain Node reads, which cannot look into an archive.
- * @param {string} shell where the shell's bundle for shipping lies
+ * Creates two folders: `asar` for Electron, and `unpacked` for plain Node, which cannot read asar archives.
+ * @param {string} shell The location of the shell's release bundle.
  */
 export function stagePackage(folder, shell) {
   rmSync(folder, { recursive: true, force: true });

@@ -1,15 +1,19 @@
-// A test run that stands still says which program holds it up, and goes on without it: no test can be late while its worker waits for a program that never ends.
+// Detects a stalled test run, and reports and kills the process that blocks it. A test cannot time out while its worker
+// is blocked on a child process.
 import { readFileSync, readdirSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const WORKER = '/vitest/dist/workers/';
 
-/** For a worker that runs one file after the other: its title tells the watcher when the present one began. */
+/**
+ * Records the start time of the current file in the process title, so the watchdog can time workers that run several
+ * files.
+ */
 export function noteFileStart() {
   if (process.platform === 'linux') process.title = `node ${WORKER} since ${Math.round(uptime())}`;
 }
 
-/** A process as Linux tells it, or null when it has ended meanwhile. */
+/** Reads a process from /proc, or returns null if it has exited. */
 function readProcess(pid) {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
@@ -33,7 +37,7 @@ function readProcesses() {
     .flatMap((name) => readProcess(Number(name)) ?? []);
 }
 
-/** Those below a process, a parent always before its children. */
+/** Returns all descendants of a process, parents before children. */
 function below(pid, all) {
   return all.filter(({ parent }) => parent === pid).flatMap((child) => [child, ...below(child.pid, all)]);
 }
@@ -42,11 +46,11 @@ function kill(pid) {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {
-    // It has ended by itself.
+    // The process has already exited.
   }
 }
 
-/** Ends what it started; true when that was anything. A worker that waits for it then has its answer, and its test fails with it. */
+/** Kills the worker's descendants, and returns true if there were any. This unblocks the worker and fails its test. */
 function endPrograms(worker, all, tell) {
   const programs = below(worker.pid, all);
   for (const { pid, state, words } of programs) tell(`  ended ${pid} (${state}) ${words.slice(0, 300)}`);
@@ -54,13 +58,15 @@ function endPrograms(worker, all, tell) {
   return programs.length > 0;
 }
 
-/** Hundredths of a second since the machine's start: the unit of `startedAt`. */
+/** Returns the uptime in hundredths of a second, the unit of `startedAt`. */
 const uptime = () => Number(readFileSync('/proc/uptime', 'utf8').split(' ')[0]) * 100;
 
 /**
- * Ends what holds up the workers of a test run whose file takes longer than the limit: first the programs that such a worker started, at the next look the worker.
- * @param {number} pid the test run, whose children are its workers
- * @param {{limit: number, tell: (line: string) => void, seen: Set<number>}} options limit in seconds; `seen` is kept from look to look
+ * Handles workers whose current file has exceeded the limit. Kills their child processes first, and the worker itself
+ * on the next poll.
+ * @param {number} pid The test runner, whose children are the workers.
+ * @param {{limit: number, tell: (line: string) => void, seen: Set<number>}} options
+ * `limit` is in seconds, and `seen` persists between polls.
  */
 export function endStalled(pid, { limit, tell, seen }) {
   const all = readProcesses();
@@ -80,8 +86,10 @@ export function endStalled(pid, { limit, tell, seen }) {
 }
 
 /**
- * Looks until the signal comes. Only Linux tells who started whom; elsewhere a stalled run stands still.
- * @param {number} pid @param {{limit: number, tell: (line: string) => void, signal: AbortSignal}} options
+ * Polls until aborted. Linux only, because it reads the process tree from /proc. On other platforms a stalled run
+ * hangs.
+ * @param {number} pid
+ * @param {{limit: number, tell: (line: string) => void, signal: AbortSignal}} options
  */
 export async function watchForStalls(pid, { limit, tell, signal }) {
   if (process.platform !== 'linux') return;

@@ -1,4 +1,4 @@
-// `npm start`: the console where there is a display and an Electron, else the First drill in the terminal.
+// `npm start` opens the window if a display and Electron are available, and otherwise runs the demo in the terminal.
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { ensureBuilt, ALL } from './build.mjs';
@@ -13,7 +13,7 @@ function hasDisplay() {
   return process.platform !== 'linux' || Boolean(process.env.DISPLAY || process.env.WAYLAND_DISPLAY);
 }
 
-/** Root has no Chromium sandbox; a developer's container is the one place where that is accepted. */
+/** Chromium's sandbox does not work as root. Disabling it is only acceptable in a development container. */
 function sandboxWords() {
   return process.platform === 'linux' && process.getuid?.() === 0 ? ['--no-sandbox'] : [];
 }
@@ -21,7 +21,7 @@ function sandboxWords() {
 const OPEN_RUNS = fileURLToPath(new URL('./open-runs.ts', import.meta.url));
 const COMMAND = 'npm run -s blackstart --';
 
-/** @returns the runs that are not over, each with the command that goes on with it; null when the record could not be read */
+/** @returns The unfinished runs with their resume commands, or null if the audit log could not be read. */
 function waysOn(args, cwd) {
   const named = args.find((word) => word.startsWith('--data-dir='))?.slice('--data-dir='.length);
   const { status, stdout } = spawnSync(findNode(), [...READ_TYPESCRIPT, OPEN_RUNS, ...(named ? [named] : [])], {
@@ -37,7 +37,7 @@ function waysOn(args, cwd) {
   );
 }
 
-/** What becomes of a run whose window went away without a person's wish. */
+/** Explains how to resume after the window has closed unexpectedly. */
 function sayHowToGoOn(what, args, cwd) {
   const ways = waysOn(args, cwd);
   if (ways?.length === 0)
@@ -70,7 +70,7 @@ async function openConsole(args) {
     alive.length === 0 && never.length > 0
       ? `the display (${namesOf(never)}) does not answer`
       : `the window ended by itself (status ${status})`;
-  // A person's own Ctrl+C needs no explanation.
+  // No explanation is needed if the user pressed Ctrl+C.
   if (![0, 130, 143].includes(status)) sayHowToGoOn(what, args, cwd);
   return status;
 }

@@ -1,4 +1,4 @@
-// Debian packages that the tests use: a screen without a monitor for Electron, and the real tools that runbooks drive.
+// Debian packages required by the tests: a virtual display for Electron, and the real tools that runbooks call.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -49,13 +49,13 @@ const PACKAGES = [
   'mydumper',
   ...['git-lfs', 'qemu-utils'],
   ...['bubblewrap', 'curl'],
-  // keytar has no prebuilt binary: its tests build it
+  // keytar has no prebuilt binary, so its tests build it.
   ...['libsecret-1-dev', 'pkg-config', 'make', 'g++'],
   ...['mariadb-server-core', 'mariadb-client', 'restic', 'xz-utils', 'bzip2', 'lz4', 'radosgw', 'ceph-mon', 'ceph-osd'],
   ...['redis-server', 'etcd-server', 'etcd-client', 'rclone', 'openssh-client', 'openssh-server', 'busybox'],
 ];
 
-/** Many have it from elsewhere, at the same place as Debian's package. */
+/** kubectl is often installed from another source, at the same path as the Debian package. */
 const KUBECTL = ['/usr/bin/kubectl', '/usr/local/bin/kubectl'].some((path) => existsSync(path))
   ? []
   : ['kubernetes-client'];
@@ -65,9 +65,9 @@ export function isDebian() {
 }
 
 /**
- * Debian 13 and Ubuntu 24.04 have some libraries under their name with `t64`.
+ * Debian 13 and Ubuntu 24.04 add a `t64` suffix to some library names.
  * @param {string} name
- * @param {ReadonlySet<string>} known the names that count, such as those that are installed
+ * @param {ReadonlySet<string>} known The names to match against, such as the installed packages.
  */
 export function nameHere(name, known) {
   return [`${name}t64`, name].find((one) => known.has(one)) ?? null;
@@ -75,13 +75,16 @@ export function nameHere(name, known) {
 
 const wordsOf = (program, words) => spawnSync(program, words, { encoding: 'utf8', maxBuffer: 2 ** 26 }).stdout ?? '';
 
-/** As this system's apt calls them. */
+/** Maps package names to those used by this system's apt. */
 function namesToInstall(names) {
   const offered = new Set(wordsOf('apt-cache', ['pkgnames', 'lib']).split('\n'));
   return names.map((name) => nameHere(name, offered) ?? name);
 }
 
-/** Those of the packages that are not installed. @param {readonly string[]} names */
+/**
+ * Returns the packages that are not installed.
+ * @param {readonly string[]} names
+ */
 export function missingPackages(names) {
   const lines = wordsOf('dpkg-query', ['-W', '-f', '${db:Status-Status} ${Package}\n']).split('\n');
   const present = new Set(lines.filter((line) => line.startsWith('installed ')).map((line) => line.split(' ')[1]));
@@ -95,10 +98,13 @@ function apt(words) {
   );
 }
 
-/** The tests start their own sshd. While this file exists, the package starts none for the machine. */
+/** The tests start their own sshd. This file prevents the package from starting the system service. */
 const NO_SSHD = '/etc/ssh/sshd_not_to_be_run';
 
-/** Root only. Whether they are installed now. @param {readonly string[]} names */
+/**
+ * Requires root. Returns true if the packages were installed.
+ * @param {readonly string[]} names
+ */
 export function installPackages(names) {
   say(`installing Debian packages: ${names.join(' ')}`);
   if (missingPackages(names).includes('openssh-server')) {
@@ -114,7 +120,7 @@ export function installPackages(names) {
 }
 
 /**
- * Installs what is missing when we may; otherwise says how, and ends with a status that is not 0.
+ * Installs missing packages when running as root. Otherwise, prints the install command and exits with an error.
  * @param {readonly string[]} names
  */
 export function ensureSystemPackages(names = [...PACKAGES, ...KUBECTL]) {
@@ -128,7 +134,8 @@ export function ensureSystemPackages(names = [...PACKAGES, ...KUBECTL]) {
   if (!installPackages(missing)) stop(`could not install them; run by hand:\n  ${line}`);
 }
 
-// Run by itself it lists them, for another installer; with `window` only those that a window needs.
+// When run directly, prints the package list for another installer. The `window` argument limits it to those that
+// Electron needs.
 if (process.argv[1] === fileURLToPath(import.meta.url))
   process.stdout.write(
     `${namesToInstall(process.argv[2] === 'window' ? FOR_WINDOWS : [...PACKAGES, ...KUBECTL]).join(' ')}\n`,

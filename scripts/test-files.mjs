@@ -1,16 +1,16 @@
-// Which tests there are: suites, and the areas that `npm test -- NAME` takes from them.
+// Lists test files by suite, and by the areas that `npm test -- NAME` selects.
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from './places.mjs';
 
-/** Suites with a folder of their own below `test/`; all other folders are the unit tests'. */
+/** Suites with their own folder under `test/`. All other folders contain unit tests. */
 const OWN_FOLDER = ['e2e', 'shipping', 'platforms'];
-/** Programs that tests run, and what only its own stage tests. */
+/** Fixture programs, and tests that only run in their own stage. */
 const LEFT_OUT = ['fixtures', 'install'];
 
 const inEngine = (folders) => folders.split(' ').map((folder) => `engine/${folder}`);
 
-/** Folders whose tests start servers and programs, or check passphrases: nine tenths of the unit tests' time. */
+/** Folders whose tests start servers or processes, or check passphrases. They take 90% of the unit test time. */
 export const SLOW = [
   ...['cli', 'integration', 'released', 'runbooks', 'scripts'],
   ...inEngine('base/secrets base/tool runbooks/kit escrow backup proof/readiness recovery/run console/window'),
@@ -18,7 +18,7 @@ export const SLOW = [
   ...inEngine('reports/replicate reports/run-report'),
 ];
 
-/** Folders whose tests also run on macOS and Windows. One that needs Linux is guarded there with `it.runIf`. */
+/** Folders whose tests also run on macOS and Windows. Linux-only tests in them are guarded with `it.runIf`. */
 export const PORTABLE = [
   ...['contract', 'renderer', 'systems'],
   ...inEngine(
@@ -26,7 +26,10 @@ export const PORTABLE = [
   ),
 ];
 
-/** Every test file, relative to the checkout, by suite. @returns {Record<'unit' | 'e2e' | 'shipping' | 'platforms', string[]>} */
+/**
+ * Returns all test files by suite, relative to the repository root.
+ * @returns {Record<'unit' | 'e2e' | 'shipping' | 'platforms', string[]>}
+ */
 export function testFiles(root = ROOT) {
   const suites = { unit: [], e2e: [], shipping: [], platforms: [] };
   for (const entry of readdirSync(join(root, 'test'), { recursive: true })) {
@@ -38,19 +41,20 @@ export function testFiles(root = ROOT) {
   return suites;
 }
 
-/** The unit tests for the inner loop. */
+/** Returns the fast unit tests. */
 export function quickFiles({ unit } = testFiles()) {
   return unit.filter((file) => !SLOW.some((folder) => file.startsWith(`test/${folder}/`)));
 }
 
-/** The unit tests that need no Linux program, no server and no /proc. */
+/** Returns the unit tests that do not need Linux tools, servers or /proc. */
 export function portableFiles({ unit } = testFiles()) {
   return unit.filter((file) => PORTABLE.some((folder) => file.startsWith(`test/${folder}/`)));
 }
 
 /**
- * The files of an area by suite: those whose path has the word.
- * @param {string} word @returns {[suite: string, files: string[]][]}
+ * Returns the test files whose path contains `word`, grouped by suite.
+ * @param {string} word
+ * @returns {[suite: string, files: string[]][]}
  */
 export function filesOfArea(word, suites = testFiles()) {
   return Object.entries(suites)
@@ -58,7 +62,7 @@ export function filesOfArea(word, suites = testFiles()) {
     .filter(([, files]) => files.length > 0);
 }
 
-/** Words to choose an area by: the folders of the tests. */
+/** Returns the test folder names, which can be used to select an area. */
 export function areaNames(suites = testFiles()) {
   const folders = Object.values(suites).flatMap((files) => files.flatMap((file) => file.split('/').slice(1, -1)));
   return [...new Set(folders)].sort();

@@ -1,4 +1,4 @@
-// `npm test [STAGE or AREA…]`: everything that is checked, in one command. Ends with `N passed, N failed`; a stage that is one yes or no counts as one.
+// `npm test [STAGE or AREA…]` runs all checks and ends with `N passed, N failed`. A pass/fail stage counts as one test.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
@@ -14,10 +14,10 @@ import { watchForStalls } from './stalled.mjs';
 import { ensureSystemPackages, FOR_WINDOWS } from './system-packages.mjs';
 import { areaNames, filesOfArea, PORTABLE, portableFiles, quickFiles, SLOW } from './test-files.mjs';
 
-/** Seconds: the longest file takes three minutes on two busy cores. */
+/** In seconds. The slowest file takes three minutes on two busy cores. */
 const STALLED = 600;
 
-/** Runs one of our tools under the toolchain's Node, which is also the first `node` that it finds. */
+/** Runs a tool with the toolchain's Node, which is also put first on its PATH. */
 async function runTool(words, { isUrgent = false, meanwhile = () => undefined } = {}) {
   const node = findNode();
   const { NODE_OPTIONS: _, Path: _onWindows, ...env } = process.env;
@@ -34,7 +34,7 @@ async function runTool(words, { isUrgent = false, meanwhile = () => undefined } 
   return status === 0;
 }
 
-/** A stage that is good when each of its tools is: `[file in node_modules, ...words]`. */
+/** Defines a stage that passes if all of its tools pass. Each command is `[file in node_modules, ...args]`. */
 const tools =
   (name, ...commands) =>
   async () => {
@@ -47,7 +47,7 @@ const tools =
 const endStalls = (pid, signal) =>
   process.env.BLACKSTART_LONG_TESTS === undefined && watchForStalls(pid, { limit: STALLED, tell: say, signal });
 
-/** One run of a suite, or of some of its files: vitest's report, null when it wrote none, and whether all was good. */
+/** Runs a suite or some of its files. Returns Vitest's report (null if none was written) and whether the run passed. */
 async function runVitest(name, { config, hasWindows, takesLong = false }, files = []) {
   const file = join(CACHE, 'results', `${name}.json`);
   rmSync(file, { force: true });
@@ -68,7 +68,10 @@ async function runVitest(name, { config, hasWindows, takesLong = false }, files 
   return { report: existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : null, good };
 }
 
-/** A window that shares two cores with a build can miss its time once; twice is a fault. */
+/**
+ * These suites are retried once, because a window that shares two cores with a build can time out. A second failure is
+ * real.
+ */
 const AGAIN = new Set(['e2e', 'shipping']);
 const SUITES = {
   unit: { config: 'test/vitest.config.ts', built: ['engine', 'shell'] },
@@ -78,7 +81,7 @@ const SUITES = {
   platforms: { config: 'test/platforms/vitest.config.ts', built: ALL, takesLong: true },
 };
 
-/** A suite, or some of its files. */
+/** Runs a whole suite, or only the given files. */
 async function runSuite(name, files = []) {
   const suite = SUITES[name];
   if (suite.hasWindows && whyNoElectron !== null) return { ...sum([]), leftOut: [name] };
@@ -91,7 +94,7 @@ async function runSuite(name, files = []) {
   return withFailures(countsWithSecond(report, second), name, second.report);
 }
 
-/** A file that has not changed is not read again. */
+/** Skips unchanged files. */
 const cached = (tool) => ['--cache', '--cache-strategy', 'content', '--cache-location', join(CACHE, tool)];
 const ESLINT = 'scripts/eslint.config.mjs';
 
@@ -105,23 +108,23 @@ const STAGES = {
   ),
   rule: tools('dependency rule', ['../scripts/dependency-rule.mjs']),
   ...Object.fromEntries(Object.keys(SUITES).map((name) => [name, () => runSuite(name)])),
-  /** For the inner loop. */
+  /** Fast checks for use during development. */
   quick: async () => {
     say(`left out: lint, dependency rule, windows, the packaged app, and the slower unit tests (${SLOW.join(', ')})`);
     return sum([await STAGES.types(), await runSuite('unit', quickFiles())]);
   },
-  /** For macOS and Windows. */
+  /** The subset that runs on macOS and Windows. */
   portable: async () => {
     say(`only types and the unit tests of ${PORTABLE.join(', ')}`);
     return sum([await STAGES.types(), await runSuite('unit', portableFiles())]);
   },
-  /** The same tests at full length: thousands of kills and power cuts instead of dozens. Hours, not minutes. */
+  /** Runs the same tests with thousands of kills and power failures instead of dozens. Takes hours. */
   long: async () => {
     process.env.BLACKSTART_LONG_TESTS = '1';
     return sum([await runSuite('unit'), await runSuite('e2e')]);
   },
 };
-/** Stages that need fewer or other Debian packages than the tests as a whole. */
+/** Stages that need a different set of Debian packages than the full test run. */
 const OWN_PACKAGES = {
   shipping: [...FOR_WINDOWS, 'iproute2'],
   install: [...FOR_WINDOWS, 'debootstrap', 'iproute2', 'rpm'],
@@ -129,7 +132,7 @@ const OWN_PACKAGES = {
 };
 const USUAL = ['types', 'lint', 'rule', 'unit', 'e2e', 'shipping'];
 
-/** @param jobs `[name, work]`; names of stages, or of suites of which only an area runs */
+/** @param jobs `[name, work]` pairs. The name is a stage, or a suite that is limited to one area. */
 async function runInTurn(jobs) {
   const counts = [];
   for (const [name, work] of jobs) {
@@ -139,14 +142,14 @@ async function runInTurn(jobs) {
   return sum(counts);
 }
 
-/** Windows wait for half of their time. The other stages use that time, at a lower priority. */
+/** Window tests are idle half the time, so the other stages run in parallel at a lower priority. */
 async function runJobs(jobs) {
   const windows = jobs.filter(([name]) => SUITES[name]?.hasWindows);
   if (windows.length > 0 && whyNoElectron === null) await ensureBuilt(ALL);
   return sum(await Promise.all([runInTurn(windows), runInTurn(jobs.filter((job) => !windows.includes(job)))]));
 }
 
-/** The stages that the words name, then the files of their areas: each suite runs its own, once. */
+/** Returns jobs for the named stages, followed by one job per suite for the files in the named areas. */
 function jobsFor(words) {
   const isStage = (word) => Object.hasOwn(STAGES, word);
   const filesOfSuite = new Map();

@@ -1,9 +1,9 @@
-// Refuses words in the markup of a screen: they belong in the `texts.ts` of its folder, where they are read as a whole.
+// Forbids inline text in a screen's JSX. Text belongs in the folder's `texts.ts`, where it can be reviewed together.
 
-/** Attributes and properties that a person reads. */
+/** Attributes and properties that are shown to the user. */
 const READ =
   /^(?:label|title|hint|placeholder|legend|lead|escape|detail|missing|problem|caption|empty|note|aria-label)$/u;
-/** Expressions whose value is made of their parts. */
+/** Expressions that pass their operands through to the result. */
 const PASSES_ON = new Set(['ConditionalExpression', 'LogicalExpression', 'TemplateLiteral', 'JSXExpressionContainer']);
 
 function isRead(node) {
@@ -12,7 +12,7 @@ function isRead(node) {
   if (parent.type === 'JSXAttribute') return READ.test(parent.name.name);
   if (parent.type === 'Property') return parent.key.name === 'label';
   if (parent.type !== 'JSXElement') return parent.type === 'JSXFragment';
-  // The name of a key, and what is typed letter by letter, are not prose.
+  // Key names and literal input are not prose.
   const { name, attributes } = parent.openingElement;
   return name.name !== 'kbd' && !attributes.some(({ value }) => value?.value === 'mono');
 }

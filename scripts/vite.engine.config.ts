@@ -1,4 +1,4 @@
-/** Engine process, command line and every child that they start: one flat folder of modules, so that relative places stay simple. */
+/** Bundles the engine, the CLI and their child processes into one flat folder, which keeps relative paths simple. */
 import { globSync } from 'node:fs';
 import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -7,13 +7,13 @@ import { prepareRunbooks } from '../electron/engine/runbooks/format/prepare-runb
 import { OUTSIDE_BUNDLES } from './outside-bundles.mjs';
 
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
-/** Where the modules lie below the root, in a checkout and in the package alike. */
+/** The output folder, relative to the root. It is the same in a checkout and in the package. */
 const FLAT = resolve(ROOT, 'build/engine');
-/** A place that is computed would keep pointing where it did before the bundle, and nothing would be there. */
+/** A computed URL cannot be rewritten, so it would point to a nonexistent path after bundling. */
 const COMPUTED_PLACE = /new URL\(\s*(?!['"])[^)]*import\.meta\.url\s*\)/;
 const PLACE = /new URL\(\s*(['"])(\.{1,2}\/[^'"]+)\1\s*,\s*import\.meta\.url\s*\)/g;
 
-/** Programs that the engine starts beside itself: each an entry of its own, found by its bare name. */
+/** Returns the engine's child processes and workers. Each is a separate entry point, resolved by its base name. */
 function programs(): Record<string, string> {
   const files = globSync('electron/engine/**/*-{child,worker}.ts', { cwd: ROOT }).map((file) => resolve(ROOT, file));
   const byName = new Map(files.map((file) => [basename(file, '.ts'), file]));
@@ -23,8 +23,8 @@ function programs(): Record<string, string> {
 }
 
 /**
- * `new URL('./child.ts', import.meta.url)` names the program's bundle in the flat folder; any other relative place keeps
- * pointing at the same file or folder of the checkout or package.
+ * Rewrites `new URL('./child.ts', import.meta.url)` to the child's bundle in the flat folder. Any other relative URL is
+ * adjusted to point to the same file or folder as before.
  */
 function placeKeeper(): Plugin {
   return {
@@ -48,7 +48,10 @@ function placeKeeper(): Plugin {
   };
 }
 
-/** The runbooks that ship, read now: at a start their bytes are only compared. Beside the modules, since Node reads data faster than a program that holds it. */
+/**
+ * Parses the built-in runbooks at build time, so startup only compares digests. The result is a separate JSON file,
+ * which Node loads faster than inline data.
+ */
 function runbookKeeper(): Plugin {
   const carrier = resolve(ROOT, 'electron/engine/runbooks/format/prepared.ts');
   const fileName = 'prepared-runbooks.json';
@@ -68,7 +71,7 @@ export default defineConfig({
   root: ROOT,
   plugins: [placeKeeper(), runbookKeeper()],
   publicDir: false,
-  // Verifier keys whose holders sign the runbooks that ship with this build; none is in git.
+  // Verifier keys for the runbooks shipped with this build. They are not stored in git.
   define: {
     __RELEASE_KEYS__: JSON.stringify(
       (process.env['BLACKSTART_RELEASE_VKEY'] ?? '').split(/\s+/).filter((key) => key !== ''),

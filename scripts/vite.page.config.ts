@@ -1,4 +1,4 @@
-/** A page of the window. Everything it needs is in its bundle; nothing is fetched at run time. */
+/** Builds a renderer page. All assets are bundled, and nothing is fetched at run time. */
 import { fileURLToPath } from 'node:url';
 import react from '@vitejs/plugin-react';
 import type { ConfigEnv, UserConfig } from 'vite';
@@ -9,7 +9,10 @@ interface ModuleGraph {
   getModuleInfo(id: string): { isEntry: boolean; importers: readonly string[] } | null;
 }
 
-/** What the page needs before it shows anything is one file, since each further one costs a start some milliseconds; what is imported later stays apart. */
+/**
+ * Puts everything needed for the first paint in one chunk, because each extra file adds milliseconds to startup. Lazy
+ * imports stay separate.
+ */
 function firstChunk(id: string, graph: ModuleGraph): 'first' | null {
   const seen = new Set([id]);
   for (const one of seen) {
@@ -20,7 +23,7 @@ function firstChunk(id: string, graph: ModuleGraph): 'first' | null {
   return null;
 }
 
-/** The mode names the page. Each is built by itself: it shares nothing with the other that would have to be a file of its own. */
+/** The mode selects the page. Pages are built separately to avoid shared chunks. */
 export default function pageConfig({ mode: name }: ConfigEnv): UserConfig {
   return {
     root: `${ROOT}renderer`,
@@ -36,9 +39,9 @@ export default function pageConfig({ mode: name }: ConfigEnv): UserConfig {
     server: { host: '127.0.0.1', strictPort: false },
     build: {
       target: 'chrome146',
-      // A data: URL would need a wider content policy than files beside the page do.
+      // Inlining assets as data: URLs would require a looser content security policy.
       assetsInlineLimit: 0,
-      // The sheets refine each other in the order in which they are written, not in that in which screens are visited.
+      // The cascade must follow source order, not the order in which screens are visited.
       cssCodeSplit: false,
       modulePreload: { polyfill: false },
       rolldownOptions: {

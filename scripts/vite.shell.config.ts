@@ -1,4 +1,7 @@
-/** The main process or a preload, as the mode names it. It is CommonJS, which a sandboxed preload needs. */
+/**
+ * Builds the main process or a preload script, selected by the mode. The output is CommonJS, which a sandboxed preload
+ * requires.
+ */
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { builtinModules } from 'node:module';
@@ -7,8 +10,8 @@ import type { ConfigEnv, UserConfig } from 'vite';
 const ROOT = fileURLToPath(new URL('..', import.meta.url));
 
 /**
- * An environment variable that names a program is code injection, so what may read one is decided here, at build time:
- * a shipping bundle does not even contain the names.
+ * An environment variable that selects a program allows code injection, so support for such variables is decided at
+ * build time. A release bundle does not even contain their names.
  */
 export default function shellConfig({ mode: entry }: ConfigEnv): UserConfig {
   return {

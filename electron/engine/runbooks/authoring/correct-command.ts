@@ -1,4 +1,7 @@
-/** The corrected command for those mistakes of the linter that have one. It is shown beside the step, never put in its place. */
+/**
+ * Suggests corrected commands for lint rules that have a known fix. A suggestion is shown next to the step and never
+ * applied automatically.
+ */
 const CORRECTIONS: Readonly<Record<string, (command: string) => string>> = {
   'psql-on-error-stop': (text) => text.replace(/\bpsql(?=\s|$)/u, 'psql -v ON_ERROR_STOP=1'),
   'psql-several-statements': (text) =>
@@ -22,7 +25,7 @@ const CORRECTIONS: Readonly<Record<string, (command: string) => string>> = {
   'git-pull': (text) => text.replace(/^git pull\b.*/mu, 'git fetch && git checkout <commit>'),
 };
 
-/** Null when none of the rules has a correction for it. */
+/** Returns the corrected command, or null if none of the rules has a correction for it. */
 export function correctCommand(command: string, rules: readonly string[]): string | null {
   const corrected = [...new Set(rules)].reduce((text, rule) => CORRECTIONS[rule]?.(text) ?? text, command);
   return corrected === command ? null : corrected;

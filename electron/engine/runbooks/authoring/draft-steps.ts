@@ -1,4 +1,4 @@
-/** Arranges the pieces of a source as phases and steps, each with the words that stood around it. */
+/** Groups the pieces of an imported document into stages and steps, keeping the surrounding text with each step. */
 import { fromMarkdown } from 'mdast-util-from-markdown';
 import { toString } from 'mdast-util-to-string';
 import type { ImportNote } from '../../../contract/authoring.ts';
@@ -12,9 +12,9 @@ export interface DraftStep {
   title: string;
   line: number | null;
   prose: string[];
-  /** As the original has it; null for an instruction. */
+  /** The command as written in the original, or null for an instruction. */
   command: string | null;
-  /** Null for a step by hand. */
+  /** Null for a manual step. */
   fields: ProgramFields | null;
   context: string[];
   remarks: string[];
@@ -26,7 +26,7 @@ export interface DraftPhase {
   steps: DraftStep[];
 }
 
-/** Words that send the reader to another machine, account or folder, or that set something in their terminal. */
+/** Phrases that tell the reader to switch host, user or directory, or to change their shell environment. */
 const ELSEWHERE = [
   /\b(?:ssh (?:in ?to|on ?to|to|in)|(?:log ?(?:in|on) ?to|connect to) (?:\S+ ){0,3}?(?:server|host|machine|node|box|vm|instance|container|pod|bastion|(?!http)\S*[a-z]-?\d+))\b[^.,:\n]{0,40}/iu,
   /(?:^|[.!] |\b(?:run|execute|type|following|commands?)\b[^.]{0,50}? )(?:(?:on|inside) (?!(?:your |the |this )?(?:local|own|laptop))(?:\S+ ){0,3}?(?:server|host|machine|node|primary|replica|standby|container|pod|[a-z][\w-]*\d)s?|as (?:root|(?:the )?\S+ user|user \S+))\b/iu,
@@ -40,7 +40,7 @@ const plainText = (markdown: string): string => toString(fromMarkdown(markdown))
 const titleOf = (text: string): string =>
   shorten(text.split(/(?<=\p{L}{3})[.!]\s/u)[0] ?? '', 70).replace(/[\s:.]+$/u, '');
 
-/** The words of a move that the commands after them do not make themselves. */
+/** Returns a phrase that asks for a context switch, unless the commands that follow perform the switch themselves. */
 function findMove(text: string, commands: string): string | undefined {
   const moves = ELSEWHERE.flatMap((pattern) => pattern.exec(text.replaceAll('*', ''))?.[0] ?? []);
   const first = commands.replace(/^\$ /u, '');
@@ -60,11 +60,11 @@ export class StepDrafter {
   readonly notes: ImportNote[];
   readonly shell: ShellTranslator;
   #phase: DraftPhase = { title: 'Start', prose: [], steps: [] };
-  /** Words and settings for the step that comes next. */
+  /** Text and shell settings to attach to the next step. */
   #pending: string[] = [];
   #settings: string[] = [];
   #title: string | undefined;
-  /** Of the section, and of those that it is a part of. */
+  /** Headings of the current section and its parent sections. */
   #headings: { depth: number; text: string }[] = [];
   #isTitleOfComment = false;
 
@@ -111,7 +111,7 @@ export class StepDrafter {
     else this.#flush();
   }
 
-  /** @param commands those that the words lead to */
+  /** @param commands The commands that the text introduces. */
   #followMove(text: string, commands: string | null, isInstruction: boolean): void {
     const { sessions } = this.shell;
     const logsIn = /^(?:\$ )?ssh /u.test(commands ?? '');
@@ -177,7 +177,7 @@ export class StepDrafter {
     this.#isTitleOfComment = one.kind === 'comment';
   }
 
-  /** Beside the step, and in the list of the whole import. */
+  /** Adds a note to both the step and the import summary. */
   remark(step: DraftStep, kind: ImportNote['kind'], message: string): void {
     step.remarks.push(escapeMarkdown(message));
     this.notes.push({ kind, line: step.line, message });

@@ -1,11 +1,14 @@
-/** Adds to a system file or a runbook, and leaves every line as its author wrote it. */
+/** Edits a system file or runbook while preserving the formatting of existing lines. */
 import { isMap, isNode, isScalar, parseDocument, stringify } from 'yaml';
 import { parseOutline } from '../format/outline.ts';
 import { formatYaml } from './runbook-text.ts';
 
 const endOfLine = (text: string, at: number): number => text.indexOf('\n', at - 1) + 1;
 
-/** A field that is a list, or stands on one line, is written again. @param field at the top of the YAML text */
+/**
+ * Appends entries to a field. A list or an inline map is reformatted.
+ * @param field A top-level YAML key.
+ */
 export function withEntries(given: string, field: string, entries: object): string {
   if (Object.keys(entries).length === 0) return given;
   const text = given.endsWith('\n') ? given : `${given}\n`;
@@ -23,7 +26,7 @@ export function withEntries(given: string, field: string, entries: object): stri
   return `${text.slice(0, pair.key.range[0])}${formatYaml({ [field]: all })}\n${after}`;
 }
 
-/** One field, at any depth. The lines around it stay as they are, unless a whole group is missing. */
+/** Sets one field at any depth. Surrounding lines are preserved unless a parent map has to be created. */
 export function withField(text: string, path: readonly string[], value: string | number): string {
   const document = parseDocument(text);
   const [node, parent] = [document.getIn(path, true), document.getIn(path.slice(0, -1), true)];
@@ -45,7 +48,10 @@ export function withFrontMatter(runbook: string, change: (front: string) => stri
   return runbook.replace(/(?<=^\uFEFF?---\r?\n).*?\n(?=---)/su, change);
 }
 
-/** @param more whole sections @returns null if the step is not in this text, but in one that it includes */
+/**
+ * @param more Complete Markdown sections.
+ * @returns The new text, or null if the step is defined in an included file.
+ */
 export function withStepsAt(text: string, where: 'before' | 'after', step: string, more: string): string | null {
   const { lines, sections } = parseOutline(text);
   const section = sections.find(({ fences }) =>

@@ -1,4 +1,4 @@
-/** Passwords, tokens and keys in people's pages and commands. They are recognised by their form and by the words before them. */
+/** Detects passwords, tokens and keys in imported pages and commands, by their format and the preceding text. */
 export const REMOVED_SECRET = 'REMOVED_SECRET';
 
 const SECRET_NAME = String.raw`(?:pass(?:word|wort|wd|phrase)|(?<![a-z])(?:db|pg|ssh|my|root|admin)?pass|[_-]pwd?|\bpw|secret|token|(?:api|secret|access|private|encryption|master|account|app|unseal)\\?[_ -]?key(?:_base)?|rediscli_auth)\d?`;
@@ -34,14 +34,14 @@ const ANYWHERE = [
   /hooks\.slack\.com\/services\/(?<bare>[\w/]+)/dgu,
   /PRIVATE KEY(?: BLOCK)?-----\s+(?<bare>[^]{20,10000}?)\s+-----END/dgu,
 ];
-/** What Vault, MySQL and the AWS command line print, and people paste as an example. */
+/** Output of Vault, MySQL and the AWS CLI that is often pasted as an example. */
 const IN_OUTPUT = [
   /(?:(?:Unseal|Recovery) Key \d+|Access Key \[[^\]\n]*\]|password \(again\)|password is generated for \S+): +(?<bare>\S{6,})/dgiu,
   new RegExp(String.raw`^[\w.-]{0,60}${SECRET_NAME} {2,}(?<bare>(?=\S*\d)\S{6,})$`, 'dgimu'),
 ];
 const IN_CODE = [before(String.raw`^[ \t#-]{0,40}[\w.-]{0,60}${SECRET_NAME}: +`, 'i')];
 const LABEL = String.raw`(?:${SECRET_NAME}|\bpwd?|kennwort)(?: (?:for|of) [^\n:]{1,40}?)?[*\x60]{0,3}(?::| is:?| ist| to| =)\*{0,2} +\*{0,2}`;
-/** After "the password is" an ordinary word follows more often than a password does. */
+/** These patterns are strict, because "the password is" is usually followed by an ordinary word. */
 const IN_SENTENCES = [
   /\b(?:login|credentials|password)\b[*: ]{2,6}`?[\w.@-]+`? \/ `?(?<bare>[^\s`]+)/dgiu,
   new RegExp(String.raw`(?:${LABEL}|\bpassword )[\x60"“'](?<bare>[^\s\x60"”'][^\n\x60"”']*)[\x60"”']`, 'dgiu'),
@@ -52,11 +52,11 @@ const IN_SENTENCES = [
   new RegExp(String.raw`${SECRET_NAME}\*{0,2}:\*{0,2} +(?<bare>\w[^\s"']*?)\\?$`, 'dgimu'),
 ];
 
-/** Variables, paths and blanks to fill in. */
+/** Variables, paths and placeholders. */
 const NO_SECRET =
   /^(?:\\?[<[]|\{\{|`|@option\.|(?:~|\.{0,2})\/[a-z.][\w./-]*$|https?:|file:|(?:true|false|yes|no|null|none|\W+)$)/u;
 
-/** Code that gets a secret: a call, the environment, a type, a pattern. */
+/** Code that refers to a secret without containing it: a call, an environment lookup, a type or a regex. */
 const PROGRAM_TEXT = /^(?:[a-z_][a-z_.()]*[([]$|process\.env\.|(?:str|string)(?:[,)]|$)|\.[*+])/iu;
 
 export function isSecretName(name: string): boolean {
@@ -68,7 +68,7 @@ export interface FoundSecret {
   end: number;
 }
 
-/** In the order of the text, without overlaps. */
+/** Returns non-overlapping matches in document order. */
 export function findSecrets(text: string): FoundSecret[] {
   const found = [...ANYWHERE, ...IN_OUTPUT, ...IN_CODE, ...IN_SENTENCES].flatMap((pattern) =>
     [...text.matchAll(pattern)].flatMap(({ indices }) => {

@@ -1,4 +1,4 @@
-/** A draft runbook from a page, a script or a job. Nothing of the original is ever run here. */
+/** Creates a draft runbook from a page, script or job. Nothing in the original is executed. */
 import { basename } from 'node:path';
 import type { ImportNote } from '../../../contract/authoring.ts';
 import { EngineError } from '../../../contract/errors.ts';
@@ -28,12 +28,12 @@ import { wordSet, tooDeepToImport } from './source.ts';
 export interface ImportedRunbook {
   id: string;
   text: string;
-  /** The system file with the hosts that steps run on; null when all run on this laptop. */
+  /** A system file that defines the hosts the steps run on, or null if all steps run locally. */
   system: string | null;
   format: string;
   steps: { commands: number; by_hand: number };
   notes: ImportNote[];
-  /** The notes, one line for each message. */
+  /** The notes, with one line per distinct message. */
   summary: string[];
 }
 
@@ -42,9 +42,9 @@ const INTRODUCTION =
 const RUNS_HERE = 'Commands run on this laptop, without the variables of your terminal. Check where the original ran.';
 const RUNS_THERE =
   'The commands between "ssh" and "exit" run on that host, which is a place in the system file. They have no terminal, so sudo cannot ask for a password.';
-/** They are about the form of the draft, not about the original's commands. */
+/** Rules that apply to the structure of the draft rather than to the imported commands. */
 const OWN_RULES = wordSet('unreviewed shell pace');
-/** The mistakes that are also mistakes when a person types the command. */
+/** Rules that also apply when the command is run manually. */
 const TYPED_RULES = /^(?:psql-|pg-restore-|pgbackrest-|velero-|rds-engine|s3-glob|rollout-undo|kubectl-)/u;
 
 function blockOf({ fields, context }: DraftStep): object {
@@ -112,12 +112,12 @@ function formatDraft(
   return { text: `${parts.join('\n\n')}\n`, lines };
 }
 
-/** The draft is linted without its system file. */
+/** Removes the target, because the draft is linted without its system file. */
 function withoutPlace(fields: DraftStep['fields']): DraftStep['fields'] {
   return fields?.on === undefined ? fields : { ...fields, on: undefined, cwd: '/' };
 }
 
-/** Writes what the linter says beside each step. A command that the format cannot hold is left to a person. */
+/** Adds lint findings to each step. A command that causes a lint error becomes a manual step. */
 function addLinterRemarks(front: string, drafter: StepDrafter, at: Date): void {
   const lint = (toBlock = blockOf): [DraftStep, LintFinding[]][] => {
     const { text, lines } = formatDraft(front, drafter, toBlock);
@@ -157,11 +157,12 @@ function addLinterRemarks(front: string, drafter: StepDrafter, at: Date): void {
 }
 
 /**
- * @param withPlaces whether a system file can be written beside the draft; without one, a person types what belongs on another host
- * @throws EngineError `not-found`; `refused` for a file that is no page, script or job, or that has nothing to do in it
+ * @param withPlaces Whether a system file can be written next to the draft. If not, remote commands become manual
+ * steps.
+ * @throws EngineError `not-found`, or `refused` if the format is not supported or the file contains no steps.
  */
 export function importRunbook(path: string, author: Author, withPlaces = false): ImportedRunbook {
-  // Pages and scripts go through many parsers of others, each with a depth of its own at which it gives up.
+  // Imports use several third-party parsers, each of which overflows the stack at a different nesting depth.
   const imported = nullIfTooDeep(() => importFile(path, author, withPlaces));
   if (imported === null) throw tooDeepToImport();
   return imported;

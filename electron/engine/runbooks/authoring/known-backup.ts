@@ -1,4 +1,4 @@
-/** What lies where a person says that their backup is. */
+/** Detects the backup at a location that the user entered. */
 import { existsSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
@@ -11,7 +11,9 @@ export interface KnownBackup {
   at: string;
 }
 
-/** Null unless one backup lies there on this laptop, and opens without a key: the answer may as well be "on tape". */
+/**
+ * Returns null unless the path is a single local backup that needs no key. The answer is free text, such as "on tape".
+ */
 export async function findKnownBackup(
   path: string,
   recognise: (at: string) => Promise<RecognisedBackup>,

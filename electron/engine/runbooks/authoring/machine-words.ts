@@ -1,10 +1,10 @@
-/** Words of a page that say on which machine its commands belong. */
+/** Finds phrases that indicate which host a page's commands run on. */
 import { shortHostName, type SshPlace } from './shell/ssh-login.ts';
 
 const MACHINE = '(?:server|host|machine|system|node|box|vm|instance)s?';
 const ONE_OF_SEVERAL = '(?:old|new|other|source|target|destination|original|former|replacement|second|remote)';
 
-/** "On the old server": the page knows several, and its reader may start on any of them. */
+/** A phrase such as "on the old server" implies several hosts, and the reader could start on any of them. */
 const AMONG_SEVERAL = new RegExp(
   String.raw`\b(?:on|at) (?:(?:the|your|our|each) )?${ONE_OF_SEVERAL} (?:\S+ ){0,2}?${MACHINE}\b`,
   'iu',
@@ -22,17 +22,20 @@ export function findOneOfSeveralMachines(text: string): string | undefined {
   return AMONG_SEVERAL.exec(plain(text))?.[0];
 }
 
-/** @param isOrder the text tells the reader to do something, so any server in it is the place of the work */
+/**
+ * @param isInstruction Whether the text is an instruction, in which case any server it mentions is where the work is
+ * done.
+ */
 export function findMachine(text: string, isOrder: boolean): string | undefined {
   return findOneOfSeveralMachines(text) ?? (isOrder ? ANY.exec(plain(text))?.[0] : undefined);
 }
 
-/** Pages often leave out the `exit`. */
+/** Finds a phrase that returns to the local machine. Pages often omit the `exit`. */
 export function findWayHome(text: string): string | undefined {
   return BACK_HOME.exec(plain(text))?.[0];
 }
 
-/** Whether the words can only mean the host that the page is logged in to. */
+/** Returns true if the phrase can only refer to the host of the current SSH session. */
 export function meansLogin(phrase: string, place: SshPlace): boolean {
   const isPlain = /\bon the (?:server|host|machine)$/iu.test(phrase);
   return isPlain || phrase.split(/[^\w.@-]+/u).some((word) => [place.ssh, shortHostName(place)].includes(word));

@@ -1,4 +1,4 @@
-/** A short runbook from five answers. */
+/** Generates a minimal runbook from five answers. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { NewRunbookAnswers } from '../../../contract/new-runbook.ts';
 import { findSecrets } from './find-secrets.ts';
@@ -41,7 +41,7 @@ function backupCheck(place: string, known: KnownBackup | null): object {
   };
 }
 
-/** @throws EngineError `refused` when an answer holds a password */
+/** @throws EngineError `refused` if an answer contains a password. */
 export function writeNewRunbook(
   answers: NewRunbookAnswers,
   author: Author,
@@ -55,7 +55,7 @@ export function writeNewRunbook(
   const [backup, onto, works] = [tidy(answers.backup), tidy(answers.onto), tidy(answers.works)];
   const system = toId(what.replace(/^(?:the|our|my) /iu, ''), 'service');
   const id = `${system}-restore`;
-  // In a rehearsal the real service would answer, which proves nothing about the restore.
+  // Simulate this in a rehearsal, where the production service would respond regardless of the restore.
   const proof = /^https?:\/\/\S+$/u.test(works)
     ? { kind: 'check', check: { kind: 'http', url: escapeTemplate(works) }, modes: { rehearsal: 'simulate' } }
     : byHand(works);

@@ -1,4 +1,4 @@
-/** Recognises the format of a file to import, and reads it. */
+/** Detects the format of an imported file and parses it. */
 import { EngineError } from '../../../contract/errors.ts';
 import { COUNT_LIMITS } from '../../../contract/limits.ts';
 import { readHtml } from './formats/html.ts';
@@ -9,7 +9,7 @@ import { isWikiMarkup, readWiki } from './formats/wiki.ts';
 import { removeSecrets } from './remove-secrets.ts';
 import type { Source } from './source.ts';
 
-/** Control characters, and those that are invisible or turn the text around. */
+/** Control characters, invisible characters and bidirectional overrides. */
 const HIDDEN = /(?![\n\t])[\p{Cc}\p{Cf}]/gu;
 
 function refuseLong(length: number): void {
@@ -51,7 +51,7 @@ function readFormat(text: string, name: string): Source {
 export function readSource(text: string, name: string): Source {
   const source = readFormat(text.replace(HIDDEN, '').replace(/(data:image\/[\w+]+;base64,)[\w+/=]+/gu, '$1'), name);
   refuseLong(source.pieces.reduce((sum, piece) => sum + piece.text.length, 0));
-  // HTML can also spell them as entities.
+  // In HTML, these characters can also be encoded as entities.
   if ([text, ...source.pieces.map((piece) => piece.text)].some((one) => one.search(HIDDEN) >= 0))
     source.notes.push({ kind: 'left-out', line: null, message: 'Invisible characters were removed.' });
   return removeSecrets({

@@ -1,14 +1,14 @@
-/** Takes passwords out of a source before anything is made of it, and lists where they were. */
+/** Removes secrets from an imported document before further processing, and records their locations. */
 import { findSecrets, isSecretName, REMOVED_SECRET } from './find-secrets.ts';
 import { lineAt, type Source } from './source.ts';
 
 export const SECRET_NOTE = 'A password or key was left out. The original still has it, so consider changing it.';
 
-/** A password such as "postgres" is also the name of an account, which must stay. */
+/** A password such as "postgres" is also a user name, so it must not be replaced everywhere. */
 const isDistinctive = (value: string): boolean =>
   value.length >= 6 && !/^(?:[a-z_-]{0,15}|[A-Z_]+|[A-Z][a-z]+)$/u.test(value);
 
-/** In a Markdown table: the column under "Password", and the cell beside it. */
+/** Finds secrets in a Markdown table, in the column below a "Password" cell or in the cell next to it. */
 function findInTable(text: string): string[] {
   const rows = text
     .split('\n')
@@ -24,7 +24,7 @@ function findInTable(text: string): string[] {
   );
 }
 
-/** Markdown may have put a backslash before any sign. */
+/** Allows for Markdown backslash escapes before any punctuation. */
 function patternOf(value: string): RegExp {
   const signs = value
     .replace(/\\(?=[\W_])/gu, '')

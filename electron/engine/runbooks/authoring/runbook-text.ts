@@ -1,4 +1,4 @@
-/** The parts of a runbook's file as text, from words that may hold any character. */
+/** Formats and escapes arbitrary text for use in a runbook file. */
 import { Document, isScalar, visit } from 'yaml';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { BlockType } from '../../../contract/runbook.ts';
@@ -9,7 +9,7 @@ export interface Author {
   now: Date;
 }
 
-/** Lists of words and small maps stand on one line, as people write them. */
+/** Writes lists of scalars and small maps in flow style, as an author would. */
 export function formatYaml(value: object): string {
   const document = new Document(value, { aliasDuplicateObjects: false, compat: 'yaml-1.1' });
   const isOneLine = (node: unknown): boolean => isScalar(node) && !String(node.value).includes('\n');
@@ -49,7 +49,7 @@ export function escapeMarkdown(text: string): string {
   return text.replace(/[\\`*[\]<~#]|\b_|_\b/gu, '\\$&');
 }
 
-/** One line, cut between words. */
+/** Collapses the text to one line and truncates it at a word boundary. */
 export function shorten(text: string, most: number): string {
   const line = text.replace(/\s+/gu, ' ').trim();
   return line.length <= most ? line : `${line.slice(0, most).replace(/ \S*$/u, '')}…`;

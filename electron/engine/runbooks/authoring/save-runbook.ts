@@ -1,4 +1,4 @@
-/** Writes a runbook into a person's own folder, and never over a text that they have not seen. */
+/** Saves a runbook to the user's folder without overwriting changes that they have not seen. */
 import { hash } from 'node:crypto';
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -14,9 +14,10 @@ import { readBesideOnDisk } from '../format/includes.ts';
 import { findSystem, SYSTEM_FILE } from '../format/system/read-system.ts';
 
 /**
- * @param replaces digest of the file as it was opened; null for a new file
- * @param beside new files that it needs, by their paths. They come first, so that a power cut leaves no runbook without them
- * @returns the digest of what was written
+ * @param replaces Digest of the file when it was opened, or null for a new file.
+ * @param beside New files that the runbook depends on, keyed by path. They are written first, so a power failure cannot
+ * leave the runbook without them.
+ * @returns The digest of the saved file.
  */
 export function saveRunbook(
   path: string,
@@ -46,14 +47,14 @@ export function saveRunbook(
   return hash('sha256', text);
 }
 
-/** A runbook's text while a person works on it. */
+/** Lints and parses a runbook that is being edited. */
 export function checkRunbookText(text: string, path: string | null, at: Date): CheckedText {
   const [bytes, file] = [Buffer.from(text), path ?? 'unsaved.runbook.md'];
   const { id, findings } = lintRunbook(bytes, file, { at });
   return { id, findings, runbook: parseRunbook(bytes, file).runbook };
 }
 
-/** @returns the text without the mark `unreviewed` of one step, and that step as it is written */
+/** @returns The text with the step's `unreviewed` flag removed, and the source of that step. */
 export function markReviewed(text: string, step: string): { text: string; section: string } {
   const { lines, sections } = parseOutline(text);
   for (const { fences, line, endLine } of sections)
@@ -71,7 +72,10 @@ export function markReviewed(text: string, step: string): { text: string; sectio
   });
 }
 
-/** Where a new file of that system goes, beside a runbook; null when the system has one there, which is not ours to change. */
+/**
+ * Returns the path for a new system file next to the runbook, or null if the system already has one, which must not be
+ * modified.
+ */
 export function findFreeSystemFile(runbook: string, system: string): string | null {
   const { system: found, faults } = findSystem(system, readBesideOnDisk(runbook));
   if (found !== null || faults.length > 0) return null;
@@ -79,7 +83,7 @@ export function findFreeSystemFile(runbook: string, system: string): string | nu
   return [plain, own].find((path) => !existsSync(path)) ?? null;
 }
 
-/** The order in which texts are written, so that a power cut leaves no runbook without the files that it names. */
+/** Sorts runbooks last, so a power failure during a save cannot leave a runbook without the files it references. */
 export function withRunbooksLast(files: ReadonlyMap<string, string>): [file: string, text: string][] {
   return [...files].toSorted(([a], [b]) => Number(a.endsWith(RUNBOOK_SUFFIX)) - Number(b.endsWith(RUNBOOK_SUFFIX)));
 }

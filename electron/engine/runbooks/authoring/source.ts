@@ -1,4 +1,4 @@
-/** What a page, script or job says, whatever its format. */
+/** Format-independent representation of an imported page, script or job. */
 import type { ImportNote } from '../../../contract/authoring.ts';
 import { EngineError } from '../../../contract/errors.ts';
 
@@ -7,15 +7,18 @@ export interface CommandPiece {
   text: string;
   line: number | null;
   language: string;
-  /** What reaches it from earlier commands: everything in a terminal, exported variables in a notebook's cell, nothing in a script. */
+  /**
+   * Determines the state inherited from earlier commands: everything in a terminal, exported variables in a notebook
+   * cell, nothing in a script.
+   */
   runsIn: 'terminal' | 'cell' | 'script';
   title?: string | undefined;
   cwd?: string | undefined;
-  /** Why a person must carry it out. */
+  /** The reason that this must be a manual step. */
   byHand?: string | undefined;
 }
 
-/** The text of a heading is plain; the others are Markdown. */
+/** `text` is plain text for a heading and Markdown otherwise. */
 export interface TextPiece {
   kind: 'heading' | 'prose' | 'instruction';
   text: string;
@@ -25,7 +28,7 @@ export interface TextPiece {
 
 export type Piece = CommandPiece | TextPiece;
 
-/** A variable that the original declares as its input. */
+/** An input variable declared by the original. */
 export interface SourceInput {
   prompt: string;
   value: string | undefined;
@@ -47,7 +50,7 @@ export function lineAt({ text, line }: Pick<Piece, 'text' | 'line'>, offset: num
 
 export const wordSet = (words: string): ReadonlySet<string> => new Set(words.trim().split(/\s+/u));
 
-/** How every format of an import refuses nesting that it does not follow. */
+/** Returns the error that all import formats use for excessive nesting. */
 export function tooDeepToImport(why = 'It is nested too deeply.'): EngineError {
   return new EngineError('refused', `This file cannot be imported. ${why}`, {
     hint: 'Make it simpler: use fewer levels. Or copy its text into a new file, and import that.',

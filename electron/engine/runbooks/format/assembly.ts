@@ -1,4 +1,4 @@
-/** From the outline of a runbook to its blocks, each checked by its schema. */
+/** Builds a runbook from its outline, validating each block against its schema. */
 import { createHash } from 'node:crypto';
 import type { z } from 'zod';
 import { CheckKindName } from '../../../contract/check.ts';
@@ -27,24 +27,24 @@ import { findSystem, type SystemLookup } from './system/read-system.ts';
 import { withSharedFront } from './system/shared-values.ts';
 
 export interface Assembled {
-  /** What could be read; null when the front matter is wrong. */
+  /** The blocks that could be parsed, or null if the front matter is invalid. */
   draft: RunbookDraft | null;
   findings: LintFinding[];
   id: string | null;
   parts: Located<typeof BLOCKS.part>[];
   lookup: SystemLookup;
-  /** The parameters that the front matter itself declares. */
+  /** Parameters declared in the front matter itself. */
   ownParams: string[];
 }
 
 const BLOCK_WORDS = Object.keys(BLOCKS);
 const STEP_KINDS = WrittenStep.options.map(({ shape }) => shape.kind.value).join('|');
 const CHECK_KINDS = CheckKindName.options.join('|');
-/** A block says of itself what it is, whatever its fence says. */
+/** Identifies a block by its `kind` line, regardless of the fence's info string. */
 const kindLine = (kinds: string): RegExp => new RegExp(`^kind: *["']?(?:${kinds})["']? *$`, 'mu');
 const [READS_LIKE_STEP, READS_LIKE_CHECK] = [kindLine(STEP_KINDS), kindLine(CHECK_KINDS)];
 
-/** What a fence holds whose info string names no block; null for examples and other text. */
+/** Guesses the block type of a fence whose info string names none. Returns null for examples and other text. */
 function unnamedBlock({ info, text }: Fence, section: Section): 'step' | 'check' | null {
   const isOpen = info === '' || /^(?:ya?ml\b|step$|check$)/iu.test(info);
   if (!isOpen || !/^id:/mu.test(text) || /^\s*(?:`{3}|~{3})/mu.test(text)) return null;
@@ -52,7 +52,7 @@ function unnamedBlock({ info, text }: Fence, section: Section): 'step' | 'check'
   return section.level === 3 && READS_LIKE_STEP.test(text) ? 'step' : null;
 }
 
-/** Puts a runbook together from its outline, in file order. */
+/** Assembles a runbook from its outline, in file order. */
 export class Assembly {
   private readonly findings: LintFinding[] = [];
   private readonly broken = new Set<string>();
@@ -84,11 +84,11 @@ export class Assembly {
     this.readBeside = readBeside;
   }
 
-  /** The runbook has no digest yet: its system file is a part of that. */
+  /** The result has no digest yet, because the digest also covers the system file. */
   finish(): Assembled {
     const front = this.readFrontMatter();
     const { lookup, ownParams } = this;
-    // Every step would be wrong for the same reason.
+    // Stop here, because every step would report the same error.
     if (lookup.faults.length > 0)
       return { draft: null, findings: this.findings, id: this.id, parts: [], lookup, ownParams };
     for (const { info, line, column } of this.outline.nested) this.judgeNested(info, { line, column });
@@ -171,7 +171,7 @@ export class Assembly {
     return null;
   }
 
-  /** @returns the front matter with what the system file adds to it */
+  /** @returns The front matter merged with the system file's definitions. */
   private joinSystem(own: Record<string, unknown>, locate: FieldLocator): Record<string, unknown> {
     this.lookup = findSystem(own['system'], this.readBeside);
     const { system, faults } = this.lookup;
@@ -201,7 +201,7 @@ export class Assembly {
     } else this.readProse(section, prose, steps);
   }
 
-  /** Where the heading of a step is only mistyped, that line is named instead of the block. */
+  /** If a step's heading is only malformed, reports the heading line instead of the block. */
   private withoutLostHeadings(section: Section, steps: readonly Fence[]): Fence[] {
     const lost = steps.map((step) => judgeLostHeading(this.outline.lines, section, step));
     this.findings.push(...lost.filter((finding) => finding !== null));
@@ -242,7 +242,7 @@ export class Assembly {
     });
   }
 
-  /** Whether the fence is for the console; says so when it only looks as if it were. */
+  /** Returns true if the fence is a runbook block. Reports a finding if it only resembles one. */
   private judgeFence(fence: Fence, section: Section): boolean {
     const [language = '', word = '', ...rest] = fence.info.split(/[\s:]+/u);
     const at = { line: fence.line, column: 1 };
@@ -295,9 +295,9 @@ export class Assembly {
   private readFence(fence: Fence, section: Section): void {
     const word = wordOf(fence);
     switch (word) {
-      case null: // plain text
-      case 'include': // replaced by its text before
-      case 'step': // read with its heading
+      case null: // Plain text.
+      case 'include': // Already expanded.
+      case 'step': // Parsed together with its heading.
         return;
       case 'part':
         this.parts.push(...this.readBlock(fence, BLOCKS.part));
@@ -373,7 +373,7 @@ export class Assembly {
     if (block.needs !== undefined) this.statesNeeds.add(step);
   }
 
-  /** The block, or nothing when it is wrong. */
+  /** Returns the block, or an empty array if it is invalid. */
   private readBlock<S extends z.ZodType>(fence: Fence, schema: S): Located<S>[] {
     if (this.outline.lost.some(({ inside }) => inside === fence.line)) {
       this.noteBroken(undefined, fence.text);
@@ -400,7 +400,7 @@ export class Assembly {
     return [];
   }
 
-  /** Remembers what a broken block defines, so that its error is not followed by many about unknown names. */
+  /** Records the names that an invalid block defines, to avoid a cascade of unknown-name errors. */
   private noteBroken(data: unknown, text: string): void {
     for (const match of text.matchAll(/^\s*(?:- )?\{? ?(?:id|as): *["']?([a-z][a-z0-9_-]*)/gmu))
       this.broken.add(match[1] ?? '');
@@ -428,8 +428,9 @@ function joined(before: string, text: string): string {
 }
 
 /**
- * Without `needs` a step needs the one before it. Steps of the teardown stand apart: they run at the end of a rehearsal,
- * so nothing waits for them by default, and they wait only for each other. One that also runs live waits for the step before it too.
+ * A step without `needs` depends on the previous step. Teardown steps run at the end of a rehearsal, so they form a
+ * separate chain that other steps do not depend on by default. A teardown step that also runs live depends on the
+ * previous step too.
  */
 function fillNeeds(steps: readonly Step[], stated: ReadonlySet<Step>): void {
   const last: { main?: string; teardown?: string } = {};

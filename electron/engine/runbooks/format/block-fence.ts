@@ -1,6 +1,7 @@
 /**
- * Which block a fence opens. Written ```` ```yaml step ````; wikis and converters write the same in their own way, and where their
- * meaning is certain it is taken: `{.yaml .step}` (Pandoc), `yaml-step`, `YAML Step`, `yaml` with the word on the line below it.
+ * Determines the block type of a code fence. The canonical form is ```` ```yaml step ````. Unambiguous variants from
+ * wikis and converters are also accepted: `{.yaml .step}` (Pandoc), `yaml-step`, `YAML Step`, and `yaml` with the type
+ * on the next line.
  */
 import { type BlockType, BLOCKS } from '../../../contract/runbook.ts';
 
@@ -11,7 +12,7 @@ export function isBlockType(word: string): word is BlockType {
   return WORDS.includes(word);
 }
 
-/** The block word of an info string, when it says a language and a word and nothing else; null otherwise. */
+/** Returns the block type if the info string consists of exactly a language and a type, or null otherwise. */
 export function parseBlockType(info: string): BlockType | null {
   const [first = '', second = '', ...rest] = partsOf(info);
   if (rest.length > 0) return null;
@@ -34,12 +35,12 @@ export interface FenceText {
   contentLine: number;
 }
 
-/** The same fence with its info string as the format spells it, wherever the meaning is certain. */
+/** Returns the fence with its info string in canonical form, if the block type is unambiguous. */
 export function normalizeFence<F extends FenceText>(fence: F): F {
   const word = parseBlockType(fence.info);
   if (word !== null) return { ...fence, info: `yaml ${word}` };
   const [first = '', ...rest] = fence.text.split('\n');
-  // "yaml" and "step" on two lines: as YAML such a first line would be an error.
+  // Accept "yaml" and "step" on separate lines. This is unambiguous because such a first line would be invalid YAML.
   const below =
     !/[`~]/u.test(first) && (fence.info === '' || LANGUAGE.test(fence.info.toLowerCase()))
       ? parseBlockType(`${fence.info === '' ? '' : 'yaml '}${first}`)
@@ -49,13 +50,15 @@ export function normalizeFence<F extends FenceText>(fence: F): F {
     : { ...fence, info: `yaml ${below}`, text: rest.join('\n'), contentLine: fence.contentLine + 1 };
 }
 
-/** What stands where a fence should: its marks were rewritten by a word processor, or it is indented so far that it is text. */
+/**
+ * Matches a malformed fence, where a word processor replaced the backticks or excess indentation turned it into text.
+ */
 const ALMOST_FENCE = new RegExp(
   String.raw`^[\s>]*(?:[-*+]\s+|\d+[.)]\s+)?(?:\\?[\x60~´‘’'"“”]){2,}\s*(\W{0,3}ya?ml\W{1,4}(?:${WORDS.join('|')})\b)`,
   'iu',
 );
 
-/** The block word that a line of plain text seems to open; null for any other line. */
+/** Returns the block type that a line of plain text appears to open, or null. */
 export function guessBlockType(line: string): BlockType | null {
   const info = ALMOST_FENCE.exec(line)?.[1];
   return info === undefined ? null : parseBlockType(info);

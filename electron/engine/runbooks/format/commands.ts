@@ -1,22 +1,28 @@
-/** Finds the programs in a command line, also those that run inside others: `kubectl exec … -- psql …`, `sudo`, `env X=… cmd`, `sh -c`. */
+/**
+ * Finds the programs in a command line, including nested ones: `kubectl exec … -- psql …`, `sudo`, `env X=… cmd`, `sh
+ * -c`.
+ */
 import { stageOrderOf, type StepBlock } from '../../../contract/step.ts';
 import { rowsOf } from './table-rows.ts';
 import type { FieldPath } from '../../base/files/lint-finding.ts';
 import { guessCommands, readShell } from '../../base/shell/read-shell.ts';
 
 export interface StartedProgram {
-  /** Without folder and `.exe`. */
+  /** Base name, without directory or `.exe`. */
   program: string;
   args: readonly string[];
-  /** Index of the program in the argv that it was found in. */
+  /** Index of the program in the original argv. */
   index: number;
-  /** Wrappers around it, outermost first, e.g. `kubectl exec`. */
+  /** Enclosing wrappers such as `kubectl exec`, outermost first. */
   inside: readonly string[];
-  /** What a script gives it to read, such as a here-document. */
+  /** Stdin supplied by a script, such as a here-document. */
   input?: string | undefined;
 }
 
-/** Options of a wrapper that take the next word as their value; `words` are the operands before the inner command. */
+/**
+ * `valued` lists the wrapper's options that take a value. `operands` is the number of operands before the inner
+ * command.
+ */
 interface Wrapper {
   valued: readonly string[];
   operands?: number;
@@ -62,7 +68,7 @@ const SSH_VALUED: readonly string[] = [
   '-W',
   '-w',
 ];
-/** What a wrapper that stays on this machine and in this folder is called. */
+/** Returns true if the wrapper runs its command on the same host and in the same directory. */
 export function isLocalWrapper(wrapper: string): boolean {
   return Object.hasOwn(WRAPPERS, wrapper) && wrapper !== 'chroot';
 }
@@ -78,10 +84,10 @@ export function isShell(program: string): boolean {
   return SHELLS.has(program);
 }
 
-/** `NAME=value` before a program, as a shell takes it. */
+/** Matches a shell-style `NAME=value` prefix. */
 export const ASSIGNMENT = /^[A-Za-z_]\w*=/u;
 
-/** Every program that a command line starts, the outermost first. Assignments in front are passed over: the program behind them is meant. */
+/** Returns every program that a command line starts, outermost first. Leading assignments are skipped. */
 export function programsStartedBy(argv: readonly string[]): StartedProgram[] {
   return collect(argv, programIndex(argv), []);
 }
@@ -106,7 +112,7 @@ function collect(argv: readonly string[], index: number, inside: readonly string
     const started = commands.flatMap(({ words, input: own }) =>
       collect(words, programIndex(words), [...inside, program], own ?? (given === null ? undefined : input)),
     );
-    // `sh -c '… exec "$@"' NAME PROGRAM …` goes on with its own arguments.
+    // `sh -c '… exec "$@"' NAME PROGRAM …` executes its remaining arguments.
     const handedOn = script.endsWith('exec "$@"')
       ? collect(argv, argv.indexOf(script, index) + 2, [...inside, 'exec'], input)
       : [];
@@ -123,7 +129,7 @@ function firstWord(args: readonly string[]): string {
   return args.find((arg) => ['exec', 'run', 'debug'].includes(arg)) ?? '';
 }
 
-/** Where the command inside a wrapper begins, or null when this is no wrapper. */
+/** Returns the index of the wrapped command, or null if the program is not a wrapper. */
 function innerIndex(program: string, argv: readonly string[], index: number): number | null {
   const container = ['kubectl', 'oc', 'docker', 'podman', 'nsenter', 'nerdctl'].includes(program);
   if (container) {
@@ -131,7 +137,7 @@ function innerIndex(program: string, argv: readonly string[], index: number): nu
     const dashes = argv.indexOf('--', index);
     if (dashes >= 0) return dashes + 1;
     if (program === 'nsenter') return null;
-    // kubectl still takes `exec POD COMMAND` without `--`; `run` takes its image's own command.
+    // kubectl still accepts `exec POD COMMAND` without `--`. For `run`, the image's own command is used.
     if (program === 'kubectl' || program === 'oc')
       return firstWord(argv.slice(index + 1)) === 'exec' ? afterExec(argv, index) : null;
     return afterContainer(argv, index);
@@ -181,14 +187,14 @@ function afterOptions(argv: readonly string[], from: number, valued: readonly st
   return at;
 }
 
-/** What ssh sends is read by a shell on the other side, however many words it was here. */
+/** ssh joins its remaining arguments and passes them to the remote shell as one script. */
 export function remoteScript(program: string, argv: readonly string[], index: number): string | null {
   if (program !== 'ssh') return null;
   const words = argv.slice(afterOptions(argv, index + 1, SSH_VALUED, 1));
   return words.length === 0 ? null : words.join(' ');
 }
 
-/** The text that a shell is told to run with `-c`, or null. */
+/** Returns the script passed to a shell with `-c`, or null. */
 export function inlineShellScript(program: string, args: readonly string[]): string | null {
   if (program === 'su' || OTHER_LANGUAGES.has(program)) {
     const at = args.findIndex((arg) => /^-[a-z]*c$/u.test(arg) || arg === '-Command' || arg === '/c');
@@ -196,13 +202,13 @@ export function inlineShellScript(program: string, args: readonly string[]): str
   }
   const at = isShell(program) ? args.findIndex((arg) => /^-[A-Za-z]*c[A-Za-z]*$/u.test(arg)) : -1;
   if (at < 0) return null;
-  // The text is the first word that is no option, as in `bash -ceo pipefail TEXT`.
+  // The script is the first non-option argument, as in `bash -ceo pipefail TEXT`.
   const isOption = (index: number): boolean =>
     /^(?:[-+][A-Za-z]+|--)$/u.test(args[index] ?? '') || /^[-+][A-Za-z]*[oO][A-Za-z]*$/u.test(args[index - 1] ?? '');
   return args.find((_, index) => index > at && !isOption(index)) ?? '';
 }
 
-/** Whether a shell reads the command's words before the program gets them: after `sh -c`, and on the far side of ssh. */
+/** Returns true if a shell interprets the arguments before the program receives them, as with `sh -c` or ssh. */
 export function isReadByShell({ program, args, inside }: StartedProgram): boolean {
   return (
     inlineShellScript(program, args) !== null ||
@@ -210,7 +216,7 @@ export function isReadByShell({ program, args, inside }: StartedProgram): boolea
   );
 }
 
-/** Why a command line stands in a step. */
+/** The role of a command line within a step. */
 export type CommandUse = 'run' | 'pipe' | 'undo' | 'alternate' | 'rehearsal' | 'stop' | 'poll' | 'verify';
 
 export interface StepCommandLine {
@@ -219,7 +225,6 @@ export interface StepCommandLine {
   use: CommandUse;
 }
 
-/** Every command line in a step. */
 export function commandLinesOf(block: StepBlock): StepCommandLine[] {
   const rows = rowsOf(block);
   if (rows.length > 0) return rows.flatMap((row) => commandLinesOf(row.block));
@@ -281,7 +286,7 @@ const DESTRUCTIVE_WORDS: ReadonlySet<string> = new Set([
 const AWS_DESTRUCTIVE =
   /^(?:delete|failover|terminate|remove|purge|reboot|promote|switchover|change-resource-record-sets|deregister|disable)(?:-|$)/u;
 
-/** It only says what it would do, or how it is called. */
+/** Returns true for a dry run or a help request. */
 function isDryRun(program: string, args: readonly string[]): boolean {
   const end = args.indexOf('--');
   const own = end < 0 ? args : args.slice(0, end);
@@ -299,7 +304,7 @@ function isDryRun(program: string, args: readonly string[]): boolean {
   return false;
 }
 
-/** SQL without its strings, unless they are run as SQL themselves. */
+/** Strips string literals from SQL, unless they may be executed as dynamic SQL. */
 function withoutStrings(sql: string): string {
   return /exec|\bprepare\b|\$\$/iu.test(sql) ? sql : sql.replace(/'(?:[^'\\]|\\.|'')*'/gu, "''");
 }
@@ -321,7 +326,7 @@ const READING_WORDS: ReadonlySet<string> = new Set([
   'help',
 ]);
 
-/** What a command destroys, in a few words; null when it is not known to destroy anything. */
+/** Returns a short description of the command's destructive effect, or null if it has no known one. */
 export function destructiveEffect(command: StartedProgram): string | null {
   const { program, args, input } = command;
   if (isDryRun(program, args)) return null;
@@ -364,7 +369,7 @@ export function destructiveEffect(command: StartedProgram): string | null {
   return verb === undefined || READING_WORDS.has(verb) ? null : `"${program} … ${verb}" cannot be taken back`;
 }
 
-/** Programs that are known by their name alone or by one option; undefined for any other program. */
+/** Handles programs that are destructive by name or by a single option. Returns undefined for any other program. */
 function fileToolDestroys(program: string, args: readonly string[]): string | null | undefined {
   if (/^(?:dropdb|dropuser|mkfs(?:\..*)?|wipefs|shred|nsupdate|knsupdate|blkdiscard|fdisk|sgdisk)$/u.test(program))
     return /nsupdate$/u.test(program) ? 'it changes DNS' : `${program} destroys what was there`;
@@ -412,7 +417,7 @@ function terraformDestroys(args: readonly string[]): string | null {
     : null;
 }
 
-/** Only before `--`: what runs inside a pod is a command of its own. */
+/** Ignores arguments after `--`, because the command inside the pod is checked separately. */
 function kubectlDestroys(args: readonly string[]): string | null {
   const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
   const verb = kubectlVerb(own);
@@ -438,7 +443,7 @@ const KUBECTL_VALUED: ReadonlySet<string> = new Set([
   '--client-certificate',
 ]);
 
-/** The words of `kubectl` without global options: verb first. */
+/** Returns the positional arguments of `kubectl`, starting with the verb. */
 export function kubectlWords(args: readonly string[]): string[] {
   const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
   return own.filter((arg, at) => !arg.startsWith('-') && !KUBECTL_VALUED.has(own[at - 1] ?? ''));
@@ -448,12 +453,12 @@ export function kubectlVerb(args: readonly string[]): string {
   return kubectlWords(args)[0] ?? '';
 }
 
-/** What a step does by its kind, whatever its commands are; null for nothing. */
+/** Returns the destructive effect implied by a step's kind, regardless of its commands, or null. */
 export function destructiveEffectOfKind(block: StepBlock): string | null {
   return stageOrderOf(block) === undefined ? null : 'it replaces what is there';
 }
 
-/** What a command line destroys, in it or inside it; null when nothing is known. */
+/** Returns the destructive effect of a command line or any nested command, or null if it has no known one. */
 export function destructiveEffectOfLine(argv: readonly string[]): string | null {
   for (const command of programsStartedBy(argv)) {
     const why = destructiveEffect(command);

@@ -1,4 +1,4 @@
-/** A runbook between its text and its use: whole, but not yet judged. */
+/** A runbook that has been parsed but not yet validated. */
 import type { CheckBlock } from '../../../contract/check.ts';
 import type { Check, Runbook, Step } from '../../../contract/runbook.ts';
 import type { StepBlock } from '../../../contract/step.ts';
@@ -7,15 +7,18 @@ import type { BlockPart } from '../../base/files/yaml-block.ts';
 
 export type FieldLocator = (path: FieldPath, part?: BlockPart) => TextPosition;
 
-/** A runbook with the places of its blocks, for rules that look at the whole. Items of one block share its `locate`, with their index in the path. */
+/**
+ * A runbook with the source positions of its blocks, for cross-block rules. Items in one block share its `locate` and
+ * are addressed by index.
+ */
 export interface RunbookDraft {
   runbook: Runbook;
-  /** Ids and names of blocks that could not be read: nothing that refers to them is unknown. */
+  /** Ids and names defined by invalid blocks. References to them are not reported as unknown. */
   broken: ReadonlySet<string>;
   front: FieldLocator;
   former: FieldLocator;
   steps: ReadonlyMap<Step, FieldLocator>;
-  /** Whether the block itself says `needs`. */
+  /** Steps that set `needs` explicitly. */
   statesNeeds: ReadonlySet<Step>;
   checks: ReadonlyMap<Check, FieldLocator>;
   audiences: readonly FieldLocator[];
@@ -24,7 +27,7 @@ export interface RunbookDraft {
   findings: readonly FieldLocator[];
 }
 
-/** What the queries of a backup check capture, also where the check stands in a step. */
+/** Returns the captures of a backup check's queries, including a check defined inline in a step. */
 export function queryCapturesOf(block: StepBlock | CheckBlock): { name: string; type: string }[] {
   const probe = block.kind === 'check' ? block.check : block;
   if (typeof probe === 'string' || probe.kind !== 'backup') return [];

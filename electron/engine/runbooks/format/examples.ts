@@ -1,4 +1,7 @@
-/** The runbooks that come with Blackstart, and the switch that keeps them out of what a laptop owes. They stay runnable either way. */
+/**
+ * The built-in example runbooks, and the setting that excludes them from outstanding work. Hidden examples can still be
+ * run.
+ */
 import { existsSync, rmSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -6,17 +9,17 @@ import { createPrivateFolder, withDiskErrors, writeFileDurably } from '../../bas
 import { findInstallation } from '../../base/tool/installation.ts';
 import type { LibraryEntry } from './library.ts';
 
-/** By name, so that a system that somebody put beside them is never hidden. */
+/** Listed by name, so a user's system in the same folder is never hidden. */
 const EXAMPLE_SYSTEMS: ReadonlySet<string> = new Set(['akko', 'ampora', 'kravn', 'kredete', 'lanterns', 'veza']);
-/** A file and no entry of the journal: the command line can set it while the window holds the data folder. */
+/** Stored as a file rather than a journal entry, so the CLI can set it while the window has the data folder locked. */
 const SWITCH_FILE = 'hide-examples';
 
-/** A copy in a kit or in another folder is one's own. */
+/** A copy of an example in a kit or another folder counts as the user's own runbook. */
 export function isExample({ path, runbook }: Pick<LibraryEntry, 'path' | 'runbook'>): boolean {
   return EXAMPLE_SYSTEMS.has(runbook?.front.system ?? '') && path.startsWith(`${findInstallation().runbooks}${sep}`);
 }
 
-/** Those that can be read, without the examples, whether they are hidden or not. */
+/** Returns the valid runbooks, excluding the examples even if they are not hidden. */
 export function ownRunbooksIn(entries: readonly LibraryEntry[]): Runbook[] {
   return entries.flatMap((entry) => (isExample(entry) ? [] : (entry.runbook ?? [])));
 }

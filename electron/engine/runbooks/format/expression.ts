@@ -1,4 +1,4 @@
-/** `when`: CEL over params, decisions and captures, type-checked before a run and evaluated in it. */
+/** Type-checks and evaluates `when` conditions, which are CEL expressions over parameters, decisions and captures. */
 import { Environment, EvaluationError } from '@marcbachmann/cel-js';
 import type { FrontMatter } from '../../../contract/front-matter.ts';
 import { DEPTH_LIMITS } from '../../../contract/limits.ts';
@@ -15,7 +15,7 @@ export type ValueTypes = ReadonlyMap<string, ValueType>;
 export type CheckedExpression = { ok: true } | { ok: false; offset: number; message: string };
 export type EvaluatedExpression =
   | { kind: 'value'; value: boolean }
-  /** A name that decides has no value yet: the step stops. */
+  /** A variable that affects the result is not set yet, so the step stops. */
   | { kind: 'unset'; name: string }
   | { kind: 'fault'; message: string };
 
@@ -41,7 +41,7 @@ function environment(types: ValueTypes): Environment {
   return made;
 }
 
-/** Whether `text` is a condition over these names. `offset` counts UTF-16 units into the text. */
+/** Checks that `text` is a boolean expression over the given variables. `offset` is in UTF-16 code units. */
 export function checkExpression(text: string, types: ValueTypes): CheckedExpression {
   const result = environment(types).check(text);
   if (!result.valid) return { ok: false, offset: result.error?.range?.start ?? 0, message: summary(result.error) };
@@ -55,9 +55,8 @@ export function checkExpression(text: string, types: ValueTypes): CheckedExpress
 }
 
 /**
- * @param values frozen values by name, as text; datetimes in any of the formats of a parameter
- * A name that has no value, or one that is invalid, matters only when the rest leaves the answer open, as CEL's `&&`
- * and `||` have it.
+ * An unset or invalid variable only matters if it affects the result, following CEL's rules for `&&` and `||`.
+ * @param values Frozen values as strings, keyed by name. Datetimes may be in any parameter format.
  */
 export function evaluateExpression(
   text: string,
@@ -105,7 +104,7 @@ function summary(error: unknown): string {
     : 'The condition has too many parts. Make it shorter';
 }
 
-/** A value for CEL: integers are BigInt there, times are Date, durations are text in seconds read by the caller. */
+/** Converts a string to a CEL value: BigInt for integers, Date for datetimes, and a CEL duration for durations. */
 function celValue(text: string, type: ValueType): unknown {
   switch (type) {
     case 'string':
@@ -129,7 +128,7 @@ function celDuration(text: string): unknown {
   return attempt((): unknown => durations.evaluate(`duration("${durationSeconds(text)}s")`));
 }
 
-/** The instant of an RFC 3339, PostgreSQL or epoch time; null when it is none of them. */
+/** Parses an RFC 3339, PostgreSQL or Unix timestamp. Returns null for any other format. */
 export function parseInstant(text: string): Date | null {
   if (/^\d+(?:\.\d{1,9})?$/u.test(text)) {
     const read = parseTypedTime(text, null);
@@ -159,7 +158,10 @@ const PARAM_TYPES: Readonly<Record<NonNullable<FrontMatter['params']>[string]['t
   url: 'string',
 };
 
-/** The types of every name that `when` may use: params, decisions (text: the option's id) and captures. */
+/**
+ * Returns the types of all variables available to `when`: parameters, decisions (the option id, as a string) and
+ * captures.
+ */
 export function valueTypes(runbook: Pick<Runbook, 'front' | 'steps'>): Map<string, ValueType> {
   const types = new Map<string, ValueType>();
   for (const [name, param] of Object.entries(runbook.front.params ?? {})) types.set(name, PARAM_TYPES[param.type]);

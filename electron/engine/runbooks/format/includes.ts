@@ -1,4 +1,4 @@
-/** `yaml include`: text that several runbooks share stands in a file of its own, and is read as if it stood in the block's place. */
+/** Expands `yaml include` blocks, which insert text from a file shared by several runbooks. */
 import { hash } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -10,7 +10,7 @@ import { decodeRunbook } from './limits.ts';
 import { type Fence, type Outline, parseOutline } from './outline.ts';
 import { readRunbookBytes } from './read-runbook.ts';
 
-/** The bytes of a file in the runbook's folder; null when it cannot be read. */
+/** Reads a file in the runbook's folder. Returns null if it cannot be read. */
 export type ReadBeside = (file: string) => Uint8Array | null;
 
 export function readBesideOnDisk(runbookPath: string): ReadBeside {
@@ -28,19 +28,22 @@ export function digestOf(bytes: Uint8Array | null): string {
   return bytes === null ? '' : hash('sha256', bytes);
 }
 
-/** Where a line of the whole text is written: `line` in the runbook's file, which may be that of an include block. */
+/**
+ * Source of a line in the expanded text. `line` refers to the runbook file, and points to the include block for
+ * included text.
+ */
 export interface LineOrigin {
   line: number;
   within?: { file: string; line: number };
 }
 
 export interface WholeText {
-  /** Null when an include is wrong. */
+  /** Null if an include is invalid. */
   outline: Outline | null;
   findings: LintFinding[];
   /** Digest of each included file, by name. */
   included: Record<string, string>;
-  /** By line of the outline, from 0; empty when nothing is included. */
+  /** Indexed by zero-based outline line. Empty if nothing is included. */
   origins: LineOrigin[];
 }
 
@@ -66,7 +69,7 @@ export function insertIncludes(own: Outline, readBeside: ReadBeside): WholeText 
     return line === fence.line ? includedLines(fence, readBeside, whole) : [];
   });
   if (whole.findings.some(({ severity }) => severity === 'error')) return whole;
-  const decoded = decodeRunbook(Buffer.from(lines.map(({ text }) => text).join('\n'))); // the limits hold for the whole
+  const decoded = decodeRunbook(Buffer.from(lines.map(({ text }) => text).join('\n'))); // The limits apply to the expanded text.
   if ('finding' in decoded) return { ...whole, findings: [placeFinding(decoded.finding, lines)] };
   return { ...whole, outline: parseOutline(decoded.text), origins: lines };
 }
@@ -104,11 +107,13 @@ function includedLines(fence: Fence, readBeside: ReadBeside, whole: WholeText): 
   return outline.lines.map((text, index) => ({ text, line: fence.line, within: { file, line: index + 1 } }));
 }
 
-/** In a message: another line of the whole text. `placeFinding` writes it out as its author sees it. */
+/**
+ * Marks a reference to a line of the expanded text in a message. `mapFindingToSource` resolves it to the source line.
+ */
 export const lineMark = (line: number): string => `\0${line}\0`;
 const LINE_MARK = /\0(\d+)\0/gu;
 
-/** A finding about the whole text, at the place where its author will look for it. */
+/** Maps a finding in the expanded text back to its source file and line. */
 export function placeFinding(finding: LintFinding, origins: readonly LineOrigin[]): LintFinding {
   const message = finding.message.replace(
     LINE_MARK,

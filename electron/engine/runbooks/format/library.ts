@@ -1,4 +1,4 @@
-/** The available runbooks: every `*.runbook.md` in the given folders, also broken ones, with their signatures. */
+/** Lists every `*.runbook.md` in the given folders with its signature status, including invalid runbooks. */
 import { hash } from 'node:crypto';
 import { readdirSync, type Dirent } from 'node:fs';
 import { basename, isAbsolute, join, posix, resolve, sep } from 'node:path';
@@ -21,41 +21,41 @@ const MAX_DEPTH = 6;
 const SKIPPED: ReadonlySet<string> = new Set(['node_modules', '.git']);
 
 export interface LibraryEntry {
-  /** Absolute. */
+  /** Absolute path. */
   path: string;
   id: string | null;
   sha256: string;
-  /** Null when the file is broken; `error` then says why. */
+  /** Null if the file is invalid, in which case `error` has the reason. */
   runbook: Runbook | null;
-  /** Found by their ids, and not listed. */
+  /** Parts can be looked up by id but are not listed. */
   parts?: Runbook[];
-  /** Names of the files beside it that it includes. */
+  /** Names of the included files. */
   included?: string[];
   findings: LintFinding[];
   error: EngineError | null;
   signature: SignatureState;
-  /** The file's bytes, the very ones that were judged. */
+  /** The exact bytes that were validated. */
   bytes: Uint8Array;
 }
 
 export interface LibraryOptions {
-  /** Keys that are trusted to sign runbooks; none means that nothing counts as signed. */
+  /** Trusted runbook signing keys. If there are none, no runbook counts as signed. */
   verifiers?: readonly Verifier[];
   verify?: VerifyRunbooksOptions;
-  /** The folder of runbooks of an imported kit, judged by the kit's own list. */
+  /** The runbook folder of an imported kit, verified against the kit's manifest. */
   kit?: { folder: string; judged: RunbookSignatures } | null;
-  /** What people added to this laptop; it comes after the folders. */
+  /** Runbooks that users added to this laptop. They are searched after the folders. */
   added?: readonly LibraryEntry[];
 }
 
-/** What can be run from a file: its runbook, then the parts of it. Nothing of a broken file. */
+/** Returns the file's runbook followed by its parts, or an empty array if the file is invalid. */
 export function runbooksIn({ runbook, parts = [] }: Pick<LibraryEntry, 'runbook' | 'parts'>): Runbook[] {
   return runbook === null ? [] : [runbook, ...parts];
 }
 
 /**
- * A signed kit's runbooks are newer than what shipped and stand in its place; others that share an id are refused.
- * @throws EngineError `not-found` when a folder does not exist
+ * Runbooks from a signed kit are newer than the built-in ones and override them. Any other duplicate id is an error.
+ * @throws EngineError `not-found` if a folder does not exist.
  */
 export function listRunbooks(folders: readonly string[], options: LibraryOptions = {}): LibraryEntry[] {
   const entries = searchOrder(folders, options).flatMap((folder) => readFolder(folder, options));
@@ -80,7 +80,7 @@ export function listRunbooks(folders: readonly string[], options: LibraryOptions
   });
 }
 
-/** An altered kit comes last: it takes nothing's place. */
+/** A modified kit is searched last, so it cannot override anything. */
 function searchOrder(folders: readonly string[], { kit }: LibraryOptions): string[] {
   const own = folders.map((folder) => resolve(folder));
   if (kit == null) return own;
@@ -119,7 +119,7 @@ function misnamedEntry(path: string, finding: LintFinding): LibraryEntry {
   };
 }
 
-/** Of a signed folder only the bytes that were verified are used, also for what a runbook includes. */
+/** For a signed folder, uses only the verified bytes, including for included files. */
 export function entryOf(path: string, { files, signature }: RunbookSignatures, relative = ''): LibraryEntry {
   const readBeside: ReadBeside =
     files === null ? readBesideOnDisk(path) : (file) => files.get(posix.join(posix.dirname(relative), file)) ?? null;
@@ -147,7 +147,7 @@ export function entryOf(path: string, { files, signature }: RunbookSignatures, r
 const known = new Map<string, RunbookReadResult>();
 const MOST_KNOWN = 64;
 
-/** The same bytes under the same name give the same runbook; reading it takes a hundred times as long as knowing it again. */
+/** Caches results by content and path, because parsing is about 100 times slower than hashing. */
 function readOnce(bytes: Uint8Array, path: string, readBeside: ReadBeside): RunbookReadResult {
   const sha256 = hash('sha256', bytes);
   const key = `${sha256} ${path}`;
@@ -156,7 +156,7 @@ function readOnce(bytes: Uint8Array, path: string, readBeside: ReadBeside): Runb
     ([file, digest]) => digestOf(readBeside(file)) === digest,
   );
   const read = before !== undefined && isSame ? before : parseRunbook(bytes, path, readBeside);
-  known.delete(key); // the newest stands last
+  known.delete(key); // Re-insert to keep the map in LRU order.
   known.set(key, read);
   const [oldest] = known.keys();
   if (known.size > MOST_KNOWN && oldest !== undefined) known.delete(oldest);
@@ -165,7 +165,7 @@ function readOnce(bytes: Uint8Array, path: string, readBeside: ReadBeside): Runb
 
 let prepared: PreparedRunbooks | undefined;
 
-/** As the build read the very same bytes. */
+/** Returns the result that was parsed at build time for identical bytes, if any. */
 function readAhead(sha256: string, path: string): RunbookReadResult | undefined {
   prepared ??= preparedRunbooks();
   const read = prepared[sha256];
@@ -174,12 +174,12 @@ function readAhead(sha256: string, path: string): RunbookReadResult | undefined 
     : { ...read, runbook: { ...read.runbook, path }, parts: read.parts.map((part) => ({ ...part, path })) };
 }
 
-/** A folder that may not be read, or that went away while others were read, holds no runbooks. */
+/** Treats a folder that is unreadable, or was deleted during the scan, as empty. */
 function entriesOf(folder: string): Dirent[] {
   return attempt(() => readdirSync(folder, { withFileTypes: true })) ?? [];
 }
 
-/** Paths of all runbooks below a folder, at most `depth` folders down, relative, sorted; links are not followed. */
+/** Returns the sorted relative paths of all runbooks up to `depth` levels below a folder. Symlinks are not followed. */
 export function runbookPaths(folder: string, depth = MAX_DEPTH): string[] {
   if (!isFolder(folder))
     throw new EngineError('not-found', `${folder} is not a folder.`, {
@@ -201,13 +201,16 @@ function isRunbookName(name: string): boolean {
   return name.endsWith(RUNBOOK_SUFFIX);
 }
 
-/** `wiki.runbook.md.txt`, `wiki.runbook.markdown`, `WIKI.RUNBOOK.MD`, `wiki.runbook`: what editors, mail and Windows make of the name. */
+/**
+ * Matches names mangled by editors, email or Windows: `wiki.runbook.md.txt`, `wiki.runbook.markdown`,
+ * `WIKI.RUNBOOK.MD`, `wiki.runbook`.
+ */
 const ALMOST_NAME = /^(.+)\.runbook(?: ?\(\d+\))?(?:\.(?:md|mdown|mkd|markdown|text|txt))*$/iu;
 const TEXT_NAME = /^(.+?)(?:\.(?:md|mdown|mkd|markdown|text|txt))+$/iu;
 
 /**
- * Files that are runbooks and are not read because of the ending of their name. Their paths are absolute.
- * @param look also into texts of any other name, for the front matter of a runbook
+ * Returns the absolute paths of runbooks that are ignored because of their file extension.
+ * @param look Whether to also check other text files for runbook front matter.
  */
 export function misnamedRunbooks(folder: string, look = false): { path: string; finding: LintFinding }[] {
   const found = search(
@@ -239,14 +242,14 @@ function beginsAsRunbook(path: string): boolean {
     const decoded = decodeText(readRunbookBytes(path));
     return decoded.ok && /^---\n(?:(?!---$).*\n)*?blackstart:/mu.exec(decoded.text)?.index === 0;
   } catch {
-    return false; // what cannot be read is no runbook that anybody could use
+    return false; // An unreadable file could not be used as a runbook anyway.
   }
 }
 
 /**
- * A runbook by its id in the folders, or by the path of its file.
- * @param wanted an id, or a path (it holds a `/` or ends with `.md`), relative to `base`
- * @throws EngineError `not-found`, or `refused` with the first error of a broken runbook
+ * Finds a runbook by id or by file path.
+ * @param wanted An id, or a path relative to `base`. It is treated as a path if it contains `/` or ends in `.md`.
+ * @throws EngineError `not-found`, or `refused` with the first error if the runbook is invalid.
  */
 export function findRunbook(
   wanted: string,
@@ -296,7 +299,7 @@ function entryById(id: string, folders: readonly string[], options: LibraryOptio
   });
 }
 
-/** Why an entry cannot be used, as one sentence for a list; null when it can. */
+/** Returns the entry's error as one sentence, or null if the entry is valid. */
 export function entryError(entry: LibraryEntry): string | null {
   return entry.error === null ? null : toEnvelope(entry.error).message;
 }

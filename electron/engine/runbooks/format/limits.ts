@@ -1,4 +1,4 @@
-/** What is refused before any parser sees it: a runbook is a short text, and an attack on a parser is not. */
+/** Limits that are enforced before parsing. Real runbooks are short, whereas input that attacks a parser is not. */
 import { COUNT_LIMITS, SIZE_LIMITS } from '../../../contract/limits.ts';
 import { findDeepMarkdown } from '../../../contract/nesting.ts';
 import type { LintFinding } from '../../../contract/runbook.ts';
@@ -13,7 +13,7 @@ export type DecodedRunbook = { text: string } | { finding: LintFinding };
 
 const AT_START = { line: 1, column: 1 };
 
-/** The text of a runbook's bytes, when size, encoding and characters are what the format allows. */
+/** Decodes a runbook, and validates its size, encoding and characters. */
 export function decodeRunbook(bytes: Uint8Array): DecodedRunbook {
   const foreign = detectForeignContent(bytes);
   if (foreign !== null)
@@ -30,7 +30,8 @@ export function decodeRunbook(bytes: Uint8Array): DecodedRunbook {
   }
   const decoded = decodeText(bytes);
   if (!decoded.ok) return { finding: errorAt(decoded.fault, 'encoding', decoded.fault.message, decoded.fault.fix) };
-  // A no-break space behind the signs of a heading comes from a web page; for Markdown it would be no heading.
+  // Text copied from a web page can have a non-breaking space after the `#` marks, which Markdown does not treat as a
+  // heading.
   const text = decoded.text.replace(/^(#{1,6})[\u00a0\u202f]/gmu, '$1 ');
   const finding = checkText(text);
   return finding === null ? { text } : { finding };

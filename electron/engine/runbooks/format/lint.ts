@@ -1,4 +1,4 @@
-/** The linter: everything that makes a file no runbook, and the classic mistakes that make a runbook fail on the day. */
+/** The runbook linter. It reports format errors, and common mistakes that make a runbook fail during an incident. */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError } from '../../../contract/errors.ts';
@@ -18,15 +18,15 @@ import { readRunbookBytes } from './read-runbook.ts';
 import { decodeText } from '../../base/files/decode-text.ts';
 
 export interface LintOptions {
-  /** The day on which the runbook is judged. */
+  /** Reference date for time-based rules. */
   at: Date;
 }
 
 type LintedFile = LintReport['files'][number];
 
 /**
- * @param paths files, or folders in which every `*.runbook.md` is meant
- * @throws EngineError `not-found` for a path that does not exist
+ * @param paths Files, or folders to search for `*.runbook.md`.
+ * @throws EngineError `not-found` if a path does not exist.
  */
 export function lintPaths(paths: readonly string[], options: LintOptions): LintReport {
   const known: RunbookCache = new Map();
@@ -55,7 +55,7 @@ function misnamedIn(path: string): LintedFile[] {
   }));
 }
 
-/** A file that cannot be read is an answer too: the others are still judged. */
+/** Reports an unreadable file as a finding, so the remaining files are still linted. */
 function lintFile(path: string, options: LintOptions, known: RunbookCache): LintedFile {
   try {
     return lintRunbook(readRunbookBytes(path), path, options, known);
@@ -70,7 +70,7 @@ function lintFile(path: string, options: LintOptions, known: RunbookCache): Lint
   }
 }
 
-/** @param path where the file lies: its neighbours are looked up from there */
+/** @param path Location of the file, used to resolve the files that it references. */
 export function lintRunbook(bytes: Uint8Array, path: string, options: LintOptions, known?: RunbookCache): LintedFile {
   const { findings, draft, id, sha256, origins } = parseRunbook(bytes, path);
   const advice = draft === null ? [] : [...lintDraft(draft, options.at), ...lintReferencedRunbooks(draft, known)];
@@ -86,7 +86,7 @@ export function lintRunbook(bytes: Uint8Array, path: string, options: LintOption
   };
 }
 
-/** Blackstart takes them as headings, and other programs that show Markdown do not. */
+/** Finds headings that Blackstart accepts but other Markdown renderers do not. */
 function findOddHeadings(bytes: Uint8Array): LintFinding[] {
   const decoded = decodeText(bytes);
   const message = 'This heading has a no-break space after its marks, so other programs show it as plain text.';
@@ -97,7 +97,7 @@ function findOddHeadings(bytes: Uint8Array): LintFinding[] {
   );
 }
 
-/** Every warning about a runbook that needs nothing but the runbook. */
+/** Returns all warnings that can be determined without reading other files. */
 export function lintDraft(draft: RunbookDraft, at: Date): LintFinding[] {
   return [
     ...lintSubjectsOf(draft).flatMap((subject) => [...judgeCommands(subject), ...judgeSubject(subject)]),
@@ -105,9 +105,9 @@ export function lintDraft(draft: RunbookDraft, at: Date): LintFinding[] {
   ];
 }
 
-/** One finding a rule and command line, at its first word. */
+/** Reports at most one finding per rule and command line, at its first argument. */
 function* judgeCommands(subject: LintSubject): Iterable<LintFinding> {
-  // Blackstart wrote the commands of a restore, so their author could change nothing.
+  // Skip generated restore commands, which the runbook author cannot change.
   const isRestore = subject.step !== null && stageOrderOf(subject.step.block) !== undefined;
   for (const used of subject.argvs.filter((one) => !isRestore || !isMain(one)))
     for (const [rule, judge] of Object.entries(COMMAND_RULES)) {

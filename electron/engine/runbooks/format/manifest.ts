@@ -1,12 +1,12 @@
 /**
- * Signed runbooks: `DIR/MANIFEST` is a signed note that lists every file below DIR.
+ * Signs and verifies runbook folders. `DIR/MANIFEST` is a signed note that lists every file below DIR.
  *
  *     blackstart/runbooks/v1
  *     version 7
- *     SHA256 SIZE PATH        (sorted by path, one line a file)
+ *     SHA256 SIZE PATH        (one line per file, sorted by path)
  *
- * Each file is opened once, without following links, and the bytes that were hashed are the bytes that are handed out:
- * what changes on disk afterwards changes nothing.
+ * Each file is opened once, without following symlinks, and the caller receives the same bytes that were hashed. Later
+ * changes on disk therefore have no effect.
  */
 import { hash } from 'node:crypto';
 import { constants, fstatSync, lstatSync, openSync, readFileSync, readdirSync } from 'node:fs';
@@ -27,14 +27,14 @@ const MAX_TOTAL_BYTES = 256 * 1024 * 1024;
 export interface ManifestLine {
   sha256: string;
   size: number;
-  /** Relative, with `/`. */
+  /** Relative path with `/` separators. */
   path: string;
 }
 
 export interface VerifyRunbooksOptions {
-  /** How many different keys must have signed; default 1. */
+  /** Number of distinct keys that must have signed. Defaults to 1. */
   require?: number;
-  /** The highest version accepted before; a lower one is refused although its signature holds. */
+  /** The highest previously accepted version. A lower version is rejected even if its signature is valid. */
   minimumVersion?: number;
 }
 
@@ -42,7 +42,7 @@ export interface VerifiedRunbooks {
   version: number;
   signers: string[];
   manifestSha256: string;
-  /** The very bytes that were verified, by path. */
+  /** The exact bytes that were verified, keyed by path. */
   files: ReadonlyMap<string, Uint8Array>;
 }
 
@@ -55,8 +55,9 @@ function refuse(message: string, hint = 'Correct the folder, then sign it again.
 }
 
 /**
- * Writes `dir/MANIFEST`, replacing an older one in one step.
- * @throws EngineError `refused` when the folder holds what cannot be signed, or `version` is not above the present one
+ * Writes `dir/MANIFEST`, atomically replacing any existing one.
+ * @throws EngineError `refused` if the folder contains a file that cannot be signed, or `version` is not higher than
+ * the current one.
  */
 export function signRunbooks(
   dir: string,
@@ -75,13 +76,13 @@ export function signRunbooks(
   return { path, files: lines.length };
 }
 
-/** The version that an existing manifest claims, no matter who signed it; null when there is none. */
+/** Returns the version in an existing manifest without verifying its signature, or null if there is no manifest. */
 export function existingManifestVersion(dir: string): number | null {
   const note = readManifestNote(dir);
   return note === null ? null : parseManifest(splitNote(note).text).version;
 }
 
-/** @throws EngineError `not-found` without a manifest, `refused` with the reason otherwise */
+/** @throws EngineError `not-found` if there is no manifest, or `refused` if verification fails. */
 export function verifyRunbooks(
   dir: string,
   verifiers: readonly Verifier[],
@@ -114,7 +115,7 @@ class OutdatedRunbooks extends EngineError {
   }
 }
 
-/** The same judgement as a state, for people who must decide whether to go on. */
+/** Like `verifyRunbooks`, but returns a status instead of throwing, so the user can decide whether to continue. */
 export function checkRunbookSignatures(
   dir: string,
   verifiers: readonly Verifier[],
@@ -146,7 +147,7 @@ function knowsSigner(note: string, verifiers: readonly Verifier[]): boolean {
   );
 }
 
-/** Null when there is none. */
+/** Returns null if there is no manifest. */
 export function readManifestNote(dir: string): string | null {
   const path = join(dir, MANIFEST_FILE);
   if (lstatSync(path, { throwIfNoEntry: false }) === undefined) return null;
@@ -158,7 +159,7 @@ export function readManifestNote(dir: string): string | null {
   }
 }
 
-/** Reads the text of a manifest. @throws EngineError `refused` for anything but the one way to write it */
+/** @throws EngineError `refused` unless the manifest is in canonical form. */
 export function parseManifest(text: string): { version: number; lines: ManifestLine[] } {
   const [header, versionLine = '', ...rest] = text.split('\n');
   const version = /^version ([1-9]\d{0,14})$/u.exec(versionLine)?.[1];
@@ -167,7 +168,7 @@ export function parseManifest(text: string): { version: number; lines: ManifestL
   return { version: Number(version), lines: parseFileLines(rest, MAX_FILES, parseLine) };
 }
 
-/** The lines below the head of a manifest, of runbooks or of a kit: sorted, and each path once. */
+/** Parses the file list of a runbook or kit manifest. Paths must be sorted and unique. */
 export function parseFileLines<T extends ManifestLine>(rest: string[], most: number, parse: (line: string) => T): T[] {
   if (rest.pop() !== '') refuse('The manifest does not end with a newline.');
   if (rest.length > most) refuse(`The manifest lists more than ${most} files.`);
@@ -187,7 +188,7 @@ function parseLine(line: string): ManifestLine {
   return { sha256, size: Number(size), path };
 }
 
-/** A path stays below its folder, on every system, and can be read back from a line. */
+/** Requires a path that stays inside its folder on every platform and can be stored in a manifest line. */
 export function requireSafePath(path: string): void {
   const parts = path.split('/');
   const shown = JSON.stringify(path);
@@ -206,7 +207,7 @@ export function isBefore(a: string, b: string): boolean {
   return Buffer.compare(Buffer.from(a), Buffer.from(b)) < 0;
 }
 
-/** Two paths that one system keeps apart and another takes for one, and two lines for one path. */
+/** Rejects duplicate paths, and paths that would collide on some file systems. */
 export function refusePathCollisions(paths: readonly string[]): void {
   const seen = new Map<string, string>();
   for (const path of paths) {
@@ -243,7 +244,7 @@ function compare(lines: readonly ManifestLine[], files: ReadonlyMap<string, Uint
   }
 }
 
-/** All regular files below a folder but the manifest, by path, sorted; anything else is refused. */
+/** Reads all files below a folder except the manifest, sorted by path. Rejects anything that is not a regular file. */
 function readTree(dir: string): Map<string, Uint8Array> {
   const files = new Map<string, Uint8Array>();
   let total = 0;
@@ -272,7 +273,10 @@ export function listFilesBelow(dir: string, prefix: string, depth: number): stri
   });
 }
 
-/** Opens once and never follows a link or waits for a pipe; type, links and size are those of the opened file. */
+/**
+ * Opens the file once, without following symlinks or blocking on a FIFO. Type, link count and size are checked on the
+ * open descriptor.
+ */
 export function readRegularFile(path: string, shown: string): Buffer {
   return withFile(openRegularFile(path, shown), (handle) => {
     const state = fstatSync(handle);

@@ -1,4 +1,7 @@
-/** The programs that a command line certainly starts on this laptop: its own, those behind `sudo` and the like, and those of a plain script. */
+/**
+ * Finds the programs that a command line is certain to run locally: the command itself, commands behind wrappers such
+ * as `sudo`, and those in a simple script.
+ */
 import {
   ASSIGNMENT,
   programsStartedBy,
@@ -8,7 +11,7 @@ import {
   isLocalWrapper,
 } from './commands.ts';
 
-/** Words that a shell does itself, or that begin something longer than a command. */
+/** Shell builtins and keywords. */
 const OF_SHELLS: ReadonlySet<string> = new Set([
   '.',
   ':',
@@ -68,12 +71,12 @@ const OF_SHELLS: ReadonlySet<string> = new Set([
   'wait',
   'while',
 ]);
-/** Quoted text in which a shell replaces nothing. */
+/** Matches quoted strings that contain no expansions. */
 const PLAIN_QUOTES = /'[^']*'|"[^"$`\\]*"/gu;
-/** What is left of a script whose commands can be told apart for certain. */
+/** Matches a script that is simple enough to split into commands reliably, once its quoted strings are removed. */
 const PLAIN_SCRIPT = /^[\w\s./:=@%+,~$<>&|;*?^-]*$/u;
 
-/** As they are written, so that a path stays one. */
+/** Returns the programs as written, so paths are preserved. */
 export function neededPrograms(argv: readonly string[]): string[] {
   const here = programsStartedBy(argv).filter(({ inside }) => inside.every(isLocalWrapper));
   return here.flatMap(({ program, args, index }) => {
@@ -82,7 +85,10 @@ export function neededPrograms(argv: readonly string[]): string[] {
   });
 }
 
-/** Nothing of a script that has functions, loops or substitutions: what of it runs is not certain. */
+/**
+ * Returns nothing for a script with functions, loops or substitutions, because it is not certain which commands will
+ * run.
+ */
 function programsOfScript(script: string): string[] {
   const plain = script.replace(PLAIN_QUOTES, 'Q');
   if (!PLAIN_SCRIPT.test(plain)) return [];

@@ -1,4 +1,4 @@
-/** Names and patterns are never filled. A query holds no template but `{{{{`: the parser sees to that. */
+/** Names and patterns are never expanded. The parser ensures that a query contains no templates other than `{{{{`. */
 const NEVER_FILLED: ReadonlySet<string> = new Set([
   'kind',
   'id',
@@ -10,7 +10,7 @@ const NEVER_FILLED: ReadonlySet<string> = new Set([
   'version_match',
 ]);
 
-/** A mapping with every text in it filled, at any depth. */
+/** Recursively expands the templates in every string of a value. */
 export function fillNestedTemplates(value: unknown, text: (written: string) => string | number): unknown {
   if (typeof value === 'string') return text(value);
   if (Array.isArray(value)) return value.map((item) => fillNestedTemplates(item, text));
@@ -25,7 +25,7 @@ export function fillNestedTemplates(value: unknown, text: (written: string) => s
   );
 }
 
-/** A bound that is no number stays as it is written, and no output meets it. */
+/** A bound that does not expand to a number is left as written, so the assertion always fails. */
 function asNumber(filled: string | number, written: string): number | string {
   return /^-?\d+(?:\.\d+)?$/u.test(String(filled)) ? Number(filled) : written;
 }

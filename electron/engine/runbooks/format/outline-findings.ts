@@ -1,4 +1,4 @@
-/** What is wrong with the form of a page: blocks that were not recognised, no steps, lists without blanks. */
+/** Findings about document structure: unrecognised blocks, missing steps and malformed lists. */
 import { DEPTH_LIMITS } from '../../../contract/limits.ts';
 import type { LintFinding } from '../../../contract/runbook.ts';
 import { type FieldPath, errorAt } from '../../base/files/lint-finding.ts';
@@ -23,7 +23,7 @@ export function judgeLost({ word, line, column, inside }: Outline['lost'][number
   );
 }
 
-/** A run of nothing would end well. */
+/** This is an error because a run with no steps would report success. */
 export function noSteps({ sections }: Outline): LintFinding {
   const heading = sections.find(({ level }) => level === 3);
   return errorAt(
@@ -34,7 +34,7 @@ export function noSteps({ sections }: Outline): LintFinding {
   );
 }
 
-/** Assertions with two subjects, wherever they stand in a block. */
+/** Finds assertions with more than one subject, at any depth in a block. */
 export function crowdedAssertions(block: ParsedBlock): LintFinding[] {
   const findings: LintFinding[] = [];
   const search = (value: unknown, path: FieldPath): void => {
@@ -61,10 +61,13 @@ export function crowdedAssertions(block: ParsedBlock): LintFinding[] {
   return findings;
 }
 
-/** Lines that Markdown shows as plain text although they are meant as a heading: no plain space after the marks, or an indent. */
+/**
+ * Matches intended headings that Markdown renders as plain text, because they are indented or lack a regular space
+ * after the marks.
+ */
 const LOST_HEADING = /^(?:\s*\\?#(?:\\?#){2,}[^#\\ \t]|\s*\\#\\?#\\?#|(?: {4}|\t|\s*[^\S \t])\s*###| {0,3}####+[ \t])/u;
 
-/** The line between a step's block and the block before it that should be its heading; null when there is none. */
+/** Reports a malformed heading between a step's block and the previous block. Returns null if there is none. */
 export function judgeLostHeading(lines: readonly string[], section: Section, step: Fence): LintFinding | null {
   const from = section.fences.findLast(({ info, line }) => line < step.line && info.startsWith('yaml '))?.endLine;
   for (let line = step.line - 1; line > (from ?? section.bodyLine - 1); line -= 1)

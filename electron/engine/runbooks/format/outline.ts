@@ -1,4 +1,7 @@
-/** The bones of a runbook's Markdown: front matter, headings, and fences with their places. Inline markup is left to the code that shows it. */
+/**
+ * Parses the block structure of a runbook: front matter, headings and fences, with their positions. Inline markup is
+ * left to the renderer.
+ */
 import type { Code, Heading, Nodes, Root } from 'mdast';
 import { fromMarkdown } from 'mdast-util-from-markdown';
 import { frontmatterFromMarkdown } from 'mdast-util-frontmatter';
@@ -8,27 +11,27 @@ import { nullIfTooDeep } from '../../../contract/nesting.ts';
 import { normalizeSpaces } from '../../base/files/plain-characters.ts';
 import { guessBlockType, normalizeFence } from './block-fence.ts';
 
-/** A fenced block of code at the top level of the file. Lines count from 1. */
+/** A top-level fenced code block. Line numbers are one-based. */
 export interface Fence {
-  /** The info string, e.g. `yaml step`; other spellings of it are made this one. */
+  /** The normalised info string, such as `yaml step`. */
   info: string;
   text: string;
-  /** Line of the opening fence and of the first line of content. */
+  /** Line numbers of the opening fence and the first content line. */
   line: number;
   contentLine: number;
   endLine: number;
-  /** Columns by which each content line was shifted. */
+  /** Number of columns of indentation removed from each content line. */
   indent: number;
   closed: boolean;
 }
 
 /** A heading of level 1 to 3 and all fences up to the next one. */
 export interface Section {
-  /** 0 for what stands before the first heading. */
+  /** Level 0 is the content before the first heading. */
   level: 0 | 1 | 2 | 3;
   title: string;
   line: number;
-  /** First line after the heading, and last line before the next heading. */
+  /** The first line after the heading and the last line before the next heading. */
   bodyLine: number;
   endLine: number;
   fences: Fence[];
@@ -38,13 +41,16 @@ export interface Outline {
   lines: string[];
   frontMatter: { text: string; contentLine: number; endLine: number } | null;
   sections: Section[];
-  /** Fences inside lists and quotes, which no step may hide in. */
+  /** Fences inside lists and block quotes, where steps are not allowed. */
   nested: { info: string; line: number; column: number }[];
-  /** Lines that were meant to open a block and open none; `inside`: first line of the block that was not closed before them. */
+  /**
+   * Lines that were meant to open a block but do not. `inside` is the first line of the unclosed block that contains
+   * them.
+   */
   lost: { word: string; line: number; column: number; inside: number | null }[];
 }
 
-/** Only block structure is needed, and inline rules are where Markdown is slow. */
+/** Inline constructs are disabled, because only block structure is needed and inline parsing is slow. */
 const INLINE = [
   'attention',
   'autolink',
@@ -79,7 +85,9 @@ export function parseOutline(text: string): Outline {
   };
 }
 
-/** Looked for line by line, since Markdown makes anything of such a line: text, code, or the end of another fence. */
+/**
+ * Scans the raw lines, because Markdown may parse a malformed fence as text, as code or as the end of another fence.
+ */
 function lostFences(
   root: Root,
   lines: readonly string[],
@@ -96,13 +104,13 @@ function lostFences(
     if (word === null || comments.some(({ start, end }) => line >= start.line && line <= end.line)) return [];
     const around = fences.find((fence) => line > fence.line && line <= fence.endLine);
     if (around !== undefined && isExample(around, lines, text)) return [];
-    // The line opens a block as it should, but the one before it is still open.
+    // The fence is valid, but the previous block was not closed.
     const isWhole = /^(?:`{3}|~{3})/u.test(text) && around?.info.startsWith('yaml ') === true;
     return [{ word, line, column: text.search(/\S/u) + 1, inside: isWhole ? around.line : null }];
   });
 }
 
-/** A fence that names another language, or has more marks than the one it shows, holds an example. */
+/** The enclosing fence is an example if it has a different language, or a longer or different marker. */
 function isExample(around: Fence, lines: readonly string[], shown: string): boolean {
   const marks = (line: string): string => /[`~]+/u.exec(line)?.[0] ?? '';
   const [outer, inner] = [marks(lines[around.line - 1] ?? ''), marks(shown)];
@@ -111,13 +119,15 @@ function isExample(around: Fence, lines: readonly string[], shown: string): bool
   );
 }
 
-/** HTML that only its own end closes, and fences that may stand in a list: then every line counts. */
+/**
+ * Matches HTML blocks that need an explicit end tag and fences that may be inside a list. These require a full parse.
+ */
 const INTRICATE =
   /^[ \t]*<(?:[!?]|script|pre|style|textarea)|^(?:[ \t]+|[ \t]*(?:>|[-+*]|\d{1,9}[.)]).*)(?:`{3}|~{3})/imu;
 
 /**
- * The same file with the lines inside fences emptied: most of a runbook is YAML, and Markdown need not read it. Only for
- * fences at the left margin of a simple file, where CommonMark leaves no doubt about what is inside.
+ * Blanks the lines inside fences to speed up Markdown parsing, because most of a runbook is YAML. This only applies to
+ * unindented fences in simple files, where CommonMark is unambiguous.
  */
 function withoutContent(text: string): string {
   if (INTRICATE.test(text)) return text;
@@ -175,14 +185,14 @@ function sectionOf(node: Heading, lastLine: number): Section {
   };
 }
 
-/** The heading's text without its markup. */
+/** Returns the heading text without markup. */
 function titleOf(node: Heading): string {
   const source = normalizeSpaces(toString(node)).trim();
   if (!/[\\`*_[\]<&]/u.test(source)) return source;
   return nullIfTooDeep(() => toString(fromMarkdown(source)).trim()) ?? source;
 }
 
-/** Indented code has no fence; it yields nothing. */
+/** Returns an empty array for indented code, which has no fence. */
 function fenceOf(node: Code, lines: readonly string[]): Fence[] {
   const { start, end } = node.position ?? { start: { line: 1, column: 1 }, end: { line: 1 } };
   const opening = /^( {0,3})(`{3,}|~{3,})/u.exec(lines[start.line - 1] ?? '');
@@ -230,7 +240,7 @@ function nestedFences(root: Root): Outline['nested'] {
   return found;
 }
 
-/** Lines `from` to `to` (from 1, both included) without those of the given fences, trimmed. */
+/** Returns the trimmed text of lines `from` to `to` (one-based, inclusive), excluding the given fences. */
 export function proseBetween(lines: readonly string[], from: number, to: number, without: readonly Fence[]): string {
   const kept: string[] = [];
   for (let line = from; line <= to; line += 1) {

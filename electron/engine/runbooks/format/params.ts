@@ -1,7 +1,8 @@
 /**
- * Parameters of a run: asked once, checked by type, replaced for a rehearsal or tabletop, then frozen as text.
+ * Resolves the parameters of a run. Each is requested once, validated by type, overridden for a rehearsal or tabletop
+ * exercise, and then frozen as a string.
  *
- * Values that hold `{{scratch.…}}` stay templates here; the run fills them once its scratch resources are up.
+ * Values that contain `{{scratch.…}}` remain templates until the run has started its sandbox resources.
  */
 import { existsSync, globSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, normalize, resolve } from 'node:path';
@@ -25,32 +26,32 @@ import { shownParams } from '../../../contract/shown-params.ts';
 import { defaultsOf, followHost } from './system/works-address.ts';
 
 export interface ParamContext {
-  /** Values of `runbook_dir`, `data_dir`, `blackstart`; `run_dir` when it exists already. */
+  /** Values of `runbook_dir`, `data_dir` and `blackstart`, plus `run_dir` if it already exists. */
   builtIns: Readonly<Record<string, string>>;
-  /** Relative paths of file and directory parameters start here; default the runbook's own folder. */
+  /** Base for relative file and directory parameters. Defaults to the runbook's folder. */
   base?: string;
-  /** The kit that stands for `/media/kit` in defaults and patterns; default the one in the data folder. */
+  /** The kit that replaces `/media/kit` in defaults and globs. Defaults to the kit in the data folder. */
   kitRoot?: string;
-  /** Milliseconds since 1970, for times such as "10 min ago"; without it they are refused. */
+  /** Current Unix time in milliseconds. If omitted, relative times such as "10 min ago" are rejected. */
   now?: number;
 }
 
 type Context = Required<Omit<ParamContext, 'now'>> & { now: number | null };
 
 export interface ResolvedParams {
-  /** Frozen text by name, when nothing is missing and nothing is wrong; optional parameters without a value are left out. */
+  /** Frozen values by name, or null if any is missing or invalid. Unset optional parameters are omitted. */
   values: Readonly<Record<string, string>> | null;
-  /** Every parameter as the start dialog shows it, with its problem. */
+  /** Every parameter as shown in the start dialog, with its validation error. */
   questions: ParamQuestion[];
-  /** Names whose value the operator has to confirm (`confirm: true`). */
+  /** Parameters that the operator must confirm (`confirm: true`). */
   confirm: string[];
 }
 
 type Checked = { ok: true; value: string } | { ok: false; problem: string };
 
 /**
- * @param named text by name; a name that the runbook does not have is refused
- * @throws EngineError `usage` for an unknown name
+ * @param named Values as strings, keyed by parameter name.
+ * @throws EngineError `usage` for an unknown parameter.
  */
 export function resolveParams(
   runbook: Pick<Runbook, 'front' | 'path' | 'system'> & Partial<Pick<Runbook, 'steps'>>,
@@ -63,7 +64,7 @@ export function resolveParams(
   const given = { ...followHost(runbook, defaultsOf(runbook.front), renamed), ...renamed };
   for (const name of Object.keys(given)) if (!Object.hasOwn(params, name)) throw unknownParam(name, runbook);
   const base = context.base ?? dirname(runbook.path);
-  // A tabletop runs nothing, so it needs only the values that choose its way.
+  // A tabletop exercise runs no commands, so it only requires parameters that affect control flow.
   const asked = (name: string, param: Param): Param =>
     mode === 'tabletop' && !choosesWay(runbook.steps ?? [], name) ? { ...param, required: false } : param;
   const resolved = Object.entries(params).map(([name, param]) =>
@@ -89,7 +90,7 @@ export function resolveParams(
   };
 }
 
-/** A called runbook may choose by any value that it is given. */
+/** Any parameter passed to a called runbook may affect control flow there. */
 function choosesWay(steps: Runbook['steps'], name: string): boolean {
   return steps.some(({ block }) => {
     const texts = [block.when ?? '', ...(block.kind === 'call' ? Object.values(block.params ?? {}) : [])];
@@ -142,7 +143,7 @@ function defaultOf(param: Param, { kitRoot }: Context): string | undefined {
   return param.default === undefined ? undefined : resolveInKit(String(param.default), kitRoot);
 }
 
-/** In a tabletop nothing is opened, so the pattern stands for the file that is not there. */
+/** A tabletop exercise opens no files, so the glob itself is used as the value. */
 function missing(param: Param, candidates: readonly string[], mode: Mode): Checked | null {
   if ('glob' in param && param.glob !== undefined) {
     if (mode === 'tabletop') return good(param.glob);
@@ -157,7 +158,7 @@ function missing(param: Param, candidates: readonly string[], mode: Mode): Check
   return param.required === true ? { ok: false, problem: 'a value is needed' } : null;
 }
 
-/** Files that match the glob, newest first. */
+/** Returns the files that match the glob, latest first. */
 function candidatesOf(param: Param, context: Context): string[] {
   if ((param.type !== 'file' && param.type !== 'directory') || param.glob === undefined) return [];
   const pattern = resolveInKit(fillTemplate(param.glob, context.builtIns, { in: 'path' }), context.kitRoot);
@@ -184,7 +185,10 @@ function pick(param: Param, candidates: readonly string[]): string | undefined {
   }
 }
 
-/** @param own the text comes from the runbook, so built-ins in it are filled; what an operator types is never expanded */
+/**
+ * @param own Whether the text comes from the runbook, in which case built-ins are expanded. Operator input is never
+ * expanded.
+ */
 function checkText(param: Param, text: string, own: boolean, mode: Mode, context: Context): Checked {
   if (isLeftEmpty(param, text)) return good(text);
   const names = own ? variablesIn(text) : [];
@@ -199,7 +203,7 @@ function checkText(param: Param, text: string, own: boolean, mode: Mode, context
   return problem === null ? checked : bad(problem);
 }
 
-/** A path or an address with an empty default may be left out. */
+/** A path or URL parameter is optional if its default is empty. */
 function isLeftEmpty({ type, default: usual }: Param, text: string): boolean {
   return text === '' && usual === '' && (type === 'file' || type === 'directory' || type === 'url');
 }
@@ -211,13 +215,16 @@ function patternProblem(pattern: string, value: string): string | null {
   return matched.value ? null : `it must match the pattern ${pattern}`;
 }
 
-/** Why a value that the runbook itself gives can never be used; null when it can, or when only the start of a run can tell. */
+/**
+ * Validates a value defined in the runbook. Returns the problem, or null if the value is valid or can only be checked
+ * at run time.
+ */
 export function paramValueProblem(param: Param, text: string): string | null {
   if (isLeftEmpty(param, text)) return null;
   if (text.includes('{{') || (param.pattern !== undefined && !isPattern(param.pattern))) return null;
   const unsafe = refusal(param, text);
   if (unsafe !== null || param.type === 'file' || param.type === 'directory') return unsafe;
-  if (param.type === 'duration' && !Duration.safeParse(text).success) return DURATION_FORM; // as in all fields of a runbook
+  if (param.type === 'duration' && !Duration.safeParse(text).success) return DURATION_FORM; // Same format as other runbook fields.
   const checked = checkType(param, text, 'live', { base: '/', now: null });
   if (!checked.ok) return checked.problem;
   return param.pattern === undefined ? null : patternProblem(param.pattern, checked.value);
@@ -284,7 +291,7 @@ function checkInt(param: Extract<Param, { type: 'int' }>, text: string): Checked
   return param.max !== undefined && value > param.max ? bad(`it must be at most ${param.max}`) : good(text);
 }
 
-/** Any time that people write, turned into the format that the runbook's tools want, in UTC. */
+/** Parses a time as users type it, and converts it to UTC in the parameter's format. */
 function checkDatetime(format: 'rfc3339' | 'postgres' | 'epoch', text: string, now: number | null): Checked {
   const read = parseTypedTime(text, now);
   return 'at' in read
@@ -292,7 +299,7 @@ function checkDatetime(format: 'rfc3339' | 'postgres' | 'epoch', text: string, n
     : bad(`${read.problem}. ${TIME_EXAMPLES.replace(/\.$/u, '')}`);
 }
 
-/** Whole seconds stay whole; fractions are kept to the millisecond. */
+/** Fractional seconds have millisecond precision and are omitted if zero. */
 export function formatInstant(instant: Date, format: 'rfc3339' | 'postgres' | 'epoch'): string {
   const iso = instant.toISOString().replace(/\.000Z$/u, 'Z');
   switch (format) {
@@ -305,7 +312,7 @@ export function formatInstant(instant: Date, format: 'rfc3339' | 'postgres' | 'e
   }
 }
 
-/** A path keeps to where it says it is: `..` is refused rather than followed. The result is absolute. */
+/** Resolves to an absolute path. `..` is rejected to prevent path traversal. */
 function checkPath(type: 'file' | 'directory', text: string, mode: Mode, base: string): Checked {
   if (text === '') return bad('a path is needed');
   if (text.split(/[/\\]/u).includes('..')) return bad('it must not contain ".."; give the full path');
@@ -317,7 +324,7 @@ function checkPath(type: 'file' | 'directory', text: string, mode: Mode, base: s
   return fits ? good(path) : bad(`${path} is not a ${type}`);
 }
 
-/** A DNS name, an IPv4 or IPv6 address, with a port or not, or a socket folder. */
+/** Accepts a DNS name or an IPv4 or IPv6 address with an optional port, or a socket directory. */
 function isHost(text: string): boolean {
   if (/^\/[\w./@+-]*$/u.test(text)) return !text.split('/').includes('..');
   if (/^\[?[0-9a-f:]*:[0-9a-f:.]*(?:%\w+)?\]?(?::\d{1,5})?$/iu.test(text))

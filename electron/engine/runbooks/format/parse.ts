@@ -1,8 +1,8 @@
 /**
- * Reads a runbook: bytes in, the runbook or everything that is wrong with it out.
+ * Parses a runbook from bytes, returning either the runbook or all of its errors.
  *
- * Limits come first, then Markdown's block structure, then each YAML block with its schema, then the rules that look at
- * the whole. A runbook with an error is not a runbook: `runbook` is null whenever a finding is an error.
+ * Limits are checked first, then the Markdown block structure, then each YAML block against its schema, and finally the
+ * cross-block rules. `runbook` is null if any finding is an error.
  */
 import { hash } from 'node:crypto';
 import type { LintFinding, Runbook } from '../../../contract/runbook.ts';
@@ -18,31 +18,32 @@ import { repeated } from './rules/identity-rules.ts';
 import { STRUCTURE_RULES } from './rules/structure-rules.ts';
 import { withSystemNames } from './system/shared-values.ts';
 
-/** A runbook as it is used, or why it cannot be. */
 export interface RunbookReadResult {
   runbook: Runbook | null;
   findings: LintFinding[];
-  /** The id in the front matter, also of a broken runbook when it can be made out. */
+  /** The id from the front matter. Also set for an invalid runbook if it could be read. */
   id: string | null;
-  /** Of the file. With includes or a system file: of its digest and theirs, a line each. */
+  /** Digest of the file. With includes or a system file, the digest of all their digests, one per line. */
   sha256: string;
   /** Digest of each included file, by name. */
   included: Record<string, string>;
-  /** The same of files that were looked at as its system file and are not that; empty for those that are not there. */
+  /** Digests of candidate system files that were not used. The digest is empty if the file does not exist. */
   passedOver: Record<string, string>;
   parts: Runbook[];
 }
 
 export interface ParsedRunbook extends RunbookReadResult {
-  /** For the linter: what could be read, also of a runbook with errors; null when its front matter is wrong. */
+  /**
+   * The blocks that could be parsed, for the linter. Set even if there are errors, unless the front matter is invalid.
+   */
   draft: RunbookDraft | null;
-  /** The lines of the draft count included text too; this says where each is written. */
+  /** Maps lines of the draft, which has its includes expanded, back to their source. */
   origins: LineOrigin[];
 }
 
 const hasError = (findings: readonly LintFinding[]): boolean => findings.some(({ severity }) => severity === 'error');
 
-/** @param path named in the result and in messages; only included files are read, from its folder */
+/** @param path Used in the result and in messages, and to resolve included files. The file itself is not read. */
 export function parseRunbook(bytes: Uint8Array, path: string, readBeside = readBesideOnDisk(path)): ParsedRunbook {
   const ofFile = hash('sha256', bytes);
   const unread = {
@@ -90,7 +91,7 @@ export function parseRunbook(bytes: Uint8Array, path: string, readBeside = readB
       findings.push(...part.findings);
     }
   }
-  // A runbook that is valid on its own does not need the file. In any other, this is the likely cause, so it comes first.
+  // An ignored system file only matters if the runbook has errors. It is then the likely cause, so report it first.
   if (system === null && lookup.faults.length === 0 && lookup.ignored !== undefined && hasError(findings))
     findings.push(errorAt({ line: 1, column: 1 }, 'system', lookup.ignored.message, lookup.ignored.fix));
   const placed = sortAndDeduplicate(findings).map((finding) => placeFinding(finding, origins));

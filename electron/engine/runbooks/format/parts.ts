@@ -1,4 +1,4 @@
-/** `yaml part`: some steps of a runbook under an id of their own. A part is a runbook, and is held to the same rules. */
+/** A `yaml part` block gives a subset of a runbook's steps its own id. A part is validated like any other runbook. */
 import type { FrontMatter } from '../../../contract/front-matter.ts';
 import type { LintFinding, Part, Runbook, Step } from '../../../contract/runbook.ts';
 import { closestWord, errorAt } from '../../base/files/lint-finding.ts';
@@ -6,7 +6,7 @@ import type { FieldLocator, RunbookDraft } from './draft.ts';
 import { STRUCTURE_RULES } from './rules/structure-rules.ts';
 import { withoutDemands } from './system/shared-values.ts';
 
-/** @param whole a runbook without errors */
+/** @param whole A runbook without errors. */
 export function readPart(
   whole: RunbookDraft,
   part: Part,
@@ -93,7 +93,7 @@ function cutOut(whole: Runbook, part: Part): Runbook {
   };
 }
 
-/** The order holds: a step that needed one which is left out needs what that one needed. */
+/** Preserves ordering: a step that depended on an omitted step inherits that step's dependencies. */
 function stepsOf({ steps }: Runbook, part: Part): Step[] {
   const kept = new Set(part.steps);
   const leftOut = new Map(steps.filter(({ id }) => !kept.has(id)).map(({ id, needs }) => [id, needs]));
@@ -110,7 +110,10 @@ function stepsOf({ steps }: Runbook, part: Part): Step[] {
     });
 }
 
-/** The drills of the whole and their history stay with the whole. @param blocks the text in which the part uses names */
+/**
+ * A part does not inherit the exercises or history of the full runbook.
+ * @param blocks The text to search for names that the part uses.
+ */
 function frontOf(whole: FrontMatter, part: Part, blocks: string): FrontMatter {
   const words = new Set(blocks.match(/(?<!\\)\w+/gu));
   const params = Object.fromEntries(

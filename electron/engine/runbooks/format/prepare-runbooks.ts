@@ -1,4 +1,4 @@
-/** Reads runbooks ahead of their use: what a program carries so that its start does not wait for them. */
+/** Parses the built-in runbooks at build time to speed up startup. */
 import { join } from 'node:path';
 import { digestOf, readBesideOnDisk } from './includes.ts';
 import { runbookPaths } from './library.ts';
@@ -6,7 +6,7 @@ import { parseRunbook } from './parse.ts';
 import { readRunbookBytes } from './read-runbook.ts';
 import type { PreparedRunbooks } from './prepared.ts';
 
-/** Every sound runbook below a folder. A broken one is left out: opening it shows its errors. */
+/** Parses every valid runbook below a folder. Invalid ones are skipped, and report their errors when opened. */
 export function prepareRunbooks(folder: string): PreparedRunbooks {
   return Object.fromEntries(
     runbookPaths(folder).flatMap((relative) => {

@@ -1,10 +1,10 @@
 /**
- * Runbooks that were read when the program was built. The build (scripts/vite.engine.config.ts) puts those of
- * `runbooks/` in here, as `prepareRunbooks` gives them; run from its sources, the program knows none and reads each file.
+ * Runbooks parsed at build time. The build (scripts/vite.engine.config.ts) replaces this module with the result of
+ * `prepareRunbooks` for `runbooks/`. When run from source, the cache is empty and every file is parsed.
  */
 import type { RunbookReadResult } from './parse.ts';
 
-/** By the SHA-256 of the file's bytes (hex). Their paths are empty: the same bytes may lie anywhere. */
+/** Keyed by the hex SHA-256 of the file. Paths are empty, because identical content can be stored anywhere. */
 export type PreparedRunbooks = Readonly<Record<string, RunbookReadResult>>;
 
 export function preparedRunbooks(): PreparedRunbooks {

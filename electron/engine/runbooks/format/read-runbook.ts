@@ -1,11 +1,11 @@
-/** The bytes of a runbook, and what to say when they are no sound one. */
+/** Reads runbook files and converts their findings to errors. */
 import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
 import { EngineError } from '../../../contract/errors.ts';
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import type { LintFinding } from '../../../contract/runbook.ts';
 import { errorMessage } from '../../base/platform/attempt.ts';
 
-/** Why a runbook is refused: its first error, and how many more there are. */
+/** Returns an error with the first finding and the number of remaining errors. */
 export function toRunbookError(findings: readonly LintFinding[], path: string): EngineError {
   const errors = findings.filter((finding) => finding.severity === 'error');
   const first = errors[0];
@@ -17,14 +17,18 @@ export function toRunbookError(findings: readonly LintFinding[], path: string): 
   });
 }
 
-/** Above the limit of a runbook, so that a document or a dump is named as what it is; what is far beyond is not even read. */
+/**
+ * Higher than the runbook size limit, so a document or dump can be identified in the error. Larger files are not read.
+ */
 const LARGEST_READ = SIZE_LIMITS.document;
 
-/** @throws EngineError `not-found` when there is no such file, `refused` when it is no regular file or cannot be read */
+/**
+ * @throws EngineError `not-found` if the file does not exist, or `refused` if it is unreadable or not a regular file.
+ */
 export function readRunbookBytes(path: string): Uint8Array {
   let file: number | undefined;
   try {
-    // A named pipe would keep its reader waiting for ever, and a device never ends.
+    // Opening a FIFO would block forever, and a device may never reach EOF.
     file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     const state = fstatSync(file);
     if (!state.isFile())

@@ -1,15 +1,17 @@
-/** The published JSON Schema (2020-12) of the front matter and of every block, made from the very types that the parser uses. */
+/** Generates the published JSON Schema (2020-12) for the front matter and all blocks from the parser's own schemas. */
 import { BLOCKS, Contacts, FormerFile } from '../../../contract/runbook.ts';
 import { FrontMatter } from '../../../contract/front-matter.ts';
 import { z } from 'zod';
 import { SystemFile } from '../../../contract/system.ts';
 
-/** One document: `$defs` holds `front-matter`, each block by its word, and `contacts`; the whole accepts any of them. */
+/**
+ * Returns one schema that accepts any of the definitions in `$defs`: `front-matter`, each block type, and `contacts`.
+ */
 export function buildRunbookSchema(): Record<string, unknown> {
-  // A runbook may have these from its system file.
+  // A runbook can inherit these from its system file.
   const front = FrontMatter.partial({ owner: true, reviewed: true });
   const named = { 'front-matter': front, ...BLOCKS, contacts: Contacts, system: SystemFile, former: FormerFile };
-  // Generated as one object so that what several blocks share is written once and referred to.
+  // Generate everything as one object, so shared definitions are emitted once and referenced.
   const { properties, $defs } = z.toJSONSchema(z.object(named), {
     io: 'input',
     target: 'draft-2020-12',
@@ -26,7 +28,7 @@ export function buildRunbookSchema(): Record<string, unknown> {
   };
 }
 
-/** The file's exact text, with one final newline. */
+/** Returns the contents of the schema file, with a trailing newline. */
 export function formatRunbookSchema(): string {
   return `${JSON.stringify(buildRunbookSchema(), null, 2)}\n`;
 }

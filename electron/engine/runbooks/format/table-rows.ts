@@ -1,13 +1,13 @@
-/** A step that is carried out row by row: its command for each row of a table (`for_each`), or its actions in turn. */
+/** Expands a step into rows: one per `for_each` entry, or one per action. */
 import { quoteTemplate } from '../../../contract/quoting.ts';
 import { actionsOf, type StepAction, StepBlock } from '../../../contract/step.ts';
 
 type Row = Readonly<Record<string, string>>;
 
 export interface TableRow {
-  /** The first column as written, or the title of the action. */
+  /** The unexpanded first column, or the action title. */
   name: string;
-  /** The step as if it were written for this row alone. */
+  /** The step, specialised for this row. */
   block: StepBlock;
   action?: StepAction;
 }
@@ -20,7 +20,7 @@ export function rowName(row: Row): string {
   return Object.values(row)[0] ?? '';
 }
 
-/** `{{row.COLUMN}}` becomes what the author wrote into the table, templates included: values are filled in later, once. */
+/** Replaces `{{row.COLUMN}}` with the raw cell. Templates in the cell are expanded later, exactly once. */
 function replaceColumns(text: string, cell: (column: string) => string | undefined): string {
   return text.replace(/\{\{\{\{|\{\{row\.(\w+)([|a-z]*)\}\}/gu, (whole, column: string | undefined, marks: string) => {
     const written = column === undefined ? undefined : cell(column);
@@ -28,14 +28,14 @@ function replaceColumns(text: string, cell: (column: string) => string | undefin
   });
 }
 
-/** For people: a text that stands for all rows. */
+/** Returns display text for all rows, with column names as placeholders. */
 export function withColumnNames(text: string): string {
   return replaceColumns(text, (column) => `‹${column}›`);
 }
 
 const known = new WeakMap<StepBlock, TableRow[]>();
 
-/** None for a step with one command. */
+/** Returns an empty array for a step with a single command. */
 export function rowsOf(block: StepBlock): TableRow[] {
   const rows = known.get(block) ?? [...rowsOfTable(block), ...actionsOf(block).map((one) => rowOfAction(block, one))];
   known.set(block, rows);
@@ -54,7 +54,7 @@ function rowsOfTable(block: StepBlock): TableRow[] {
     const text = JSON.stringify({ ...block, for_each: undefined }, (_key, value: unknown) =>
       typeof value === 'string' ? replaceColumns(value, (column) => cells.get(column)) : value,
     );
-    // Only a column in a pattern can fail here, and the rules for texts refuse that runbook.
+    // Parsing can only fail for a column used in a regex, and the text rules already reject that.
     return { name: rowName(row), block: StepBlock.safeParse(JSON.parse(text)).data ?? withoutTable(block) };
   });
 }

@@ -1,8 +1,8 @@
 /**
- * `{{name}}` in a runbook's text: one pass, a value is never expanded again and never splits an element.
+ * Expands `{{name}}` templates in a single pass. A value is never expanded again or split into several arguments.
  *
- * `{{{{` is a literal `{{`. Names are those of params, captures and decisions, the built-ins, `scratch.X.Y`, `row.X`,
- * `place.X.Y`, and in argv and env `secret_file:NAME`. `{{name|sh}}` quotes the value: see `contract/quoting.ts`.
+ * `{{{{` is a literal `{{`. A name can be a parameter, capture, decision, built-in, `scratch.X.Y`, `row.X` or
+ * `place.X.Y`, or `secret_file:NAME` in argv and env. `{{name|sh}}` quotes the value (see `contract/quoting.ts`).
  */
 import { EngineError } from '../../../contract/errors.ts';
 import { isQuoting, quoteValue } from '../../../contract/quoting.ts';
@@ -13,18 +13,18 @@ const NAME =
   /^(?:(?:row\.)?[a-z][a-z0-9_]{0,63}|scratch\.[a-z][a-z0-9_]{0,63}\.[a-z]{1,16}|place\.[a-z][a-z0-9_-]{0,63}\.[a-z]{1,16}|secret_file:[a-z][a-z0-9_]{0,63})$/u;
 const SECRET_FILE = 'secret_file:';
 
-/** What a scratch resource of each kind offers as `{{scratch.NAME.FIELD}}`. */
+/** The `{{scratch.NAME.FIELD}}` fields provided by each kind of sandbox resource. */
 export const SCRATCH_FIELDS = {
   postgres: ['host', 'port', 'user', 'database'],
   mariadb: ['options'],
   directory: ['path'],
 } as const;
 
-/** Where a filled text goes; it decides what may be in it. */
+/** The context in which a template is used, which determines the allowed content. */
 export type TemplatePlace = 'argv' | 'env' | 'cwd' | 'stdin' | 'path' | 'url' | 'expected' | 'text';
 
 export type TemplatePart = { literal: string } | { name: string; marks?: string };
-/** `offset` counts UTF-16 units from the start of the text. */
+/** `offset` is in UTF-16 code units from the start of the text. */
 export interface TemplateFault {
   offset: number;
   message: string;
@@ -33,18 +33,18 @@ export type ParsedTemplate = { ok: true; parts: TemplatePart[] } | { ok: false; 
 
 export interface FillOptions {
   in: TemplatePlace;
-  /** Names whose values come from a tool's output: such a value may not turn an element of argv into an option. */
+  /** Variables captured from tool output. Their values must not turn an argument into an option. */
   captures?: ReadonlySet<string>;
 }
 
-/** The name of the secret in `secret_file:NAME`, or null. */
+/** Returns NAME from `secret_file:NAME`, or null. */
 export function secretNameIn(name: string): string | null {
   return name.startsWith(SECRET_FILE) ? name.slice(SECRET_FILE.length) : null;
 }
 
 const SECRET_FILE_TEMPLATE = /(\{\{secret_file:[a-z][a-z0-9_]{0,63}\}\})/u;
 
-/** Names of the secrets whose files a text asks for, whatever else is in it. */
+/** Returns the secrets referenced as files, even if the rest of the text is not a valid template. */
 export function secretFilesIn(text: string): string[] {
   return text
     .split(SECRET_FILE_TEMPLATE)
@@ -52,8 +52,8 @@ export function secretFilesIn(text: string): string[] {
 }
 
 /**
- * Fills a text around each `{{secret_file:NAME}}`, which is filled when the program starts.
- * @throws EngineError `refused` when a value would be taken for one
+ * Expands everything except `{{secret_file:NAME}}`, which is expanded when the program starts.
+ * @throws EngineError `refused` if a value would introduce such a template.
  */
 export function fillAroundSecretFiles(written: string, fill: (text: string) => string): string {
   const parts = written.split(SECRET_FILE_TEMPLATE).map((part, index) => (index % 2 === 1 ? part : fill(part)));
@@ -64,7 +64,7 @@ export function fillAroundSecretFiles(written: string, fill: (text: string) => s
   return parts.join('');
 }
 
-/** Splits a text into literals and names; the fault is the first `{{` that is neither a name nor doubled. */
+/** Splits text into literals and variables. Reports the first `{{` that is neither a variable nor escaped. */
 export function parseTemplate(text: string): ParsedTemplate {
   const parts: TemplatePart[] = [];
   let at = 0;
@@ -93,22 +93,22 @@ function faultMessage(text: string, open: number, close: number): string {
   return `"${shown}" is not a template: it reads {{name}}, without spaces`;
 }
 
-/** The distinct names that a text asks for; none when it is not a valid template. */
+/** Returns the distinct variables in a template, or an empty array if it is invalid. */
 export function variablesIn(text: string): string[] {
   const parsed = parseTemplate(text);
   if (!parsed.ok) return [];
   return [...new Set(parsed.parts.flatMap((part) => ('name' in part ? [part.name] : [])))];
 }
 
-/** The names of the values that any text inside a block asks for. */
+/** Returns the variables used by any template in a block. */
 export function valuesFilledInto(block: unknown): string[] {
   return [...JSON.stringify(block).matchAll(/\{\{\{\{|\{\{(\w+)[|}]/gu)].flatMap(([, name]) => name ?? []);
 }
 
 /**
- * The text with every name replaced by its value.
- * @param values by name; `secret_file:NAME` and `scratch.X.Y` are names like any other
- * @throws EngineError `refused` when a name has no value, or the result cannot go where it should
+ * Replaces every variable in a template with its value.
+ * @param values Values by name, including `secret_file:NAME` and `scratch.X.Y`.
+ * @throws EngineError `refused` if a variable is not set, or the result is not allowed in this context.
  */
 export function fillTemplate(text: string, values: Readonly<Record<string, string>>, options: FillOptions): string {
   const parsed = parseTemplate(text);
@@ -131,15 +131,15 @@ export function fillTemplate(text: string, values: Readonly<Record<string, strin
   return filled;
 }
 
-/** In a line for a shell, an argument begins after its opening quote. */
+/** In a shell command line, an argument starts after its opening quote. */
 function beginsArgument(before: TemplatePart | undefined, { marks = '' }: { marks?: string }): boolean {
   return before === undefined || (marks.endsWith('|sh') && 'literal' in before && before.literal.endsWith(" '"));
 }
 
-/** Such an argument inside the shell line for a host: `'--port={{port|optional|sh}}'`. */
+/** Matches an optional argument in a remote shell command line, such as `'--port={{port|optional|sh}}'`. */
 const OPTIONAL_IN_LINE = / '[\w-]+=\{\{([\w.-]+)\|optional\|sh\}\}'/gu;
 
-/** A command without the arguments in which a value that is marked `|optional` is empty. */
+/** Removes arguments whose `|optional` value is empty. */
 export function withoutEmptyOptions(argv: readonly string[], values: Readonly<Record<string, string>>): string[] {
   return argv.flatMap((word) => {
     const name = /^[^{]*\{\{([\w.-]+)\|optional\}\}$/u.exec(word)?.[1];
@@ -148,7 +148,7 @@ export function withoutEmptyOptions(argv: readonly string[], values: Readonly<Re
   });
 }
 
-/** The title of a place without the host or the port whose value is empty. */
+/** Removes an empty host or port from a target's title. */
 export function withoutEmptyAddress(title: string, values: Readonly<Record<string, string>>): string {
   return title.replace(/(?:, port| at) \{\{([\w.-]+)\}\}(?=,|$)/gu, (whole, name: string) =>
     values[name] === '' ? '' : whole,

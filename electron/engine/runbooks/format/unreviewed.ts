@@ -1,4 +1,4 @@
-/** Imported steps that nobody has read yet. While there is one, no run of the runbook starts. */
+/** A runbook cannot run while it has imported steps that have not been reviewed. */
 import { EngineError } from '../../../contract/errors.ts';
 import type { Runbook, Step } from '../../../contract/runbook.ts';
 import { pluralize } from '../../../contract/wording.ts';

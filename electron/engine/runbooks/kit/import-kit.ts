@@ -1,6 +1,6 @@
 /**
- * Brings a signed kit from a stick into the data folder. Nothing is put in place before every byte that was copied has the
- * digest that the list says; until then the former kit stays, and after that one rename makes the new one the kit.
+ * Imports a signed recovery kit from a USB drive into the data folder. The previous kit stays active until every copied
+ * file has been verified against the manifest, and is then replaced with a single rename.
  */
 import { mkdirSync } from 'node:fs';
 import { mkdir, open, type FileHandle } from 'node:fs/promises';
@@ -26,9 +26,9 @@ import { readKitFile, requireFilesMatchList } from './kit-files.ts';
 import { openKitManifest, readKitManifestNote, refuseKit, type KitManifest, type SignedKit } from './kit-manifest.ts';
 import { kitsFolder, leftoverKits, activateKit, newKitName, removeKit } from '../../base/files/kit-place.ts';
 
-/** What stays free on the disk, so that the journal can go on. */
+/** Disk space kept free for the journal. */
 const RESERVE_BYTES = 32 * 1024 * 1024;
-/** A file takes whole blocks, and an entry in its folder. */
+/** Per-file overhead for block rounding and the directory entry. */
 const FILE_BYTES = 4096;
 const PROGRESS_MS = 100;
 
@@ -40,18 +40,19 @@ export interface KitImportHost {
 
 export interface KitImportRequest {
   folder: string;
-  /** Who imports it, for the record. */
+  /** Name of the user, for the audit log. */
   by: string;
   verifiers: readonly Verifier[];
-  /** The reason for going back to an older kit; without it, one is refused. */
+  /** The reason for downgrading. An older kit is rejected without it. */
   older?: string | undefined;
   signal?: AbortSignal | undefined;
   onProgress?: ((progress: KitImportProgress) => void) | undefined;
 }
 
 /**
- * @throws EngineError `not-found` without a kit, `refused` with the reason, `disk` when there is no room or a disk fails, `bad`
- * when it was stopped; in each case the former kit stands
+ * The previous kit stays active if this throws.
+ * @throws EngineError `not-found` if there is no kit, `refused` if it is invalid, `disk` if a disk is full or fails, or
+ * `bad` if the import was cancelled.
  */
 export async function importKit(place: KitImportHost, request: KitImportRequest): Promise<void> {
   const { journal, dataDir } = place;
@@ -89,7 +90,9 @@ function record(journal: Journal, type: NewEvent['type'], data: EventData): void
   journal.append({ type, run: null, actor: 'engine', data });
 }
 
-/** Why somebody must give a reason for this kit; null when it is newer than what is in place, or the very same. */
+/**
+ * Returns why importing this kit counts as a downgrade, or null if it is newer than or identical to the installed kit.
+ */
 export function olderKitReason(
   { number, root }: Pick<SignedKit, 'number' | 'root'>,
   inPlace: Pick<KitImport, 'number' | 'root' | 'at'> | null,
@@ -117,7 +120,7 @@ function requireRoom(dataDir: string, kit: KitManifest): void {
     );
 }
 
-/** Until the link is made everything can be given up; from there on the kit is in place. */
+/** Creating the symlink is the commit point. Until then, the import can be abandoned. */
 async function putInPlace(
   { journal, dataDir, clock }: KitImportHost,
   request: KitImportRequest,
@@ -142,7 +145,7 @@ async function putInPlace(
     const fault = toDiskError(thrown, 'copying the kit');
     const recordFailure = () =>
       record(journal, KIT_IMPORT_FAILED, { name, root: kit.root, reason: errorMessage(fault) });
-    // a full disk may refuse this too; the next start then says that the import was cut off
+    // This can also fail if the disk is full. The next start then reports the import as interrupted.
     if (fault instanceof EngineError && fault.code === 'disk') attempt(recordFailure);
     else recordFailure();
     throw fault;
@@ -179,7 +182,7 @@ async function writeAll(target: FileHandle, bytes: Uint8Array): Promise<void> {
     written += (await target.write(bytes, written, bytes.length - written, null)).bytesWritten;
 }
 
-/** The names of all files, deepest folders first, up to the kit's own. */
+/** Fsyncs the directories of all files, from the deepest up to the kit root. */
 function syncFolders(root: string, files: readonly KitFile[]): void {
   const folders = new Set(
     files.flatMap(({ path }) =>
@@ -194,7 +197,7 @@ function syncFolders(root: string, files: readonly KitFile[]): void {
   syncFolder(dirname(root));
 }
 
-/** Tells at most every tenth of a second, and at the end. */
+/** Reports progress at most every 100 ms, and on completion. */
 export function createProgressReporter(
   clock: Pick<Clock, 'uptime'>,
   { files }: Pick<KitManifest, 'files'>,

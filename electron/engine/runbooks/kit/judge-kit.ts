@@ -1,4 +1,4 @@
-/** Whether the kit in place is the one that was imported, and what its runbooks are worth. */
+/** Verifies that the installed kit is the one that was imported, and checks the signature status of its runbooks. */
 import { hash } from 'node:crypto';
 import { existsSync, lstatSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,13 +11,16 @@ import { kitRoot, activeKitName } from '../../base/files/kit-place.ts';
 
 const RUNBOOKS = 'runbooks';
 
-/** `entry`: what the journal says of the kit that the link leads to; between the rename and its event that is the open import. */
+/**
+ * Returns the journal entry for the kit that the symlink points to. Between the rename and its journal event, this is
+ * the pending import.
+ */
 export function installedKitImport(dataDir: string, { inPlace, open }: KitState): KitImport | null {
   const linked = activeKitName(dataDir);
   return open !== null && open.name === linked ? open : inPlace;
 }
 
-/** @throws EngineError `refused` or `not-found` with what is wrong with the kit in place */
+/** @throws EngineError `refused` or `not-found` if the installed kit is invalid or missing. */
 export function openInstalledKit(dataDir: string, entry: KitImport, verifiers: readonly Verifier[]): SignedKit {
   const linked = activeKitName(dataDir);
   if (linked === null)
@@ -33,13 +36,13 @@ export function openInstalledKit(dataDir: string, entry: KitImport, verifiers: r
   return kit;
 }
 
-/** The keys that signed it were trusted when it was imported, and the record keeps them. */
+/** Includes the signing keys that were trusted at import time, which are stored in the audit log. */
 function allKeys(verifiers: readonly Verifier[], { signers }: KitImport): Verifier[] {
   const known = new Set(verifiers.map(({ vkey }) => vkey));
   return [...verifiers, ...signers.filter(({ vkey }) => !known.has(vkey)).map(({ vkey }) => parseVerifier(vkey))];
 }
 
-/** Where the kit's runbooks lie and how they are judged; null when there is no kit, or none with runbooks. */
+/** Returns the folder and signature status of the kit's runbooks, or null if there is no kit or it has no runbooks. */
 export function judgeKitRunbooks(
   dataDir: string,
   state: KitState,
@@ -58,7 +61,10 @@ export function judgeKitRunbooks(
   }
 }
 
-/** Runbooks that a signed kit lists. @throws EngineError `refused` when one is not as it was signed */
+/**
+ * Reads the runbooks listed in a signed kit.
+ * @throws EngineError `refused` if a runbook was modified after signing.
+ */
 export function runbooksOfSignedKit(folder: string, kit: SignedKit): RunbookSignatures {
   return {
     signature: { state: 'signed', signers: kit.signers.map(({ name }) => name), version: kit.number },
@@ -86,7 +92,10 @@ function readRunbookFiles(folder: string, kit: SignedKit): Map<string, Uint8Arra
   return files;
 }
 
-/** Why the kit in place cannot be relied on, judged by its list, names and sizes; null when it can. Digests are `kit verify`'s. */
+/**
+ * Checks the installed kit's file names and sizes against its manifest, and returns the problem or null. Digests are
+ * checked by `kit verify`.
+ */
 export function kitProblem(dataDir: string, kit: SignedKit): string | null {
   for (const { path, size } of kit.files) {
     const state = lstatSync(join(kitRoot(dataDir), path), { throwIfNoEntry: false });

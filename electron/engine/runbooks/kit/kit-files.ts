@@ -1,4 +1,4 @@
-/** Reading the files of a kit from a disk that nobody vouches for: no links, no devices, and only what the list names. */
+/** Reads kit files from an untrusted disk. Links, devices and files that are not in the manifest are rejected. */
 import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
 import { lstat, open, type FileHandle } from 'node:fs/promises';
@@ -11,19 +11,19 @@ import { refuseKit } from './kit-manifest.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
 
-/** Bytes of the whole kit so far. */
+/** `bytes` is the running total for the whole kit. */
 export type OnKitBytes = (path: string, bytes: number) => void;
 
 export interface KitReadOptions {
   signal?: AbortSignal | undefined;
   onBytes?: OnKitBytes | undefined;
-  /** Takes each chunk before the next is read; the buffer is used again afterwards. */
+  /** Awaited for each chunk before the next is read. The buffer is then reused. */
   take?: (chunk: Uint8Array) => Promise<void>;
 }
 
 /**
- * Every path below the folder but the manifest's. EngineError `refused` for what is neither file nor folder, and for
- * names that no list can hold.
+ * Returns every path below the folder except the manifest.
+ * @throws EngineError `refused` for special files, and for names that are not allowed in a manifest.
  */
 export function listKitPaths(folder: string): string[] {
   const paths = listFilesBelow(folder, '', 0).filter((path) => path !== MANIFEST_FILE);
@@ -31,7 +31,7 @@ export function listKitPaths(folder: string): string[] {
   return paths;
 }
 
-/** @throws EngineError `refused` when a file is missing, of another size, or not in the list */
+/** @throws EngineError `refused` if a file is missing, has the wrong size or is not in the manifest. */
 export async function requireFilesMatchList(folder: string, files: readonly KitFile[]): Promise<void> {
   const listed = new Set(files.map(({ path }) => path));
   const there = new Set(listKitPaths(folder));
@@ -53,9 +53,9 @@ function missing(path: string): never {
 }
 
 /**
- * Reads a file once from its beginning to its end, and says what was read.
- * @throws EngineError `refused` for a link, a device, hard links, or a file that changed under the reading; `disk` when it
- * cannot be read; `bad` when the signal aborts
+ * Reads a file in a single pass and returns its digest and metadata.
+ * @throws EngineError `refused` for a symlink, a device, a hard-linked file or a file that changes during the read,
+ * `disk` on a read error, or `bad` if aborted.
  */
 export async function readKitFile(
   folder: string,

@@ -1,12 +1,12 @@
 /**
- * The signed list of a kit: `FOLDER/MANIFEST`, a signed note.
+ * The kit manifest, `FOLDER/MANIFEST`, is a signed note in this format:
  *
  *     blackstart/kit/v1
  *     number 7
  *     date 2026-11-20T09:12:33Z
  *     made-with 0.1.0
  *     runbooks 12                     (version of runbooks/MANIFEST, or -)
- *     SHA256 SIZE MODIFIED KIND PATH  (sorted by path, one line a file; MODIFIED in seconds since 1970)
+ *     SHA256 SIZE MODIFIED KIND PATH  (one line per file, sorted by path; MODIFIED is Unix time in seconds)
  */
 import { hash } from 'node:crypto';
 import { EngineError } from '../../../contract/errors.ts';
@@ -28,12 +28,12 @@ export interface KitManifest {
   files: readonly KitFile[];
 }
 
-/** A list whose signature holds. */
+/** A manifest with a verified signature. */
 export interface SignedKit extends KitManifest {
   /** SHA-256 of the signed text. */
   root: string;
   signers: { name: string; vkey: string }[];
-  /** The whole note, as it lies in the kit. */
+  /** The complete signed note, as stored in the kit. */
   note: string;
 }
 
@@ -48,7 +48,7 @@ export function formatKitManifest({ number, made_at, made_with, runbooks, files 
   return `${HEADER}\nnumber ${number}\ndate ${made_at}\nmade-with ${made_with}\nrunbooks ${runbooks ?? '-'}\n${lines.join('')}`;
 }
 
-/** @throws EngineError `refused` for anything but the one way to write it */
+/** @throws EngineError `refused` unless the manifest is in canonical form. */
 export function parseKitManifest(text: string): KitManifest {
   const [header, numberLine = '', dateLine = '', withLine = '', runbooksLine = '', ...rest] = text.split('\n');
   const number = /^number ([1-9]\d{0,8})$/u.exec(numberLine)?.[1];
@@ -82,7 +82,9 @@ function parseLine(line: string): KitFile {
   return { sha256, size: Number(size), modified: Number(modified), kind: kind.data, path };
 }
 
-/** @throws EngineError `not-found` without a folder or a manifest, `refused` when it is no text */
+/**
+ * @throws EngineError `not-found` if the folder or manifest is missing, or `refused` if the manifest is not valid text.
+ */
 export function readKitManifestNote(folder: string): string {
   if (!isFolder(folder))
     throw new EngineError('not-found', `${folder} is not a folder.`, {
@@ -96,7 +98,7 @@ export function readKitManifestNote(folder: string): string {
   });
 }
 
-/** @throws EngineError `refused` with the reason: no known key, a wrong signature, a list that cannot be */
+/** @throws EngineError `refused` for an unknown key, a bad signature or an invalid manifest. */
 export function openKitManifest(note: string, verifiers: readonly Verifier[]): SignedKit {
   const { text, signedBy } = openNote(note, verifiers);
   const signers = signedBy.flatMap(
@@ -110,7 +112,7 @@ export function openKitManifest(note: string, verifiers: readonly Verifier[]): S
   };
 }
 
-/** The number that an existing manifest claims, no matter who signed it; null when there is none. */
+/** Returns the number in an existing manifest without verifying its signature, or null if there is no manifest. */
 export function existingKitNumber(folder: string): number | null {
   const note = readManifestNote(folder);
   return note === null ? null : parseKitManifest(splitNote(note).text).number;
@@ -137,7 +139,9 @@ const FOLDERS: Readonly<Record<string, KitKind>> = {
   manifests: 'manifest',
 };
 
-/** Programs lie in `toolbox/` at the top alone; the other kinds are recognised by any folder on the way, or by the file's name. */
+/**
+ * Programs must be in the top-level `toolbox/`. Other kinds are detected from any parent folder or from the file name.
+ */
 export function kitKindOf(path: string): KitKind {
   const parts = path.split('/');
   const name = parts.pop() ?? '';

@@ -1,4 +1,4 @@
-/** The kit board from the readiness of every runbook. Pure. */
+/** Pure functions that build the kit overview from the readiness results of all runbooks. */
 import { checkGroupsOf, KIT_GROUPS } from '../../../contract/check-groups.ts';
 import type { KitOverview, InstalledKit, PinnedTool, KitRow, KitRowState } from '../../../contract/kit.ts';
 import type { CheckResult, ReadinessReport } from '../../../contract/readiness.ts';
@@ -10,14 +10,14 @@ export interface KitOverviewSources {
   laptop: string;
   now: number;
   runbooks: readonly { runbook: Runbook; signature: SignatureState; report: ReadinessReport }[];
-  /** Blackstart itself, and the database servers that the known backups need. */
+  /** Blackstart itself, and the database servers required by the known backups. */
   software?: readonly KitRow[];
   pins: readonly PinnedTool[];
   imported: InstalledKit | null;
   words: string | null;
 }
 
-/** From the best to the worst. */
+/** Ordered from best to worst. */
 const ORDER: readonly KitRowState[] = ['measured', 'said', 'overridden', 'expired', 'unknown', 'failed'];
 
 export function buildKitOverview({
@@ -56,7 +56,7 @@ export function buildKitOverview({
   };
 }
 
-/** Only what blocks a recovery decides; a warning may be out of date. */
+/** Only blockers count. Warnings are allowed to expire. */
 function goodUntil(checks: readonly CheckResult[]): string | null {
   const blockers = checks.filter(({ severity }) => severity === 'blocker');
   const ends = blockers.map((check) =>
@@ -67,7 +67,7 @@ function goodUntil(checks: readonly CheckResult[]): string | null {
   return earliest(ends);
 }
 
-/** The earliest; null when one of them is not known, or when there are none. */
+/** Returns the earliest time, or null if the list is empty or any time is unknown. */
 function earliest(times: readonly (string | null)[]): string | null {
   const known = times.flatMap((time) => time ?? []);
   return known.length < times.length || known.length === 0 ? null : (known.sort()[0] ?? null);
@@ -85,7 +85,7 @@ function worst(states: readonly KitRowState[]): KitRowState {
   return ORDER[Math.max(...states.map((state) => ORDER.indexOf(state)))] ?? 'unknown';
 }
 
-/** `kit 7 of 2026-11-20, signed by release, 214 files; 2 things lack that block a recovery`. */
+/** Summarises the imported kit: its number, date, signers, file count and missing items. */
 function importedRow(imported: InstalledKit | null): KitRow[] {
   if (imported === null) return [];
   const { sheet, problem, lacks, imported_at } = imported;
@@ -107,7 +107,7 @@ function importedRow(imported: InstalledKit | null): KitRow[] {
   ];
 }
 
-/** Runbooks grow old by themselves: what they say was read against the system on the day of their review. */
+/** Runbooks go stale over time, because they are only known to match the system as of their last review. */
 function bundleRow(runbooks: KitOverviewSources['runbooks']): KitRow[] {
   if (runbooks.length === 0) return [];
   const signed = runbooks.filter(({ signature }) => signature.state === 'signed').length;
@@ -139,7 +139,7 @@ function bundleRow(runbooks: KitOverviewSources['runbooks']): KitRow[] {
   ];
 }
 
-/** Many checks of one sort in one row: how many passed, and the worst that did not. */
+/** Summarises a group of checks in one row, with the number that passed and the worst result. */
 function partRow(what: string, checks: readonly CheckResult[]): KitRow[] {
   if (checks.length === 0) return [];
   const states = checks.map(stateOf);

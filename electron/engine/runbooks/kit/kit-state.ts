@@ -1,4 +1,7 @@
-/** What the journal says of imported kits. An import without an end was cut off; `recover-import.ts` brings it to one. */
+/**
+ * Derives the state of imported kits from the journal. An import with no final event was interrupted, and is resolved
+ * by `recover-import.ts`.
+ */
 import { z } from 'zod';
 import type { JournalEvent, JournalReader } from '../../record/journal/journal.ts';
 
@@ -7,13 +10,13 @@ export const KIT_IMPORTED = 'kit.imported';
 export const KIT_IMPORT_FAILED = 'kit.import-failed';
 export const KIT_EVENTS = [KIT_IMPORTING, KIT_IMPORTED, KIT_IMPORT_FAILED];
 
-/** The data of `kit.importing`: who imports what, before the first byte is copied. */
+/** Payload of `kit.importing`, which is written before any data is copied. */
 export const KitImportStarted = z.object({
-  name: z.string(), // of its folder
+  name: z.string(), // Folder name.
   number: z.int(),
   root: z.string(),
   signers: z.array(z.object({ name: z.string(), vkey: z.string() })),
-  manifest: z.object({ sha256: z.string(), size: z.int() }), // a blob: the signed list
+  manifest: z.object({ sha256: z.string(), size: z.int() }), // Blob that contains the signed manifest.
   by: z.string(),
   from: z.string(),
   older_because: z.string().nullable(),
@@ -26,9 +29,9 @@ export interface KitImport extends KitImportStarted {
 
 export interface KitState {
   inPlace: KitImport | null;
-  /** The one before, with another root. */
+  /** The most recent earlier kit with a different root hash. */
   former: KitImport | null;
-  /** Begun, and neither finished nor given up. */
+  /** An import that has started but has not finished or failed. */
   open: KitImport | null;
 }
 

@@ -1,4 +1,4 @@
-/** The imported kits of a data folder: what is in place, what another one would change, and the import. */
+/** Manages the kits in a data folder: shows the installed kit, previews an import and performs it. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { EngineError, toEnvelope } from '../../../contract/errors.ts';
@@ -30,7 +30,7 @@ export interface InstalledKitSources extends Omit<MissingItemSources, 'root' | '
   verifiers: readonly Verifier[];
 }
 
-/** The kit in place with what it lacks; null when none was ever imported. */
+/** Returns the installed kit with its missing items, or null if no kit has been imported. */
 export function viewInstalledKit(facts: InstalledKitSources, runbooks: readonly Runbook[]): InstalledKit | null {
   const { journal, dataDir, verifiers } = facts;
   const state = readKitState(journal);
@@ -59,7 +59,7 @@ function problemOf(dataDir: string, entry: KitImport, verifiers: readonly Verifi
   }
 }
 
-/** The list as the record keeps it, whatever became of the kit. */
+/** Returns the manifest stored in the audit log, which is available even if the kit is gone. */
 function listOf({ manifest }: KitImport, { blobs }: Pick<JournalReader, 'blobs'>): KitManifest {
   return parseKitManifest(splitNote(Buffer.from(blobs.read(manifest.sha256)).toString('utf8')).text);
 }
@@ -69,8 +69,9 @@ function recordedSheet({ root, signers }: KitImport, list: KitManifest): KitSumm
 }
 
 /**
- * What an import would do. Reads the list and the runbooks; the other files are only looked for.
- * @throws EngineError as `importKit` does before it copies, except for an older kit and for room, which the plan tells
+ * Previews an import. Reads the manifest and the runbooks, and only checks that the other files exist.
+ * @throws EngineError The same errors as `importKit` before copying. An older kit and insufficient space are reported
+ * in the plan instead.
  */
 export async function planKit(
   facts: InstalledKitSources,
@@ -104,19 +105,22 @@ export async function planKit(
   };
 }
 
-/** Numbers only grow: past the folder's own, and past that of the kit that is in place here. */
+/** Returns a number higher than both the folder's current kit number and that of the installed kit. */
 export function nextKitNumber(journal: InstalledKitSources['journal'], folder: string): number {
   return Math.max(existingKitNumber(folder) ?? 0, readKitState(journal).inPlace?.number ?? 0) + 1;
 }
 
 export interface KitManager {
-  /** @param trust a verifier key that a person vouches for, besides those that are trusted here */
+  /** @param trust Additional verifier keys that the user has chosen to trust. */
   plan(folder: string, trust?: readonly string[]): Promise<KitImportPlan>;
-  /** @throws EngineError as `importKit` does, and `refused` while another import is under way */
+  /** @throws EngineError The same errors as `importKit`, or `refused` if another import is in progress. */
   import(
     request: Omit<KitImportRequest, 'verifiers'> & { trust?: readonly string[] | undefined },
   ): Promise<InstalledKit>;
-  /** With this laptop's key and the next number. @throws EngineError as `signKit` does, `waiting` while the key is locked */
+  /**
+   * Signs with the device key and the next kit number.
+   * @throws EngineError The same errors as `signKit`, or `waiting` if the key is locked.
+   */
   sign(folder: string, by: string, options?: { number?: number | undefined; signal?: AbortSignal }): Promise<SignedKit>;
 }
 
@@ -124,7 +128,7 @@ export interface KitsDeps extends InstalledKitSources, KitImportHost {
   journal: KitImportHost['journal'];
   runbookDirs: readonly string[];
   library(): LibraryOptions;
-  /** The available runbooks, with those of the kit in place. */
+  /** Returns the available runbooks, including those in the installed kit. */
   runbooks(): Runbook[];
 }
 

@@ -1,4 +1,7 @@
-/** What the runbooks' checks name and the laptop with its kit has not. Looks only whether things are there; whether they hold is readiness. */
+/**
+ * Finds items that runbook checks require but that are missing from both the laptop and its kit. Only existence is
+ * tested here. Validity is left to the readiness checks.
+ */
 import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import type { CheckBlock } from '../../../contract/check.ts';
 import { EngineError } from '../../../contract/errors.ts';
@@ -16,23 +19,23 @@ import { neededPrograms } from '../format/needed-programs.ts';
 export interface MissingItemSources {
   runbooks: readonly Runbook[];
   dataDir: string;
-  /** The kit to look in: the one in place, or the folder of one that is not yet. */
+  /** Root of the installed kit, or of a kit that has not been imported yet. */
   root: string;
-  /** What the kit has, and what it takes away: they tell which systems it is for. */
+  /** Files that the kit contains or removes, used to determine which systems it covers. */
   files: readonly KitFile[];
-  /** Environment of tools, with the toolboxes on its PATH. */
+  /** Tool environment, with the toolboxes on PATH. */
   env: Readonly<Record<string, string>>;
   launcher: string;
 }
 
 type Thing = { program: string } | { path: string };
 
-/** Blockers first, then by kind and name. */
+/** Returns blockers first, then sorts by kind and name. */
 export function findMissingItems(facts: MissingItemSources): MissingItem[] {
   const missing = new Map<string, MissingItem>();
   const systems = new Set<string>();
   for (const runbook of facts.runbooks.filter(({ front }) => front.id !== FIRST_DRILL_ID)) {
-    // it makes its own material
+    // The demo generates its own files.
     const values = valuesOf(runbook, facts);
     if (isKitFor(runbook, values, facts)) systems.add(runbook.front.system);
     for (const check of runbook.checks) {
@@ -57,7 +60,9 @@ export function findMissingItems(facts: MissingItemSources): MissingItem[] {
   );
 }
 
-/** The kit brings the runbook, has a folder with the name of its system, or has files where its checks look. */
+/**
+ * A kit covers a system if it contains the runbook, a folder named after the system, or files that the checks refer to.
+ */
 function isKitFor(
   runbook: Runbook,
   values: Readonly<Record<string, string>>,
@@ -90,7 +95,7 @@ function note(
   });
 }
 
-/** The test of a place also needs the programs inside its command, and the key files of the place. */
+/** A target check also requires the programs nested in its command and the target's key files. */
 function thingsOfCheck({ block, follows }: Check, { system }: Runbook): Thing[] {
   if (block.kind !== 'command' || follows === undefined) return thingsOf(block);
   const words = block.run.map(withoutQuotingMarks);
@@ -138,7 +143,7 @@ function paths(...written: (string | undefined)[]): Thing[] {
   return written.flatMap((path) => (path === undefined ? [] : [{ path }]));
 }
 
-/** What a person would be asked for stays out; a pattern that nothing matches stands for the file that is not there. */
+/** Omits parameters that would be prompted for. A glob with no matches represents the missing file. */
 function valuesOf(runbook: Runbook, { dataDir, root, launcher }: MissingItemSources): Record<string, string> {
   const builtIns = { runbook_dir: dirname(resolve(runbook.path)), data_dir: dataDir, blackstart: launcher };
   const { questions } = resolveParams(runbook, {}, 'live', { builtIns, kitRoot: root });
@@ -149,7 +154,7 @@ function valuesOf(runbook: Runbook, { dataDir, root, launcher }: MissingItemSour
   return { ...Object.fromEntries([...patterns, ...given]), ...builtIns };
 }
 
-/** The thing as it is named to people when it is not there; nothing when it is, or when nobody can say what it would be. */
+/** Returns the display name of a missing item, or nothing if it exists or its name cannot be determined. */
 function lackingOf(
   thing: Thing,
   runbook: Runbook,
@@ -172,7 +177,7 @@ function filled(written: string, values: Readonly<Record<string, string>>): stri
   }
 }
 
-/** A stick that is mounted `noexec` has the program all the same: the import makes it one that runs. */
+/** A program on a drive mounted `noexec` still counts, because the import makes it executable. */
 function hasProgram(name: string, { env, root }: MissingItemSources): boolean {
   return (
     findProgramPath(name, env) !== null ||
@@ -209,7 +214,7 @@ export function compareKits(former: readonly HashedFile[], newer: readonly Hashe
   };
 }
 
-/** Files that went away; one that only has another name is still there. */
+/** Returns the files that were removed. A renamed file does not count as removed. */
 export function findRemovedFiles(former: readonly KitFile[], newer: readonly KitFile[]): KitFile[] {
   const [paths_, digests] = [new Set(newer.map(({ path }) => path)), new Set(newer.map(({ sha256 }) => sha256))];
   return former.filter(({ path, sha256 }) => !paths_.has(path) && !digests.has(sha256));

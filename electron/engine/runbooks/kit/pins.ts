@@ -1,4 +1,4 @@
-/** Tools pinned to their digest: from then on the very same file is wanted, whatever a runbook leaves open. */
+/** Pins tools by digest. A pinned tool must match exactly, even if a runbook would accept other versions. */
 import { z } from 'zod';
 import { EngineError } from '../../../contract/errors.ts';
 import { PinnedTool } from '../../../contract/kit.ts';
@@ -10,7 +10,7 @@ export const KIT_PINNED = 'kit.pinned';
 
 const Pinned = PinnedTool.omit({ at: true });
 
-/** By the tool's name; the newest pin of a tool counts. */
+/** Keyed by tool name. The latest pin for a tool wins. */
 export type PinnedTools = ReadonlyMap<string, PinnedTool>;
 
 export function reducePinEvents(events: Iterable<JournalEvent>, from: PinnedTools = new Map()): PinnedTools {
@@ -28,8 +28,8 @@ export function readPinnedTools(journal: Pick<JournalReader, 'events'>): PinnedT
 const ToolName = z.string().regex(/^[^\s/\\]+$/u);
 
 /**
- * Pins programs as they lie on the toolbox or the PATH of `env` now: all of them or none.
- * @throws EngineError `usage` for a path, `not-found` for a program that is not there
+ * Atomically pins the programs currently found in the toolbox or on the PATH of `env`.
+ * @throws EngineError `usage` if a path is given, or `not-found` if a program is missing.
  */
 export async function pinTools(
   journal: Journal,

@@ -1,4 +1,4 @@
-/** After a crash: an import that was cut off is brought to its end, and what it left behind is removed. */
+/** Resolves an import that was interrupted by a crash, and removes its leftover files. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { withDiskErrors } from '../../base/files/durable-file.ts';
@@ -6,7 +6,10 @@ import type { Journal, NewEvent } from '../../record/journal/journal.ts';
 import { KIT_IMPORT_FAILED, KIT_IMPORTED, readKitState } from './kit-state.ts';
 import { kitsFolder, leftoverKits, activeKitName, activateKit, removeKit } from '../../base/files/kit-place.ts';
 
-/** Only the holder of the data folder's lock may. The link decides: it is made when the whole kit is on the disk. */
+/**
+ * The caller must hold the data folder lock. The symlink is the commit point, and is only created once the whole kit is
+ * on disk.
+ */
 export function recoverImport(journal: Journal, dataDir: string): void {
   const { open, inPlace } = readKitState(journal);
   withDiskErrors('clearing up after an import', () => {

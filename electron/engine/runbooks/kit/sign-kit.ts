@@ -1,4 +1,4 @@
-/** Makes a folder a kit: the signed list of everything below it. */
+/** Turns a folder into a kit by writing a signed manifest of its contents. */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { KitFile } from '../../../contract/kit.ts';
@@ -20,13 +20,16 @@ import {
 export interface SignKitRequest {
   signer: Signer;
   number: number;
-  /** Milliseconds since 1970. */
+  /** Unix time in milliseconds. */
   now: number;
   onBytes?: OnKitBytes;
   signal?: AbortSignal;
 }
 
-/** @throws EngineError `refused` when the folder holds what cannot be signed, or `number` is not above the present one */
+/**
+ * @throws EngineError `refused` if the folder contains a file that cannot be signed, or `number` is not higher than the
+ * current one.
+ */
 export async function signKit(folder: string, request: SignKitRequest): Promise<SignedKit> {
   const { signer, number, now, onBytes, signal } = request;
   const present = existingKitNumber(folder);

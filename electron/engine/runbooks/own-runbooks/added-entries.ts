@@ -1,4 +1,4 @@
-/** Added runbooks as the library lists them: read as they are now, and compared with what was signed. */
+/** Builds library entries for added runbooks, comparing their current contents with what was signed. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { EngineError, toEnvelope } from '../../../contract/errors.ts';
@@ -16,7 +16,10 @@ export interface AddedSources extends Pick<LibraryOptions, 'verifiers' | 'verify
   dataDir: string;
 }
 
-/** A file that came with several additions is listed once: as it was added last, or as it was signed if its text is the same. */
+/**
+ * A file that was added more than once is listed once. The latest addition wins, unless a signed one has identical
+ * content.
+ */
 export function listAddedEntries(sources: AddedSources): LibraryEntry[] {
   const listed = new Map<string, { entry: LibraryEntry; at: string }>();
   for (const addition of readAdditions(sources.journal))
@@ -30,11 +33,11 @@ export function listAddedEntries(sources: AddedSources): LibraryEntry[] {
   return [...listed.values()].map(({ entry }) => entry);
 }
 
-/** Never empty: what is gone is listed with its error, so that nobody misses it only on the day. */
+/** Never returns an empty array. A missing runbook is listed with an error, so it is noticed before an incident. */
 export function entriesOfAddition(addition: Addition, sources: AddedSources): LibraryEntry[] {
   const place = { folder: folderOf(addition, sources.dataDir), file: addition.file };
   const path = join(place.folder, place.file ?? '');
-  // A disk that does not answer must not take the other runbooks with it.
+  // An unavailable disk must not prevent other runbooks from being listed.
   const entries = attempt(() => (existsSync(path) ? readEntries(place) : [])) ?? [];
   if (entries.length === 0) {
     const error = new EngineError('not-found', `There is no runbook at ${path} any more.`, {
@@ -52,7 +55,7 @@ function judge(
   entries: readonly LibraryEntry[],
   { journal, verifiers = [], verify }: AddedSources,
 ): RunbookSignatures {
-  // A folder that its authors signed keeps their signature.
+  // A folder signed by its authors keeps their signature.
   if (addition.signature === null)
     return place.file === null ? checkRunbookSignatures(place.folder, verifiers, verify) : NOT_SIGNED;
   const altered = (reason: string): RunbookSignatures => ({
@@ -64,7 +67,7 @@ function judge(
     const { files, bytes } = surveyFiles(place, entries);
     if (formatSignedList(files) === text)
       return { signature: { state: 'signed', signers: signedBy.map(({ name }) => name) }, files: bytes };
-    // It may have been signed again as a folder.
+    // The folder may have been re-signed since.
     const ofFolder = place.file === null ? checkRunbookSignatures(place.folder, verifiers, verify) : NOT_SIGNED;
     if (ofFolder.signature.state === 'signed') return ofFolder;
     const { changed, added, removed } = compareFiles(readRecordedFiles(journal, addition), files);

@@ -1,4 +1,4 @@
-/** Adds, updates and removes a person's own runbooks. Nothing is ever written into the folder that they come from. */
+/** Adds, updates and removes the user's runbooks. The source folder is never modified. */
 import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
@@ -44,7 +44,7 @@ export class AddedRunbookManager {
     return readAdditions(this.#deps.journal).map((addition) => this.#view(addition));
   }
 
-  /** The file to edit: a change to a copy would be lost at the next update. */
+  /** Returns the file to edit. Changes to the copy would be lost at the next update. */
   originalOf(path: string): string {
     for (const addition of readAdditions(this.#deps.journal)) {
       const folder = folderOf(addition, this.#deps.dataDir) + sep;
@@ -58,7 +58,7 @@ export class AddedRunbookManager {
     return planAddition(resolve(path), this.#deps).plan;
   }
 
-  /** @throws EngineError `refused` with the reason, `waiting` while the key is locked, `disk` */
+  /** @throws EngineError `refused`, `disk`, or `waiting` if the key is locked. */
   async add(request: AddRequest): Promise<AddedRunbooks> {
     const { journal, dataDir } = this.#deps;
     const by = this.#requireReady(request.by);
@@ -72,7 +72,7 @@ export class AddedRunbookManager {
     const staging = newStagingName();
     this.#isCopying = true;
     try {
-      recoverCopies(journal, dataDir); // an update knows only the files of the version before it
+      recoverCopies(journal, dataDir); // An update only tracks the files of the previous version.
       createPrivateFolder(addedFolder(dataDir));
       if (copy !== null) await stageFiles(place.folder, survey, join(addedFolder(dataDir), staging));
       const files = blob(JSON.stringify(survey.files));
@@ -103,7 +103,7 @@ export class AddedRunbookManager {
     return this.#view(this.#find(plan.from));
   }
 
-  /** @throws EngineError `not-found`, or `refused` while a run of it is open */
+  /** @throws EngineError `not-found`, or `refused` if the runbook has an open run. */
   remove(from: string, name: string): AddedRunbooks {
     const by = this.#requireReady(name);
     const addition = this.#find(from);
@@ -134,14 +134,14 @@ export class AddedRunbookManager {
     removeFiles(readRecordedFiles(this.#deps.journal, addition), folderOf(addition, this.#deps.dataDir));
   }
 
-  /** @returns the name for the record */
+  /** @returns The name to record in the audit log. */
   #requireReady(by: string): string {
     if (this.#isCopying) refuse('Another runbook is being copied.', 'Wait until it has finished.');
     if (by.trim() !== '') return by.trim();
     throw new EngineError('usage', 'Your name is missing.', { hint: 'Give your name. The record keeps it.' });
   }
 
-  /** An open run may still need the files beside its runbook. */
+  /** An open run may still need the runbook's supporting files. */
   #requireUnused(addition: Addition): void {
     const ids = entriesOfAddition(addition, this.#deps).flatMap(idsOf);
     const open = this.#deps.runs().find(({ state, runbook }) => !isFinalRunStatus(state) && ids.includes(runbook.id));

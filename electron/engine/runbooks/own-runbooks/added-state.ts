@@ -1,4 +1,4 @@
-/** What the journal says of added runbooks. */
+/** Derives the list of added runbooks from the journal. */
 import { dirname, join, relative } from 'node:path';
 import { z } from 'zod';
 import { readBlobText } from '../../record/journal/blob-text.ts';
@@ -10,21 +10,21 @@ export const RUNBOOKS_REMOVED = 'runbooks.removed';
 const Blob = z.object({ sha256: z.string(), size: z.int() });
 const AddedEvent = z.object({
   from: z.string(),
-  file: z.string().nullable(), // its name; null for a folder
+  file: z.string().nullable(), // File name, or null for a folder.
   copy: z
     .string()
     .regex(/^[0-9a-f]{12}$/u)
-    .nullable(), // a folder in DATA/added; null for a link
+    .nullable(), // Folder in DATA/added, or null for a link.
   by: z.string(),
   files: Blob, // `RecordedFile[]`
-  signature: Blob.nullable(), // a signed note
-  supersedes: z.array(z.string()).optional(), // earlier additions, by `from`, all of whose runbooks this one has
-  staging: z.string().optional(), // a folder in DATA/added, where the files wait until they are moved into the copy
+  signature: Blob.nullable(), // Signed note.
+  supersedes: z.array(z.string()).optional(), // The `from` of earlier additions whose runbooks are all included in this one.
+  staging: z.string().optional(), // Folder in DATA/added that holds the files until they are moved into the copy.
 });
-/** `replaces`: the list of the files that lay in the same copy before. */
+/** `replaces` is the file list of the previous version of the same copy. */
 export type Addition = z.infer<typeof AddedEvent> & { at: string; replaces: z.infer<typeof Blob> | null };
 
-/** `sha256` is null for data. */
+/** `sha256` is null for data files. */
 const RecordedFile = z.object({ path: z.string(), size: z.int(), sha256: z.string().nullable() });
 export type RecordedFile = z.infer<typeof RecordedFile>;
 
@@ -53,13 +53,13 @@ export function addedFolder(dataDir: string): string {
   return join(dataDir, 'added');
 }
 
-/** Where the runbooks are read from. It stays the same through every update, since open runs refer to it. */
+/** Returns the folder that the runbooks are read from. It is stable across updates, because open runs refer to it. */
 export function folderOf({ from, file, copy }: Pick<Addition, 'from' | 'file' | 'copy'>, dataDir: string): string {
   if (copy !== null) return join(addedFolder(dataDir), copy);
   return file === null ? from : dirname(from);
 }
 
-/** Where a file of an addition came from. */
+/** Returns the source path of an added file. */
 export function originalPath(addition: Addition, path: string, dataDir: string): string {
   return join(folderOf({ ...addition, copy: null }, dataDir), relative(folderOf(addition, dataDir), path));
 }

@@ -1,4 +1,7 @@
-/** The copy of added runbooks in the data folder. Files are replaced one by one: what a run wrote beside them stays. */
+/**
+ * Maintains the copy of added runbooks in the data folder. Files are replaced individually, so files written by a run
+ * are preserved.
+ */
 import { existsSync, mkdirSync, rmdirSync, rmSync } from 'node:fs';
 import { chmod, copyFile, mkdir, open, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
@@ -8,7 +11,10 @@ import { attempt } from '../../base/platform/attempt.ts';
 import type { RecordedFile } from './added-state.ts';
 import type { Survey } from './survey.ts';
 
-/** Durable when it resolves. Times are kept, since they may say how old a backup is; and a script stays startable. */
+/**
+ * The files are durable once this resolves. Preserves timestamps, which can indicate a backup's age, and the executable
+ * bit.
+ */
 export async function stageFiles(from: string, { files, bytes }: Survey, staging: string): Promise<void> {
   for (const { path } of files) {
     const [source, target, content] = [join(from, path), join(staging, path), bytes.get(path)];
@@ -27,9 +33,9 @@ export async function stageFiles(from: string, { files, bytes }: Survey, staging
   syncFolders(files, staging);
 }
 
-/** Can be repeated after a crash: it moves what is still staged. */
+/** Safe to repeat after a crash, because it only moves files that are still staged. */
 export function moveFiles(staging: string, files: readonly RecordedFile[], folder: string): void {
-  // A file that is moved into a folder whose name is not durable yet would be lost with it.
+  // Fsync new directories first, or a file moved into one could be lost with it.
   for (const place of foldersOf(files, folder)) mkdirSync(place, { recursive: true });
   syncFolders(files, folder);
   for (const { path } of files)
@@ -37,11 +43,11 @@ export function moveFiles(staging: string, files: readonly RecordedFile[], folde
   syncFolders(files, folder);
 }
 
-/** Durably: a file that came back after a power cut would break the signature. */
+/** The removal must be durable, because a file that reappears after a power failure would invalidate the signature. */
 export function removeFiles(files: readonly RecordedFile[], folder: string): void {
-  // After a crash, a folder of the new version may already stand in the place of a file, or a file in that of a folder.
+  // After a crash, the new version may already have replaced a file with a folder, or the reverse.
   for (const { path } of files) if (attempt(() => isFile(join(folder, path))) === true) rmSync(join(folder, path));
-  for (const place of foldersOf(files, folder)) attempt(() => rmdirSync(place)); // only those that are empty
+  for (const place of foldersOf(files, folder)) attempt(() => rmdirSync(place)); // Only removes empty folders.
   syncFolders(files, folder);
 }
 
@@ -49,7 +55,7 @@ function syncFolders(files: readonly RecordedFile[], folder: string): void {
   for (const place of [...foldersOf(files, folder), dirname(folder)]) if (existsSync(place)) syncFolder(place);
 }
 
-/** Deepest first. */
+/** Returns the deepest folders first. */
 function foldersOf(files: readonly RecordedFile[], folder: string): string[] {
   const all = files.flatMap(({ path }) =>
     path.split('/').map((_, depth, parts) => join(folder, ...parts.slice(0, depth))),

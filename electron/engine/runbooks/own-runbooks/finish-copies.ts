@@ -1,6 +1,6 @@
 /**
- * Brings staged files into the copy of added runbooks. The record decides: it names a staging folder when all of it is on the
- * disk. So after a crash a named one is moved to its end, and any other is removed.
+ * Moves staged files into the copy of added runbooks. The journal entry is the commit point, and only names a staging
+ * folder once it is fully on disk. After a crash, a recorded staging folder is rolled forward and any other is deleted.
  */
 import { randomBytes } from 'node:crypto';
 import { rmSync } from 'node:fs';
@@ -19,7 +19,7 @@ export function newStagingName(): string {
   return `${STAGING}-${randomBytes(6).toString('hex')}`;
 }
 
-/** Only for the holder of the data folder's lock. */
+/** The caller must hold the data folder lock. */
 export function finishCopy(journal: Source, dataDir: string, name: string): void {
   const staging = join(addedFolder(dataDir), name);
   const addition = readAdditions(journal).find((one) => one.staging === name);
@@ -36,7 +36,7 @@ export function finishCopy(journal: Source, dataDir: string, name: string): void
   rmSync(staging, { recursive: true, force: true });
 }
 
-/** Never throws: a copy that cannot be finished must not hold up a recovery. It is tried again the next time. */
+/** Never throws, because an unfinished copy must not block a recovery. It is retried on the next call. */
 export function recoverCopies(journal: Source, dataDir: string): void {
   for (const name of namesInFolder(addedFolder(dataDir)))
     if (name.startsWith(STAGING)) attempt(() => finishCopy(journal, dataDir, name));

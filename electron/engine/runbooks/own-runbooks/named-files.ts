@@ -1,4 +1,4 @@
-/** The files and folders that a runbook names relative to itself, as far as they exist. */
+/** Finds the existing files and folders that a runbook references by relative path. */
 import { existsSync, globSync } from 'node:fs';
 import { dirname, isAbsolute, resolve } from 'node:path';
 import type { Runbook } from '../../../contract/runbook.ts';
@@ -11,12 +11,15 @@ const OWN_FOLDER = '{{runbook_dir}}/';
 const PATH_FIELD = /^(?:at|path|sums|file|glob|cwd|template_file|people|attach|cert|key|ca|chain)$/u;
 const COMMAND_FIELD = /^(?:run|pipe|stop|env|params|for_each|tool|default|rehearsal)$/u;
 
-/** Absolute paths. `all` includes `data`. `live` are places of the system: what lies there changes, and is not the runbook's. */
+/**
+ * Returns absolute paths. `all` includes `data`. `live` lists the system's targets, whose contents change and do not
+ * belong to the runbook.
+ */
 export function findNamedFiles(runbook: Runbook): Record<'all' | 'data' | 'secrets' | 'live', string[]> {
   const { front, checks, steps, audiences } = runbook;
   const { keys = [], live = [] } = runbook.system?.files ?? {};
   const params = shownParams(runbook).map(([, param]) => param);
-  // The `at` of a step is the name of its place, and no path.
+  // A step's `at` is a target name, not a path.
   const placed = steps.flatMap(({ block, rehearsed }) =>
     [block, rehearsed ?? []].flat().map((one) => ({ ...one, at: undefined })),
   );
@@ -57,7 +60,8 @@ function namedIn(value: unknown, as: 'path' | 'command' | 'text', runbook: Runbo
   const folder = dirname(resolve(runbook.path));
   const text = withDefaults(value, runbook);
   if (as === 'path') return matchesOf(text.replace(/#[\w-]+$/u, ''), folder);
-  // A whole argument may be a name with blanks. A bare word such as `backup` is rarely meant as the folder of that name.
+  // The whole argument may be a file name with spaces. A bare word such as `backup` rarely refers to a folder of that
+  // name.
   const words = new Set([text, text.replace(/^[\w-]+=/u, ''), ...text.split(/file:\/\/|[\s=@'"<>|;&()]+/u)]);
   return [...words].flatMap((word) => {
     if (word.startsWith(OWN_FOLDER)) return matchesOf(word, folder);
@@ -66,7 +70,7 @@ function namedIn(value: unknown, as: 'path' | 'command' | 'text', runbook: Runbo
   });
 }
 
-/** A parameter at the start of a path says where it is; one further on may have any value. */
+/** A parameter at the start of a path is replaced with its default. One later in the path can match any value. */
 function withDefaults(text: string, { front }: Runbook): string {
   return withoutQuotingMarks(text)
     .replace(/(?<=^|[\s=])\{\{\s*(\w+)\s*\}\}/gu, (whole, name: string) =>

@@ -1,4 +1,4 @@
-/** Tells a runbook, however broken, from a page or script that has to be imported first. */
+/** Distinguishes a runbook, even an invalid one, from a page or script that must be imported first. */
 import { SIZE_LIMITS } from '../../../contract/limits.ts';
 import { isFile } from '../../base/files/file-access.ts';
 import { readTextFile } from '../../base/files/read-text-file.ts';

@@ -1,4 +1,4 @@
-/** What adding a file or folder would do: its runbooks with what the linter says, and the files that come with them. */
+/** Previews adding a file or folder: its runbooks, their lint findings and the files to be included. */
 import { hash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { basename, dirname, sep } from 'node:path';
@@ -28,11 +28,11 @@ const SHOWN_CHARACTERS = 200;
 
 export interface PlanSources extends AddedSources {
   clock: Clock;
-  /** Everything in the library. */
+  /** Returns all library entries. */
   available(): LibraryEntry[];
 }
 
-/** @throws EngineError `not-found` without a runbook, `refused` as `surveyFiles` does */
+/** @throws EngineError `not-found` if there is no runbook, or `refused` as for `surveyFiles`. */
 export function planAddition(
   from: string,
   sources: PlanSources,
@@ -58,7 +58,7 @@ export function planAddition(
   const runbooks = linted.map(({ path, findings }) => {
     const entry = entries.find((one) => one.path === path);
     const decoded = decodeText(entry?.bytes ?? new Uint8Array());
-    // What has no id may be any file, also one with a password in its first line.
+    // A file without an id could be anything, including a file with a password on its first line.
     const lines = decoded.ok && (entry?.id != null || path.endsWith('.md')) ? decoded.text.split('\n') : [];
     const taken = entry === undefined ? [] : takenIds(entry, [...others, ...entries], lines);
     return {
@@ -88,7 +88,9 @@ export function planAddition(
   return { plan, place, survey, former, superseded };
 }
 
-/** A file that was added before, alone or with others, is no duplicate of itself. `again` has the paths under which it is listed. */
+/**
+ * A file that was already added, alone or in a folder, is not a duplicate of itself. `again` lists its existing paths.
+ */
 function findAddedAgain(from: string, entries: readonly LibraryEntry[], sources: AddedSources) {
   const others = readAdditions(sources.journal).filter((addition) => addition.from !== from);
   const overlaps = others.map((addition) => {
@@ -98,7 +100,7 @@ function findAddedAgain(from: string, entries: readonly LibraryEntry[], sources:
     );
     return { addition, again, isWhole: again.length === paths.length };
   });
-  // One file does not take the place of its folder, where more runbooks may come.
+  // A single file does not supersede its folder, which may get more runbooks later.
   const isCovered = ({ file, from: other }: Addition): boolean => file !== null || other.startsWith(`${from}${sep}`);
   return {
     again: overlaps.flatMap(({ again }) => again),

@@ -1,4 +1,7 @@
-/** What belongs to an added file or folder: all of a folder; of a file, the runbooks that it calls and the files that they name. */
+/**
+ * Determines the files to add. For a folder, this is everything in it. For a file, it is the runbooks that it calls and
+ * the files that they reference.
+ */
 import { hash } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
@@ -20,19 +23,19 @@ import { findNamedFiles } from './named-files.ts';
 const MAX_FILES = 5_000;
 const MAX_DEPTH = 16;
 const MAX_SIGNED_BYTES = 256 * 1024 * 1024;
-/** Of version control, package managers, editors and file managers. */
+/** Files created by version control, package managers, editors and file managers. */
 const IGNORED = /^(?:\.git|node_modules|\.DS_Store|Thumbs\.db|\..+\.sw[a-p]|.+~|\.#.+)$/u;
 const TOO_MUCH = 'Add only the runbook file, or move the runbooks into a folder of their own.';
 
 export interface RunbookPlace {
   folder: string;
-  /** Null: the whole folder. */
+  /** Null for the whole folder. */
   file: string | null;
 }
 
 export interface Survey {
   files: RecordedFile[];
-  /** The very bytes that were hashed, by relative path. */
+  /** The exact bytes that were hashed, keyed by relative path. */
   bytes: Map<string, Uint8Array>;
   linkOnly: string | null;
 }
@@ -49,7 +52,7 @@ export function readEntries({ folder, file }: RunbookPlace): LibraryEntry[] {
   const read = (name: string): LibraryEntry => entryOf(join(folder, name), NOT_SIGNED);
   if (file === null) return runbookPaths(folder).map(read);
   const entries = [read(file)];
-  // The list grows while it is read. Called runbooks are looked for where the linter looks.
+  // The list grows during iteration. Called runbooks are resolved the same way as in the linter.
   for (const { runbook } of entries)
     for (const { block } of runbook?.steps ?? []) {
       if (block.kind !== 'call') continue;
@@ -64,7 +67,7 @@ export function readEntries({ folder, file }: RunbookPlace): LibraryEntry[] {
   return entries;
 }
 
-/** @throws EngineError `refused` when it is too much, or cannot be read */
+/** @throws EngineError `refused` if the files exceed the limits or cannot be read. */
 export function surveyFiles({ folder, file }: RunbookPlace, entries: readonly LibraryEntry[]): Survey {
   const named = entries.flatMap(({ runbook }) => (runbook === null ? [] : [findNamedFiles(runbook)]));
   const texts = entries.flatMap(({ path, included = [] }) => [
@@ -79,7 +82,7 @@ export function surveyFiles({ folder, file }: RunbookPlace, entries: readonly Li
   );
   const live = named.flatMap((one) => one.live);
   const needed = filesBelow([...texts, ...named.flatMap((one) => one.all)], new Set([...backups, ...live]));
-  // Checksums and logs come and go with the backups beside them.
+  // Checksum and log files rotate together with their backups.
   const companions = [...new Set([...backups].map((path) => dirname(path)))].flatMap((place) =>
     namesIn(place)
       .map((name) => join(place, name))
@@ -133,7 +136,7 @@ function namesIn(folder: string): string[] {
   return names.filter((name) => !IGNORED.test(name) && !isTemporaryName(name));
 }
 
-/** Links are followed, as a step would follow them. */
+/** Follows symlinks, as a step would. */
 function filesBelow(paths: readonly string[], except: ReadonlySet<string> = new Set(), most = MAX_FILES): Set<string> {
   const files = new Set<string>();
   const visit = (path: string, top: string, depth: number): void => {
@@ -149,7 +152,7 @@ function filesBelow(paths: readonly string[], except: ReadonlySet<string> = new 
   return files;
 }
 
-/** What a signature signs. */
+/** Returns the text that is signed. */
 export function formatSignedList(files: readonly RecordedFile[]): string {
   const lines = files.flatMap(({ sha256, size, path }) =>
     sha256 === null ? [] : `${sha256} ${size} ${JSON.stringify(path)}\n`,
@@ -157,7 +160,7 @@ export function formatSignedList(files: readonly RecordedFile[]): string {
   return `blackstart/added-runbooks/v1\n${lines.join('')}`;
 }
 
-/** Data is left out. */
+/** Ignores data files. */
 export function compareFiles(before: readonly RecordedFile[], now: readonly RecordedFile[]): KitChanges {
   const signed = (files: readonly RecordedFile[]) => files.filter(({ sha256 }) => sha256 !== null);
   return compareKits(signed(before), signed(now));

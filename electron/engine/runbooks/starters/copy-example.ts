@@ -1,4 +1,4 @@
-/** An example system as somebody's own: its files under another name, with their values. */
+/** Copies an example system under a new name, with the user's parameter values. */
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isMap, isNode, isScalar, parseDocument } from 'yaml';
@@ -19,20 +19,20 @@ import { capitalize } from '../../../contract/wording.ts';
 
 export interface ExampleCopy {
   system: string;
-  /** The text of each file, by its path in the new folder. */
+  /** File contents, keyed by path in the new folder. */
   files: Map<string, string>;
-  /** The values that a person has set. */
+  /** Parameters that the user has set. */
   given: Set<string>;
 }
 
 export interface OpenValue {
   name: string;
   param: Param;
-  /** The comment behind it in the system file. */
+  /** The trailing comment in the system file. */
   note: string | null;
 }
 
-/** Longer names would make the ids of the runbooks too long. */
+/** A longer name would make the runbook ids too long. */
 const LONGEST_NAME = 30;
 
 export function listExamples(): { name: string; title: string }[] {
@@ -45,7 +45,7 @@ export function listExamples(): { name: string; title: string }[] {
   });
 }
 
-/** @throws EngineError `usage` for a name that a system cannot have */
+/** @throws EngineError `usage` if the system name is invalid. */
 export function copyExample(example: string, system: string, author: Author): ExampleCopy {
   if (!Id.safeParse(system).success || system.length > LONGEST_NAME || system === example)
     throw new EngineError('usage', `"${system}" cannot be the name of the copy.`, {
@@ -64,7 +64,7 @@ export function copyExample(example: string, system: string, author: Author): Ex
   return { system, files, given: new Set() };
 }
 
-/** What another team has to look at: the values that are set beforehand, and that nobody has given yet. */
+/** Returns the parameters to review, which have a default from the example and have not been set by the user. */
 export function listOpenValues({ system, files, given }: ExampleCopy): OpenValue[] {
   const { values = {} } = findSystem(system, (file) => bytesOf(files, file)).system ?? {};
   const document = parseDocument(files.get(SYSTEM_FILE) ?? '');
@@ -82,8 +82,8 @@ function bytesOf(files: ExampleCopy['files'], path: string): Buffer | null {
 }
 
 /**
- * In a name of SQL, a hyphen cannot stand. What the application itself names stays: a variable in capitals, and the label that its
- * chart gives the pods. With another label, a wait for no pods would end while they still run.
+ * SQL identifiers cannot contain hyphens. Names defined by the application are kept: upper-case variables, and the pod
+ * label set by its chart. With a different label, a wait for zero pods would succeed while they are still running.
  */
 function renamed(text: string, from: string, to: string): string {
   return text.replace(
@@ -97,14 +97,16 @@ function renamed(text: string, from: string, to: string): string {
   );
 }
 
-/** The names of the application's own that the copy keeps. */
+/** Returns the application-defined names that were not renamed in the copy. */
 export function listKeptNames({ files }: ExampleCopy, example: string): string[] {
   const name = new RegExp(String.raw`[\w./=]*(?<![a-z])${example}(?![a-z])\w*`, 'giu');
   const found = [...files.values()].flatMap((text) => text.match(name) ?? []);
   return [...new Set(found.map((one) => one.replace(/^.*=(?=[^=]+=|[A-Z_]+$)/u, '')))].toSorted();
 }
 
-/** The example's past tests, its document and its verified contacts are not facts of the copy. */
+/**
+ * Removes the example's test history, source document and contact verification dates, which do not apply to the copy.
+ */
 function asOwn(text: string, { owner, now }: Author): string {
   return text
     .replace(/^(?:history|source):.*\n(?:[ -] .*\n)*/gmu, '')
@@ -115,7 +117,8 @@ function asOwn(text: string, { owner, now }: Author): string {
 }
 
 /**
- * Open values that contain the former one follow it, as a path follows its folder. The bare name of the system is in too many for that.
+ * Also updates unset parameters that contain the old value, such as a path below a folder. The bare system name is
+ * excluded, because it occurs in too many values.
  * @throws EngineError `usage`
  */
 export function setValue(copy: ExampleCopy, name: string, value: string): void {
@@ -132,7 +135,7 @@ export function setValue(copy: ExampleCopy, name: string, value: string): void {
   }
 }
 
-/** Changes only that value in the system file; its comments and its order stay. */
+/** Changes only this value in the system file, preserving comments and order. */
 function writeValue({ files, system }: ExampleCopy, name: string, value: string): void {
   const { values = {} } = findSystem(system, (file) => bytesOf(files, file)).system ?? {};
   const text = files.get(SYSTEM_FILE) ?? '';
@@ -159,7 +162,10 @@ function writeValue({ files, system }: ExampleCopy, name: string, value: string)
   );
 }
 
-/** @returns the ids of its runbooks @throws EngineError `refused` when the values break a runbook */
+/**
+ * @returns The runbook ids.
+ * @throws EngineError `refused` if the values make a runbook invalid.
+ */
 export function saveCopy({ files }: ExampleCopy, folder: string): string[] {
   const ids = [...files]
     .filter(([path]) => path.endsWith(RUNBOOK_SUFFIX))

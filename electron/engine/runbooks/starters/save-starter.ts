@@ -1,4 +1,4 @@
-/** Writes the files of a ready recovery into a person's folder, and never over one that is there. */
+/** Saves a template's files to the user's folder without overwriting existing files. */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { namesInFolder } from '../../base/files/file-access.ts';
@@ -10,15 +10,18 @@ import { FORMER_FILE, SYSTEM_FILE } from '../format/system/read-system.ts';
 import type { StarterText } from './starters.ts';
 
 export interface StarterCopy {
-  /** Of the runbook. */
+  /** Path of the runbook. */
   path: string;
   id: string;
   author: Author;
-  /** An absolute pattern that finds their backups. */
+  /** Absolute glob that matches the user's backups. */
   backups: string | null;
 }
 
-/** @returns the path of the system file @throws EngineError `refused` when the runbook is there already */
+/**
+ * @returns The path of the system file.
+ * @throws EngineError `refused` if the runbook already exists.
+ */
 export function saveStarter(starter: StarterText, { path, id, author, backups }: StarterCopy): string {
   const folder = dirname(path);
   const name = freeSystemName(starter.name, folder);
@@ -31,7 +34,10 @@ export function saveStarter(starter: StarterText, { path, id, author, backups }:
   return systemFile;
 }
 
-/** A runbook that is in the folder already must not get the new system file, nor the new runbook an old one. */
+/**
+ * Picks an unused name, so existing runbooks do not pick up the new system file and the new runbook does not pick up an
+ * existing one.
+ */
 function freeSystemName(wanted: string, folder: string): string {
   const files = namesInFolder(folder);
   const stated = files

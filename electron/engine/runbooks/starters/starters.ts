@@ -1,4 +1,4 @@
-/** Ready recoveries: runbooks to copy. Their files end in `.starter`, so the library does not list them. */
+/** Runbook templates. Their files end in `.starter`, so the library does not list them. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, isAbsolute, join } from 'node:path';
 import type { BackupEngine } from '../../../contract/check.ts';
@@ -23,9 +23,9 @@ export interface Starter {
 
 export interface StarterText extends Starter {
   id: string;
-  /** The runbook, with the text of its includes. */
+  /** The runbook, with its includes expanded. */
   text: string;
-  /** The texts of the files beside it. */
+  /** Contents of the accompanying files. */
   system: string;
   former: string | null;
 }
@@ -70,7 +70,7 @@ export function readStarter(typed: string): StarterText {
   };
 }
 
-/** Applications come first. Each is offered only for a kind of backup that its recovery deals with. */
+/** Application templates take precedence. Each is only offered for backup types that it supports. */
 const SIGNS: readonly { name: string; engines: readonly BackupEngine[]; tables: readonly RegExp[] }[] = [
   { name: 'wordpress', engines: ['mysqldump'], tables: [/postmeta$/u, /term_taxonomy$/u] },
   { name: 'wordpress', engines: ['tar'], tables: [/\bwp-content\b/u] },
@@ -84,7 +84,7 @@ const SIGNS: readonly { name: string; engines: readonly BackupEngine[]; tables: 
   { name: 'postgres', engines: ['postgres-custom', 'postgres-plain'], tables: [] },
 ];
 
-/** The tables of an archive are its folders. */
+/** For an archive, `tables` lists its folders. */
 export function starterFor(proof: {
   backup: { engine: BackupEngine | null };
   tables: readonly { name: string }[];
@@ -97,7 +97,7 @@ export function starterFor(proof: {
   return listStarters().find(({ name }) => name === found?.name) ?? null;
 }
 
-/** Whether the parameter `backup` of the offered recovery can take this backup as it is. */
+/** Returns true if the template's `backup` parameter accepts this backup as is. */
 export function takesBackup({ name }: Starter, { engine, layers, pattern }: BackupProof['backup']): boolean {
   if (!isAbsolute(pattern) || engine === 'sqlite') return false;
   if (engine === 'tar') return name !== 'wordpress' && ['', 'gzip', 'zstd', 'xz', 'bzip2'].includes(layers.join());

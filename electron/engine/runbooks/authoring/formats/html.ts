@@ -1,4 +1,4 @@
-/** A page that was exported as HTML. Confluence, Notion and Google Docs each mark code in a way of their own. */
+/** Reads a page exported as HTML. Confluence, Notion and Google Docs each mark up code differently. */
 import type { Element, ElementContent, Nodes } from 'hast';
 import { fromHtml } from 'hast-util-from-html';
 import { toMdast } from 'hast-util-to-mdast';
@@ -11,7 +11,7 @@ import { type Source, tooDeepToImport } from '../source.ts';
 import { readPage } from './markdown.ts';
 
 const MONOSPACE = /font-family:[^;}]*(?:mono|courier|consol|menlo|monaco|source code|fira code)/iu;
-/** Google Docs puts these around a code block. */
+/** Google Docs wraps code blocks in these characters. */
 const CODE_MARKS = /[\uec02\uec03]/gu;
 const EMBEDDED = /^(?:iframe|video|audio|object|embed|svg|canvas|math|ac:image|ri:page|ri:attachment)$/u;
 
@@ -39,7 +39,7 @@ function languageOf(block: Element): string {
   return /(?:brush: *|lang(?:uage)?-)([\w-]+)/u.exec(said.join(' '))?.[1] ?? 'text';
 }
 
-/** Makes every kind of code a `pre`. Word processors have only a font for it, and a paragraph for each line. */
+/** Converts all code markup to `pre`. Word processors mark code only with a monospace font, one paragraph per line. */
 function markCode(parent: Element, isMonospace: (element: Element) => boolean): void {
   const isCode = (node: ElementContent): boolean =>
     textOf(node).trim() === '' || (node.type === 'element' && (isMonospace(node) || node.children.every(isCode)));
@@ -67,7 +67,7 @@ function markCode(parent: Element, isMonospace: (element: Element) => boolean): 
     )
       child.tagName = 'ol';
     markCode(child, isMonospace);
-    // A Markdown table cannot hold a block of code, so such a table is read cell by cell.
+    // A Markdown table cannot contain a code block, so flatten the table into its cells.
     if (child.tagName === 'table' && elementsOf(child).some(({ tagName }) => tagName === 'pre'))
       for (const one of elementsOf(child))
         if (/^t(?:able|head|body|foot|r|d|h)$/u.test(one.tagName)) one.tagName = 'div';
@@ -77,7 +77,10 @@ function markCode(parent: Element, isMonospace: (element: Element) => boolean): 
 
 const CONTAINER_TAG = /<(\/?)(?:div|blockquote|[uod]l|table|section|article|aside|nav|main|center|details)\b/giu;
 
-/** The parser looks through all open blocks at each new one: hours for a million. Some are closed without a tag, so only far too many count. */
+/**
+ * The parser scans all open elements for each new one, so a million nested elements would take hours. Some elements
+ * close implicitly, so the count is approximate and the threshold is generous.
+ */
 function opensFarTooMany(html: string): boolean {
   let open = 0;
   for (const [, slash] of html.matchAll(CONTAINER_TAG)) {

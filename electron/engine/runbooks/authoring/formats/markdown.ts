@@ -1,4 +1,4 @@
-/** A Markdown page or a Runme notebook. HTML and wiki pages come here as Markdown too. */
+/** Reads a Markdown page or Runme notebook. HTML and wiki pages are converted to Markdown and then read here too. */
 import type { Code, List, Nodes, Root, RootContent } from 'mdast';
 import { fromMarkdown } from 'mdast-util-from-markdown';
 import { frontmatterFromMarkdown } from 'mdast-util-frontmatter';
@@ -14,13 +14,13 @@ import { type CommandPiece, type Source, tooDeepToImport } from '../source.ts';
 import { isInstruction, looksLikeCommands, OTHER_LANGUAGES, SHELL_LANGUAGES } from './recognise-words.ts';
 
 const RUNME = 'Runme notebook';
-/** Editors put these on a block when its author chose none. */
+/** Languages that editors assign by default when the author does not choose one. */
 const UNNAMED_LANGUAGE = /^(?:|text|txt|plain|plaintext|none|java|javascript)$/u;
 
 const lineOf = (node: Nodes): number | null => node.position?.start.line ?? null;
 const descendants = (node: Nodes): Nodes[] => [node, ...('children' in node ? node.children.flatMap(descendants) : [])];
 
-/** Of a cell, `{"name":"x"}` or `{ name=x }`; of the front matter, `name: x`. */
+/** Reads an attribute from cell metadata (`{"name":"x"}` or `{ name=x }`) or from front matter (`name: x`). */
 function attribute(text: string, name: string): string | undefined {
   const found = new RegExp(String.raw`(?:^|[{,\s])"?${name}"? *[:=] *(?:"([^"]*)"|'([^']*)'|([^\s,}]+))`, 'u').exec(
     text,
@@ -131,7 +131,7 @@ class PageReader {
     this.source.pieces.push(piece);
   }
 
-  /** Always as `text`: a block of the page must never become a block of the runbook. */
+  /** Always uses the `text` language, so an imported block can never be parsed as a runbook block. */
   #quote(node: RootContent & { value: string }, listedAs?: string): void {
     const line = lineOf(node);
     this.source.pieces.push({ kind: 'prose', text: formatFence('text', node.value), line });
@@ -161,7 +161,7 @@ export function readMarkdown(text: string, format = 'Markdown page'): Source {
   if (deep !== null) throw tooDeepToImport(deep.message);
   const root = fromMarkdown(text.replace(/^(#{1,6}|\d+\.|[-*])[\u00a0\u202f]/gmu, '$1 '), {
     extensions: [frontmatter(['yaml']), gfm(), { disable: { null: ['emailAutolink'] } }],
-    // Without the transform that turns addresses into links, which would cut a password in one apart.
+    // Disable the autolink transform, which would split a password embedded in a URL.
     mdastExtensions: [frontmatterFromMarkdown(['yaml']), gfmFromMarkdown().map((one) => ({ ...one, transforms: [] }))],
   });
   return readPage(

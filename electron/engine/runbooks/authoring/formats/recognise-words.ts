@@ -1,4 +1,4 @@
-/** Tells commands from output, and instructions from explanations, where a page does not say which is which. */
+/** Heuristics for telling commands from output, and instructions from explanations, when a page does not mark them. */
 import { wordSet } from '../source.ts';
 
 export const SHELL_LANGUAGES = wordSet(
@@ -22,7 +22,7 @@ const VERBS =
   remove rename repeat replace reset restart restore revoke rotate run save scale select send set shut sign ssh start stop switch take tell
   test turn type unmount unpack update upload use validate verify visit wait watch write`);
 
-/** `$ `, `kim@db1:~$ `, `[root@db1 ~]# ` */
+/** Matches shell prompts such as `$ `, `kim@db1:~$ ` and `[root@db1 ~]# `. */
 export const PROMPT = /^\s*(?:[$%❯]|(?<host>\[?[\w.-]+@[\w.-]+(?:[: ][^\s$#]*)?\]? ?|[a-z][\w.-]*)[$#]) +/u;
 
 export function startsWithProgram(line: string): boolean {

@@ -1,4 +1,4 @@
-/** Rundeck jobs, exported as YAML, JSON or XML. */
+/** Reads Rundeck jobs exported as YAML, JSON or XML. */
 import { fromXml } from 'xast-util-from-xml';
 import { Lexer, parse, stringify } from 'yaml';
 import { EngineError } from '../../../../contract/errors.ts';
@@ -34,7 +34,7 @@ export function isRundeckJob(text: string): boolean {
   );
 }
 
-/** Attributes and elements become fields, as in the YAML form. */
+/** Converts XML attributes and elements to fields, matching the YAML export. */
 function toData(node: XmlRoot | XmlElement): unknown {
   const fields = new Map<string, unknown>('attributes' in node ? Object.entries(node.attributes) : []);
   let text = '';
@@ -43,7 +43,7 @@ function toData(node: XmlRoot | XmlElement): unknown {
     if (child.type !== 'element') continue;
     const data = toData(child);
     fields.set(child.name, fields.has(child.name) ? [...listOf(fields.get(child.name)), data] : data);
-    // Text has no room for attributes, so they stand beside it.
+    // A string cannot have attributes, so store them as sibling fields.
     if (typeof data === 'string')
       for (const [name, value] of Object.entries(child.attributes)) fields.set(`${child.name}.${name}`, value);
   }
@@ -59,7 +59,7 @@ function keepAsText(source: Source, owner: string, fields: Fields): void {
   source.pieces.push({ kind: 'prose', line: null, text });
 }
 
-/** XML writes a plugin's settings as pairs of key and value, in which a password would not be recognised. */
+/** The XML export stores plugin settings as key/value pairs. They are merged so that passwords in them are detected. */
 function formatFields(fields: Fields): string {
   const joinPair = (_key: unknown, one: unknown): unknown =>
     isRecord(one) && typeof one['key'] === 'string' && 'value' in one ? { [one['key']]: one['value'] } : one;
@@ -82,7 +82,7 @@ function readOption(source: Source, option: Fields): void {
     source,
     `the option ${name}`,
     Object.fromEntries(
-      // a run asks for a secret by its name alone
+      // A secret's prompt shows only its name, so keep the description as text.
       Object.entries(option).filter(([key]) => !READ_OPTION_FIELDS.has(key) || (isSecret && key === 'description')),
     ),
   );
@@ -149,7 +149,7 @@ function parseJobs(text: string): unknown {
       : parse(normalizeSpaces(withoutFence(text)), { schema: 'failsafe', logLevel: 'error' });
   } catch (cause) {
     if (isStackOverflow(cause)) throw tooDeepToImport();
-    // The further lines of the message quote the file, which may hold a password.
+    // Use only the first line. The rest quotes the file, which may contain a password.
     const [why = ''] = errorMessage(cause).split(/:?\n/u);
     throw new EngineError('refused', `This file cannot be read as a Rundeck job: ${why}.`, {
       hint: 'Correct it, or export the job again.',
@@ -157,7 +157,7 @@ function parseJobs(text: string): unknown {
   }
 }
 
-/** Those inside a script stay with it. */
+/** Ignores comments inside scripts, which are imported with the script. */
 function hasComments(text: string): boolean {
   if (text.trimStart().startsWith('<')) return text.includes('<!--');
   return [...new Lexer().lex(text)].some((token) => token.startsWith('#') && !token.includes('\n'));

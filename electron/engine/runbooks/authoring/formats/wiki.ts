@@ -1,4 +1,6 @@
-/** The markup of MediaWiki, DokuWiki and Confluence as Markdown: headings, lists and code. Other marks stay in the text. */
+/**
+ * Converts MediaWiki, DokuWiki and Confluence headings, lists and code blocks to Markdown. Other markup is left as is.
+ */
 import { formatFence } from '../runbook-text.ts';
 import type { Source } from '../source.ts';
 import { readMarkdown } from './markdown.ts';
@@ -32,7 +34,7 @@ export function readWiki(text: string): Source {
     .split(CODE)
     .map((part, index) => (index % 2 === 1 ? convertCode(part) : convertText(part)));
   const page = readMarkdown(markdown.join(''), 'wiki page');
-  // The lines of the Markdown are not those of the original.
+  // Line numbers in the converted Markdown do not match the original.
   const unplaced = <T>(items: T[]) => items.map((item) => ({ ...item, line: null }));
   return { ...page, pieces: unplaced(page.pieces), notes: unplaced(page.notes) };
 }

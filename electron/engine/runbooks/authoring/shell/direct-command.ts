@@ -1,4 +1,4 @@
-/** A command that needs no shell, as the fields of a step. */
+/** Converts a command that needs no shell to step fields. */
 import type { Assignment, Redirection, Statement } from 'unbash';
 import type { StepOf } from '../../../../contract/step.ts';
 import { isSecretName, REMOVED_SECRET } from '../find-secrets.ts';
@@ -6,13 +6,13 @@ import { wordSet } from '../source.ts';
 import { SHELL_VARIABLES, type Value, type Variables } from './variables.ts';
 
 export type ProgramFields = Pick<StepOf<'run'>, 'run' | 'pipe' | 'stdin' | 'env' | 'cwd' | 'capture'> & {
-  /** The name of a place. */
+  /** Target name. */
   on?: string | undefined;
 };
 
 const BUILT_IN = wordSet(': command builtin type hash exit return local read history jobs declare typeset readonly');
 
-/** Null unless the programs get exactly the arguments that a shell would give them. */
+/** Returns null unless the programs would receive exactly the same arguments as under a shell. */
 export function toDirectCommand(
   node: Statement['command'],
   variables: Variables,
@@ -51,7 +51,7 @@ function inputFileOf(redirect: Redirection, variables: Variables): string | null
     : null;
 }
 
-/** Null when a shell has to compute it. */
+/** Returns the assigned value, or null if it requires shell evaluation. */
 export function assignedValue({ name, value, append }: Assignment, variables: Variables): Value | null {
   if (value.type !== 'Word' || append === true) return null;
   const isLiteral = !/[$`]/u.test(value.text);

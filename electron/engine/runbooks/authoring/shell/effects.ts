@@ -1,16 +1,16 @@
-/** What a shell statement reads, and what it leaves behind for the statements after it. */
+/** Analyses which shell state a statement reads, and which state it changes for later statements. */
 import { forEachChild, parse, type Command, type Statement, type SyntaxNode } from 'unbash';
 import { inlineShellScript, programsStartedBy, remoteScript } from '../../format/commands.ts';
 import { wordSet } from '../source.ts';
 
 export interface Effects {
-  /** Variables by name; true where each use has a value to fall back on. */
+  /** Variables read, by name. The value is true if every use has a default. */
   reads: Map<string, boolean>;
   writes: Set<string>;
   functions: Set<string>;
-  /** The word that changes the shell for what follows, such as `source`. */
+  /** The command or operator that changes shell state, such as `source`. */
   changesShell: string | null;
-  /** The word that needs a person or the original file, such as `vi` or `$0`. */
+  /** The token that requires user interaction or the original file, such as `vi` or `$0`. */
   needsPerson: string | null;
   usesRelativePath: boolean;
 }
@@ -27,9 +27,12 @@ export function wordsOf({ name, args }: Command): string[] {
   return name === undefined ? [] : [name.value, ...args.map((arg) => (arg.type === 'Word' ? arg.value : arg.text))];
 }
 
-/** Whether later lines are typed into what this command opens: another machine, account, container or database. */
+/**
+ * Returns true if the command opens an interactive session on another host, as another user, or in a container or
+ * database.
+ */
 function opensSession(command: Command): boolean {
-  // In `sudo -iu postgres` the last of the joined options takes the value.
+  // In combined options such as `sudo -iu postgres`, the last option takes the value.
   const words = wordsOf(command).flatMap((word) =>
     /^-[AEHist]+[uipl]$/u.test(word) ? [word.slice(0, -1), `-${word.slice(-1)}`] : word,
   );
@@ -53,12 +56,12 @@ function opensSession(command: Command): boolean {
   );
 }
 
-/** In a pipe, a program reads what the one before it prints, and ends by itself. */
+/** Ignores pipelines, where a program reads from the previous one and exits at end of input. */
 export function hasSession(node: Statement | Statement['command']): boolean {
   return (node.type === 'AndOr' ? node.commands : [node]).some((one) => one.type === 'Command' && opensSession(one));
 }
 
-/** The text that the command hands to a shell, here or on another machine. */
+/** Returns the script that the command passes to a local or remote shell. */
 function scriptGivenBy(words: readonly string[]): string | null {
   const scripts = programsStartedBy(words).map(
     ({ program, args, index }) => inlineShellScript(program, args) ?? remoteScript(program, words, index),

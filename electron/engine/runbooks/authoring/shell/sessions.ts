@@ -1,17 +1,20 @@
-/** Where the next command of a page is typed: on this laptop, at a place, or by a person in a session that no step can enter. */
+/** Tracks where a page's next command runs: locally, on a target, or manually in a session that cannot be automated. */
 import { toId } from '../runbook-text.ts';
 import { shortHostName, type SshPlace } from './ssh-login.ts';
 
 interface Session {
   reason: string;
-  /** `command`: `exit` ends it. `guess`: the page may mean another machine, and a login settles that. `page`: it lasts to the end. */
+  /**
+   * How the session ends. `command`: on `exit`. `guess`: the host is uncertain until the next login. `page`: at the end
+   * of the page.
+   */
   by: 'command' | 'guess' | 'page';
 }
 
 export class Sessions {
-  /** The hosts that the page logs in to, by the names that its steps use. */
+  /** Hosts that the page logs in to, keyed by target name. */
   readonly places = new Map<string, SshPlace>();
-  /** Why commands are typed by hand from here on, the innermost last. */
+  /** Stack of open sessions that require manual steps, innermost last. */
   #open: Session[] = [];
   #login: { name: string; place: SshPlace; before: Session[] } | null = null;
 
@@ -27,7 +30,7 @@ export class Sessions {
     return this.#login;
   }
 
-  /** Only from this laptop: a login from another machine takes a way that is not known. */
+  /** Only logins from this laptop are supported, because the route from another host is unknown. */
   get canLogIn(): boolean {
     return this.#login === null && this.#open.every(({ by }) => by === 'guess');
   }
@@ -55,26 +58,28 @@ export class Sessions {
     if (this.innermost?.by === 'command') this.#open.pop();
   }
 
-  /** @param isCell a cell of a notebook stays on the machine that the page has named; a script starts anew */
+  /**
+   * @param isCell A notebook cell stays on the host that the page named, whereas a script starts with a clean state.
+   */
   reset(isCell: boolean): void {
     this.#open = this.#open.filter(({ by }) => isCell && by !== 'command');
   }
 
-  /** All further commands of the page are typed by hand. The first reason stays. */
+  /** Makes all remaining commands on the page manual. The first reason is kept. */
   leaveToPerson(reason: string): void {
     const [first] = this.#open;
     if (first?.by === 'guess') first.by = 'page';
     else if (first?.by !== 'page') this.#open.unshift({ reason, by: 'page' });
   }
 
-  /** The page names another machine: what was open before is not the place of the next commands. */
+  /** Discards the open sessions, because the page has switched to another host. */
   moveTo(reason: string, isGuess: boolean): void {
     const staysGuess = isGuess && this.canLogIn;
     this.#open = [{ reason, by: staysGuess ? 'guess' : 'page' }];
     this.#login = null;
   }
 
-  /** A reason for a person, with the host that they have to be on. */
+  /** Prefixes the reason for a manual step with the current SSH host, if any. */
   withHost(reason: string): string {
     return this.#login === null ? reason : `On ${this.#login.place.ssh}: ${reason}`;
   }

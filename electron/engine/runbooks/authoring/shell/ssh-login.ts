@@ -1,4 +1,4 @@
-/** A plain `ssh HOST` on a page, as a place of a system file. */
+/** Converts a plain `ssh HOST` command to a target for the system file. */
 import type { Statement } from 'unbash';
 import type { PlaceOf } from '../../../../contract/system.ts';
 import { wordsOf } from './effects.ts';
@@ -7,7 +7,9 @@ export type SshPlace = PlaceOf<'ssh'>;
 
 const VALUED = new Set(['-p', '-i', '-J', '-l']);
 
-/** Null for a login with a command, a variable, a blank, or an option that a place does not have. */
+/**
+ * Returns null if the login has a remote command, a variable, a placeholder or an option that targets do not support.
+ */
 export function readSshLogin(node: Statement | Statement['command']): SshPlace | null {
   if (node.type !== 'Command' || node.prefix.length + node.redirects.length > 0) return null;
   const [program, ...rest] = wordsOf(node);
@@ -24,7 +26,7 @@ export function readSshLogin(node: Statement | Statement['command']): SshPlace |
   return { ssh, via: options.get('-J'), port: port === '22' ? undefined : Number(port), identity: options.get('-i') };
 }
 
-/** `db1` of `root@db1.example.com`; an address stays whole. */
+/** Returns `db1` for `root@db1.example.com`. An IP address is not shortened. */
 export function shortHostName({ ssh }: SshPlace): string {
   const host = ssh.replace(/^.*@/u, '');
   return /^[\d.]+$/u.test(host) ? host : host.replace(/\..*$/u, '');

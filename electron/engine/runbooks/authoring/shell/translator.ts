@@ -1,6 +1,7 @@
 /**
- * Shell commands as steps. A shell remembers its folder, its variables and where it is logged in; steps do not. So each
- * step gets what the commands before it left behind, and where that cannot be known, the commands stay together.
+ * Translates shell commands into steps. A shell keeps its working directory, variables and SSH session between
+ * commands, but steps do not. Each step is therefore given the state left by earlier commands. If that state cannot be
+ * determined, the commands are kept together.
  */
 import {
   forEachChild,
@@ -24,14 +25,17 @@ import { SHELL_VARIABLES, TOOL_VARIABLE, Variables, type Value } from './variabl
 
 type Node = Statement['command'];
 
-/** `context`: the folder and the variables that a person needs to type it. `setting`: later steps have it in their fields. */
+/**
+ * `context` is the directory and variables needed to run the command manually. A `setting` is folded into the fields of
+ * later steps.
+ */
 type Outcome =
   | { kind: 'program'; fields: ProgramFields; context: string[]; change?: string }
   | { kind: 'by-hand'; reason: string; context: string[] }
   | { kind: 'comment' | 'setting' | 'transcript' };
 export type Translated = Outcome & { text: string; line: number | null };
 
-/** Why a statement and all after it need one and the same shell. */
+/** Indicates that a statement and all later ones must run in the same shell. */
 interface Inseparable {
   kind: 'inseparable';
   reason: string;
@@ -51,7 +55,7 @@ function endOf(node: SyntaxNode): number {
   return end;
 }
 
-/** A step that fails stops the run, which is what `cd x || exit` and, on a page, `a && b` ask for. */
+/** Splits `cd x || exit` and, on a page, `a && b`. This is safe because a failed step already stops the run. */
 function splitStatement(statement: Statement, isScript: boolean): (Node | Statement)[] {
   const { command } = statement;
   if (statement.background === true) return [statement];
@@ -72,23 +76,25 @@ function splitStatement(statement: Statement, isScript: boolean): (Node | Statem
 
 export class ShellTranslator {
   readonly variables: Variables;
-  /** The parameter for the folder in which the original was started, once a command depends on it. */
+  /** Name of the parameter for the original's starting directory. Set once a command depends on it. */
   startFolder: string | undefined;
   #cwd: string | undefined;
   #options: string[] = [];
   readonly #functions = new Map<string, { body: SyntaxNode; text: string }>();
   readonly sessions = new Sessions();
   readonly #withPlaces: boolean;
-  /** Brings back the shell of this laptop after a login. */
+  /** Restores the local shell state when an SSH session ends. */
   #returnHome: (() => void) | null = null;
 
-  /** @param withPlaces whether the commands after `ssh HOST` become steps at a place; else a person types them */
+  /**
+   * @param withPlaces If true, commands after `ssh HOST` become steps on a target. Otherwise they become manual steps.
+   */
   constructor(inputs: ReadonlyMap<string, SourceInput>, withPlaces: boolean) {
     this.variables = new Variables(inputs);
     this.#withPlaces = withPlaces;
   }
 
-  /** @param later the commands of the pieces after it */
+  /** @param later The commands in all subsequent pieces. */
   translate(piece: CommandPiece, later: string): Translated[] {
     this.#enter(piece);
     const isScript = piece.runsIn === 'script';
@@ -150,7 +156,7 @@ export class ShellTranslator {
     let end = /^#!.*/u.exec(text)?.[0].length ?? 0;
     for (const [index, node] of nodes.entries()) {
       add({ kind: 'comment' }, end, node.pos);
-      // A comment at the end of the line belongs to this command, not to the next.
+      // A trailing comment belongs to this command, not to the next one.
       const stop =
         endOf(node) + (/^(?: *\|\| *exit\b *\d*)?(?:[ \t]+#.*)?/u.exec(text.slice(endOf(node)))?.[0].length ?? 0);
       const [own, next] = [text.slice(node.pos, endOf(node)), nodes[index + 1]];
@@ -176,7 +182,10 @@ export class ShellTranslator {
     return results;
   }
 
-  /** `ssh HOST` and its `exit`; null for anything else. The folder and the variables of one machine do not follow to the other. */
+  /**
+   * Handles `ssh HOST` and the matching `exit`, and returns null for anything else. The directory and variables do not
+   * carry over between hosts.
+   */
   #changeMachine(node: Node | Statement, text: string, { runsIn }: CommandPiece): Outcome | null {
     const { sessions, variables } = this;
     if (sessions.login !== null && sessions.innermost?.by !== 'command' && /^(?:exit|logout)$/u.test(text)) {
@@ -217,7 +226,7 @@ export class ShellTranslator {
   #inSession(node: Node | Statement, text: string, { runsIn }: CommandPiece): Outcome | null {
     const { sessions } = this;
     const opens = hasSession(node);
-    // The next lines of a script are not typed into the session: they wait for its end.
+    // In a script, later lines are not sent to the session. They run after it ends.
     if (opens && runsIn !== 'terminal')
       return this.#byHand('This opens a session. Close it before the next step.', text);
     const host = sessions.login?.place.ssh.replace(/^.*@/u, '');
@@ -230,17 +239,17 @@ export class ShellTranslator {
     const session = sessions.innermost;
     if (session === undefined) return null;
     if (/^(?:exit|logout|\.?quit|\\q)$/u.test(text)) sessions.closeInnermost();
-    // The folder and the variables of this laptop do not follow into a session.
+    // A session does not inherit the local directory and variables.
     const isLocal = session.by !== 'command' || (opens && sessions.depth === 1);
     return { kind: 'by-hand', reason: sessions.withHost(session.reason), context: isLocal ? this.#context(text) : [] };
   }
 
   #keepTogether(nodes: readonly SyntaxNode[], text: string, reason: string, { runsIn }: CommandPiece): Outcome {
     const effects = effectsOf(nodes, this.#functions);
-    // A file that is read with `source` sets variables and defines functions that nobody here can see.
+    // A sourced file can define variables and functions that are not visible to this analysis.
     const isOpaque = /(?:^|[;&|]|then)\s*(?:source|\.|eval) |\b(?:getopts|shift)\b/mu.test(text);
     if (runsIn === 'script' && effects.needsPerson === null && !isOpaque && !text.includes(REMOVED_SECRET)) {
-      // A trap names its functions and variables in a text.
+      // A trap refers to functions and variables inside a string, so include all of them.
       const whole = effectsOf(
         [...nodes, ...[...this.#functions.values()].map((one) => parse(one.text))],
         this.#functions,
@@ -281,7 +290,7 @@ export class ShellTranslator {
     if (cause !== null) return inseparable(cause);
     if (effects.needsPerson !== null)
       return this.#byHand(`"${effects.needsPerson}" needs a terminal or the original file.`, text);
-    // A test that does not hold is no failure.
+    // A false test must not fail the step.
     if (
       node.type === 'AndOr' &&
       node.operators.join() === '&&' &&
@@ -291,13 +300,13 @@ export class ShellTranslator {
       const [test, action] = node.commands.map(({ pos, end }) => text.slice(pos - node.pos, end - node.pos));
       return this.#throughShell(`if ${test}; then ${action}; fi`, effects);
     }
-    // The `stdin` of a step is a file of this laptop.
+    // A step's `stdin` is always a local file.
     const toInputFile = (file: string): string | null => (this.sessions.login === null ? this.#toPath(file) : null);
     const fields = effects.functions.size > 0 ? null : toDirectCommand(node, this.variables, toInputFile);
     return fields === null ? this.#throughShell(text, effects) : this.#program(fields, text, effects);
   }
 
-  /** `cd`, `set -e`, assignments and messages; null for anything else. */
+  /** Handles `cd`, `set -e`, assignments and `echo` messages. Returns null for anything else. */
   #applySetting(command: Command, text: string, effects: Effects): Outcome | null {
     const [name, ...args] = wordsOf(command);
     if (command.redirects.length > 0 || (name !== undefined && command.prefix.length > 0)) return null;
@@ -352,7 +361,7 @@ export class ShellTranslator {
           /^$|[\s*?[]/u.test(value) ||
           [...effects.reads.keys()].some((one) => variables.find(one)?.maySplit),
       );
-    // The record keeps what a step captures.
+    // Captured values are written to the audit log, so never capture a secret.
     if (
       isSecretName(name) ||
       /secret|vault|passw/iu.test(text) ||
@@ -364,7 +373,7 @@ export class ShellTranslator {
     return computed.outcome;
   }
 
-  /** Once, so that `$(date)` is the same in every later step. */
+  /** Evaluates the value once, so `$(date)` is the same in every later step. */
   #compute(wanted: string, script: string, effects: Effects): { outcome: Outcome; value: string } {
     const outcome = this.#throughShell(script, effects);
     const name = this.variables.freeName(wanted);
@@ -372,7 +381,7 @@ export class ShellTranslator {
     return { outcome, value: `{{${name}}}` };
   }
 
-  /** Values reach the shell as variables and arguments, never as part of its text. */
+  /** Values are passed to the shell as variables and arguments, never interpolated into the script. */
   #throughShell(text: string, effects: Effects, change?: string): Outcome {
     if (text.includes('‹')) return this.#byHand('Fill in the parts between < and >.', text);
     const env: Record<string, Value> = {};
@@ -433,7 +442,7 @@ export class ShellTranslator {
     };
   }
 
-  /** @param text null: whatever any command may need */
+  /** @param text The command, or null to list everything that any command might need. */
   #context(text: string | null): string[] {
     const all = [...new Map([...this.variables.asked, ...this.variables.assigned])].filter(([name]) =>
       /^\w+$/u.test(name),
@@ -464,16 +473,16 @@ export class ShellTranslator {
     );
   }
 
-  /** Null when only the run can tell whether it is relative. */
+  /** Returns null if it cannot be determined until run time whether the path is relative. */
   #toPath(template: string): string | null {
     if (this.variables.isAbsolute(template)) return template;
     if (template.startsWith('{{')) return null;
-    // A login starts in the home folder, and so does a step at its place.
+    // An SSH login and a step on an SSH target both start in the home directory.
     return this.sessions.login !== null && this.#cwd === undefined ? template : `${this.#folder()}/${template}`;
   }
 }
 
-/** Whether a block that is left to a person may leave something behind. It need not be valid, so its words count too. */
+/** Returns true if a manual block may change shell state. The block may not parse, so its raw text is searched too. */
 function carriesOver({ language, text }: CommandPiece, { commands, shebang }: ParsedScript, quits: boolean): boolean {
   if (!/^(?:sh|text)$/u.test(language) || shebang !== undefined) return false;
   return (

@@ -1,7 +1,7 @@
-/** What a person would type of a block on a page: no prompts, no output, and the blanks filled in. */
+/** Extracts the commands from a code block by removing prompts and output and marking placeholders. */
 import { PROMPT, startsWithProgram } from '../formats/recognise-words.ts';
 
-/** A shell reads `<name>` as two redirections, so a blank is written with other marks while the commands are parsed. */
+/** A shell parses `<name>` as two redirections, so placeholders use different delimiters during parsing. */
 export const BLANK = /‹([^›]+)›/gu;
 
 const CRONTAB_LINE =
@@ -17,7 +17,10 @@ export function unmarkBlanks(text: string): string {
   return text.replace(BLANK, (_all, name: string) => `<${name.replaceAll('·', ' ')}>`);
 }
 
-/** Lines keep their numbers. `doubt` says why the commands cannot be taken as they are; `host` is what a prompt names. */
+/**
+ * Preserves line numbers. `doubt` is the reason the commands cannot be used as is, and `host` is the host shown in a
+ * prompt.
+ */
 export function removePrompts(block: string): {
   text: string;
   hasOutput: boolean;

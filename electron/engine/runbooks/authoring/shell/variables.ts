@@ -1,4 +1,4 @@
-/** Shell variables as the parameters, secrets and captures of a runbook. */
+/** Maps shell variables to runbook parameters, secrets and captures. */
 import type { Word, WordPart } from 'unbash';
 import type { Param, SecretSpec } from '../../../../contract/front-matter.ts';
 import { Name } from '../../../../contract/scalars.ts';
@@ -14,24 +14,24 @@ export type Value = string | { secret: string };
 export interface Variable {
   value: Value;
   isExported: boolean;
-  /** Without quotes a shell may make several arguments of it, or none. */
+  /** Whether unquoted use could expand to several arguments or to none. */
   maySplit: boolean;
 }
 
-/** The shell has them by itself. */
+/** Variables that the shell provides. */
 export const SHELL_VARIABLES =
   wordSet(`HOME USER PATH PWD OLDPWD IFS UID EUID HOSTNAME RANDOM SECONDS LINENO OSTYPE SHELL OPTARG OPTIND PIPESTATUS
   BASH_REMATCH FUNCNAME LANG TZ TMPDIR TERM _`);
-/** Programs read these without being told. */
+/** Environment variables that programs read implicitly. */
 export const TOOL_VARIABLE =
   /^(?:PG[A-Z]+$|KUBECONFIG$|(?:AWS|MYSQL|RESTIC|BORG|DOCKER|COMPOSE|VAULT|ETCDCTL|OS|TF|RD)_)/u;
 
 export class Variables {
   readonly params: Record<string, Param> = {};
   readonly secrets: Record<string, SecretSpec> = {};
-  /** What the commands have set so far. */
+  /** Variables assigned so far. */
   readonly assigned = new Map<string, Variable>();
-  /** What the commands use and never set; the operator is asked for it. */
+  /** Variables that are used but never assigned. The operator is prompted for them. */
   readonly asked = new Map<string, Variable>();
   readonly #names = new Set<string>(BUILT_IN_VARIABLES);
 
@@ -91,14 +91,14 @@ export class Variables {
     return Object.fromEntries(all.flatMap(([name, { value, isExported }]) => (isExported ? [[name, value]] : [])));
   }
 
-  /** Whether the default of a template begins at the root. */
+  /** Returns true if the template is an absolute path when its default value is used. */
   isAbsolute(template: string): boolean {
     return template
       .replace(/^\{\{(\w+)\}\}/u, (_all, name: string) => String(this.params[name]?.default))
       .startsWith('/');
   }
 
-  /** One argument as a template; null when only a shell can tell what it becomes. */
+  /** Converts one argument to a template, or returns null if it requires shell expansion. */
   toTemplate(word: Word, isQuoted = false): string | null {
     if (/(?:^|[=:])~/u.test(word.text)) return null;
     return word.parts === undefined ? this.#literal(word.value) : this.#join(word.parts, isQuoted);

@@ -1,4 +1,4 @@
-/** Classic mistakes with aws and terraform, and with lists whose exit status says nothing. */
+/** Lint rules for aws and terraform, and for list commands whose exit code does not reflect the result. */
 import { kubectlVerb, kubectlWords } from '../commands.ts';
 import { type Judge, hasOption, isInnermost, hasOutputAssertion, optionValue, positionalArguments } from './subject.ts';
 
@@ -52,7 +52,7 @@ export const awsUnsorted: Judge = ({ command }) => {
     : null;
 };
 
-/** A count, or a list of all that match: of none it prints nothing. */
+/** Returns true for a count or a list query, neither of which prints None when nothing matches. */
 function alwaysAnswers(query: string): boolean {
   return /^length\(/u.test(query) || (/\[(?:\*|\?[^\]]*)?\]/u.test(query) && !/\[-?\d+\]/u.test(query));
 }
@@ -66,7 +66,7 @@ export const awsNone: Judge = ({ subject, command, used }) => {
     !hasOption(command.args, '--query') ||
     optionValue(command.args, '--output') !== 'text' ||
     alwaysAnswers(optionValue(command.args, '--query') ?? '') ||
-    Object.values(block.capture).every(({ type }) => type !== 'string') // None is no number and no time
+    Object.values(block.capture).every(({ type }) => type !== 'string') // "None" already fails a number or time capture.
   )
     return null;
   const guarded = (block.verify ?? []).some(
@@ -85,7 +85,10 @@ export const awsNone: Judge = ({ subject, command, used }) => {
       };
 };
 
-/** kubectl fails when it is not there. Of what runs it shows failures all the same, and a field that is missing prints nothing. */
+/**
+ * Returns true for a single named object, where kubectl fails if it is missing. Excludes workloads and field selection,
+ * because an unhealthy workload or a missing field still exits with 0.
+ */
 function namesOneObject(args: readonly string[]): boolean {
   if (!/^(?:|yaml|json|name|wide)$/u.test(optionValue(args, '-o', '--output') ?? '')) return false;
   const [, kind = '', name] = kubectlWords(
@@ -157,10 +160,10 @@ export const rdsStatusInfos: Judge = ({ command }) =>
       }
     : null;
 
-/** One for each partition of AWS. */
+/** One region per AWS partition. */
 const ROUTE53_REGIONS: ReadonlySet<string> = new Set(['us-east-1', 'us-gov-west-1', 'cn-northwest-1']);
 
-/** Without an endpoint, the command line knows the region of Route 53 by itself. */
+/** Without a custom endpoint, the AWS CLI selects the Route 53 region automatically. */
 export const route53Region: Judge = ({ subject, command: { program, args } }) => {
   if (program !== 'aws' || !args.includes('route53')) return null;
   const params = subject.draft.runbook.front.params ?? {};

@@ -1,4 +1,4 @@
-/** The classic mistakes in one command line. Each rule knows one of them; the documents that recoveries were copied from are full of them. */
+/** Lint rules for a single command line. Each detects one mistake that is common in existing recovery documents. */
 import {
   awsUnsorted,
   awsNone,
@@ -43,7 +43,7 @@ import {
 import { type Judge, isInnermost } from './subject.ts';
 import { isLocalWrapper } from '../commands.ts';
 
-/** An imported kit makes only the files of its toolbox executable. */
+/** In an imported kit, only the files in the toolbox are executable. */
 const kitProgram: Judge = ({ subject, used, command }) => {
   if (used.use === 'rehearsal' || !command.inside.every(isLocalWrapper)) return null;
   const params = subject.draft.runbook.front.params ?? {};
@@ -61,7 +61,7 @@ const kitProgram: Judge = ({ subject, used, command }) => {
   };
 };
 
-/** From a file that was brought along, what comes is what lies in it. */
+/** Allows pulling from a local bundle or path, whose contents are fixed. */
 const gitPull: Judge = ({ command: { program, args } }) =>
   program === 'git' &&
   args.find((arg, at) => !arg.startsWith('-') && !/^-[cC]$/u.test(args[at - 1] ?? '')) === 'pull' &&
@@ -73,7 +73,7 @@ const gitPull: Judge = ({ command: { program, args } }) =>
       }
     : null;
 
-/** The log store that AKKO's notation suggests takes a span, or two moments. */
+/** The log query language that AKKO's notation suggests accepts only a duration or two timestamps. */
 const logsAgo: Judge = (found) =>
   isInnermost(found) && /_time:\s*\[[^\]]*\bago\b/u.test(found.used.argv.join(' '))
     ? {

@@ -1,4 +1,4 @@
-/** Classic mistakes with kubectl, velero and containers. */
+/** Lint rules for kubectl, velero and containers. */
 import semver from 'semver';
 import { kubectlVerb, kubectlWords, programBaseName } from '../commands.ts';
 import { type ProgramUse, type Judge, hasOption, hasWait, optionValue, positionalArguments } from './subject.ts';
@@ -98,7 +98,7 @@ export const followWithoutTimeout: Judge = ({ subject, command }) => {
     (command.program === 'kubectl' && kubectlVerb(command.args) === 'logs') ||
     ['tail', 'journalctl', 'docker', 'podman', 'stern'].includes(command.program);
   const isContainer = ['docker', 'podman'].includes(command.program);
-  const own = isContainer ? command.args.slice(command.args.indexOf('logs')) : command.args; // `compose -f FILE logs` names a file
+  const own = isContainer ? command.args.slice(command.args.indexOf('logs')) : command.args; // In `compose -f FILE logs`, -f is the file option.
   const flag =
     own.some((arg) => /^(?:-[a-zA-Z]*f|-F|--follow(?:=true)?)$/u.test(arg)) &&
     (!isContainer || command.args.includes('logs'));
@@ -121,7 +121,7 @@ export const rolloutUndoRevision: Judge = ({ command }) =>
       }
     : null;
 
-/** A check of the kubectl on the kit that takes no version as old as the one that a rule is about. */
+/** Returns true if a tool check requires a kubectl version newer than `old`. */
 function hasNewerKubectl({ draft }: ProgramUse['subject'], old: string): boolean {
   return [...draft.checks.keys()].some(
     ({ block }) =>
@@ -146,7 +146,7 @@ export const rolloutRestartSelector: Judge = ({ subject, command }) =>
 const CLUSTER_WIDE =
   /^(?:ns|namespaces?|no|nodes?|pv|persistentvolumes?|sc|crds?|customresourcedefinitions?|cs|componentstatus(?:es)?|cluster[a-z]+|csr|certificatesigningrequests?|apiservices?|[a-z]+class(?:es)?|volumesnapshotcontents?|volumeattachments?|csinodes?|csidrivers?|flowschemas?|prioritylevelconfigurations?|[a-z]+webhookconfigurations?)(?:\/|$|\.)/u;
 
-/** Files say their own namespace, and a plugin has rules of its own. */
+/** Excludes verbs that take manifests, which specify their own namespace, and plugins, which have their own rules. */
 const IN_NAMESPACE: ReadonlySet<string> = new Set([
   'get',
   'describe',

@@ -1,4 +1,4 @@
-/** Classic mistakes with psql, pg_restore and pgbackrest. */
+/** Lint rules for psql, pg_restore and pgbackrest. */
 import { variablesIn } from '../template.ts';
 import {
   type ProgramUse,
@@ -10,7 +10,7 @@ import {
   positionalArguments,
 } from './subject.ts';
 
-/** psql's `-c TEXT`, also at the end of a cluster of flags: `-Atc TEXT`. */
+/** Returns the SQL passed to psql with `-c TEXT`, including combined flags such as `-Atc TEXT`. */
 function sqlOf(args: readonly string[]): string[] {
   return [
     ...optionValues(args, '-c', '--command'),
@@ -34,7 +34,7 @@ export const psqlSeveralStatements: Judge = ({ command }) => {
       };
 };
 
-/** psql that reads a script: from a file, or from a pipe or stdin. */
+/** Returns true if psql reads a script from a file, a pipe or stdin. */
 export function isPsqlScript({ subject, used, command }: ProgramUse): boolean {
   if (command.program !== 'psql') return false;
   if (hasOption(command.args, '-f', '--file') || command.args.some((arg) => /^-[A-Za-z01]+f$/u.test(arg))) return true;
@@ -113,7 +113,7 @@ export const psqlInPod: Judge = ({ command, used }) => {
     : null;
 };
 
-/** Functions that do something, and fail when they cannot; and rows that are changed on the way. */
+/** Queries that run for their side effects and fail on error: administrative functions and data-modifying CTEs. */
 const ACTING_QUERY =
   /^\s*select\s+(?:\w+\.)?(?:pg_(?:wal_replay_\w+|switch_wal|create_\w+|drop_\w+|copy_\w+|reload_conf|rotate_logfile|promote|backup_\w+|start_backup|stop_backup|terminate_backend|cancel_backend|replication_\w+)|setval|set_config|lo_\w+|dblink_exec|timescaledb_\w+|create_\w+|schedule)\s*\(|^\s*with\b[^]*\b(?:insert\s+into|update|delete\s+from)\b/iu;
 

@@ -1,4 +1,4 @@
-/** Nobody is told that the service is back before that is proven. */
+/** Checks that a recovery is not announced before it has been verified. */
 import { dirname, resolve } from 'node:path';
 import { SIZE_LIMITS } from '../../../../contract/limits.ts';
 import type { LintFinding, Runbook, Step } from '../../../../contract/runbook.ts';
@@ -23,7 +23,7 @@ function saysBack(runbook: Runbook, { block }: Step): boolean {
   return (text ?? '').split(/[.!?;]\s/u).some((sentence) => BACK.test(sentence) && !NOT_YET.test(sentence));
 }
 
-/** Where no step is marked, whatever looks at a result counts. */
+/** If no step has `restores_service`, any step that checks a result counts. */
 function proofsOf({ steps }: Runbook): Step[] {
   const marked = steps.filter(({ block }) => block.restores_service === true);
   return marked.length > 0
@@ -50,7 +50,10 @@ export function* backTooEarly({ runbook, steps }: RunbookDraft): Iterable<LintFi
   }
 }
 
-/** The message of a called runbook that says "back" while the caller is not done. One with a condition is taken to be switched off. */
+/**
+ * Finds a message in a called runbook that announces the recovery before the caller has finished. Conditional messages
+ * are assumed to be disabled.
+ */
 export function findEarlyMessage(caller: Runbook, call: Step, called: Runbook): Step | undefined {
   const goesOn = caller.steps.some(
     (step) =>

@@ -1,4 +1,4 @@
-/** What a runbook refers to beside itself: other runbooks, contacts, message templates. */
+/** Lint rules for external references: other runbooks, contacts and message templates. */
 import { dirname, join, resolve } from 'node:path';
 import type { LintFinding, Runbook } from '../../../../contract/runbook.ts';
 import { isFile } from '../../../base/files/file-access.ts';
@@ -17,13 +17,16 @@ import { findUnrehearsedSteps } from './rehearsed-calls.ts';
 import { findEarlyMessage } from './message-rules.ts';
 import { takesValue } from '../../../../contract/shown-params.ts';
 
-/** Runbooks by id, as far as they can be read. */
+/** Valid runbooks, keyed by id. */
 export type OtherRunbooks = ReadonlyMap<string, Runbook>;
 
-/** What was read while files are linted together; each is read once. */
+/** Ensures that each file is parsed only once per lint run. */
 export type RunbookCache = Map<string, Runbook[]>;
 
-/** Runbooks beside a file and one folder further, down or up: one system's lie side by side. Never a whole disk. */
+/**
+ * Finds runbooks in the file's folder and one level up or down, where a system's runbooks are kept. The limit avoids
+ * scanning an entire disk.
+ */
 function neighboursOf(path: string, known: RunbookCache): OtherRunbooks {
   const folder = dirname(resolve(path));
   const found = new Map<string, Runbook>();
@@ -38,7 +41,7 @@ function neighboursOf(path: string, known: RunbookCache): OtherRunbooks {
   return found;
 }
 
-/** A neighbour that cannot be read has findings of its own when it is linted; here it is just not there. */
+/** Treats an unreadable neighbour as missing. Its own errors are reported when it is linted. */
 function readNeighbour(path: string): Runbook[] {
   try {
     return runbooksIn(parseRunbook(readRunbookBytes(path), path));
@@ -127,7 +130,10 @@ function* judgeCalls(draft: RunbookDraft, neighbours: OtherRunbooks): Iterable<L
   }
 }
 
-/** Steps of a called runbook, and of those that it calls, that need something lost and have no other way. Named as the record names them. */
+/**
+ * Returns the steps of a called runbook, recursively, that depend on a lost service and have no alternate. Steps are
+ * named as in the audit log.
+ */
 function needsOfCall(
   called: Runbook,
   lost: ReadonlySet<string>,
@@ -153,7 +159,7 @@ function needsOfCall(
   });
 }
 
-/** The ids from `runbook` to `home`, or null when its calls never get there. A runbook that was seen in vain is not looked at again. */
+/** Returns the call path from `runbook` to `home`, or null if there is none. Each runbook is visited once. */
 function callsBack(
   runbook: Runbook,
   home: string,

@@ -1,4 +1,4 @@
-/** Rules that look at the plan as a whole: time, review, what is lost, what is covered. */
+/** Lint rules for the runbook as a whole: time budgets, review dates, lost dependencies and check coverage. */
 import type { LintFinding, Runbook, Step } from '../../../../contract/runbook.ts';
 import { addPeriod, durationSeconds } from '../../../../contract/scalars.ts';
 import { parseSchedule } from '../../../../contract/schedule.ts';
@@ -14,7 +14,7 @@ import { findPlaceholder } from './shell-rules.ts';
 import { DAY_S } from '../../../../contract/wording.ts';
 import { actionsOf, capturesOf } from '../../../../contract/step.ts';
 
-/** Seconds from the start until service is back, when every step takes its budget. */
+/** Returns the time until service is restored, in seconds, assuming that every step takes its full budget. */
 function recoverySeconds(steps: readonly Step[], executed: ReadonlySet<Step>): number {
   const finished = new Map<string, number>();
   let back: number | null = null;
@@ -31,7 +31,7 @@ function recoverySeconds(steps: readonly Step[], executed: ReadonlySet<Step>): n
   return back ?? last;
 }
 
-/** Needs before those who need them; steps of a cycle come last, as they are. */
+/** Sorts steps topologically. Steps in a cycle come last, in their original order. */
 function inDependencyOrder(steps: readonly Step[]): Step[] {
   const ordered: Step[] = [];
   const known = new Set(steps.map((step) => step.id));
@@ -47,7 +47,7 @@ function inDependencyOrder(steps: readonly Step[]): Step[] {
   return ordered;
 }
 
-/** The longest way through the budgets in any world, in seconds. */
+/** Returns the longest path through the step budgets across all branches, in seconds. */
 export function longestRecoverySeconds(runbook: Runbook): number {
   return Math.max(...waysThrough(runbook).map((way) => recoverySeconds(runbook.steps, way)));
 }
@@ -154,7 +154,7 @@ function* uncovered(draft: RunbookDraft): Iterable<LintFinding> {
   }
 }
 
-/** A value that an earlier step captures or decides may not be there yet, unless that step must have ended. */
+/** A capture or decision is only guaranteed to be set if the step that produces it is a dependency. */
 function* captureOrder(draft: RunbookDraft): Iterable<LintFinding> {
   const { steps } = draft.runbook;
   const producers = new Map<string, Set<string>>();
@@ -210,7 +210,7 @@ function* fingerprints(draft: RunbookDraft): Iterable<LintFinding> {
   }
 }
 
-/** A copy that comes late is noticed only against a schedule that can be read. */
+/** A late backup can only be detected if its schedule can be parsed. */
 function* unreadSchedules(draft: RunbookDraft): Iterable<LintFinding> {
   for (const [{ block }, locate] of draft.checks) {
     if (
@@ -228,7 +228,7 @@ function* unreadSchedules(draft: RunbookDraft): Iterable<LintFinding> {
   }
 }
 
-/** With fewer commands, one Enter for each is no burden. */
+/** Below this number, pressing Enter for each command is acceptable. */
 const MANY_COMMANDS = 8;
 
 function* suggestLines({ runbook, front }: RunbookDraft): Iterable<LintFinding> {

@@ -1,4 +1,4 @@
-/** Why a rehearsal would stop at a call, or inside what it calls: seen from the calling runbook, before anybody rehearses it. */
+/** Statically detects why a rehearsal would stop at a call step or inside the called runbook. */
 import type { Runbook, Step } from '../../../../contract/runbook.ts';
 import type { StepBlock, StepOf } from '../../../../contract/step.ts';
 import type { FieldPath } from '../../../base/files/lint-finding.ts';
@@ -15,7 +15,7 @@ interface Unrehearsed {
 type Call = StepOf<'call'>;
 type Find = (id: string) => Runbook | undefined;
 
-/** @param find the runbooks that a call can name; what it does not know is a finding of its own */
+/** @param find Looks up a called runbook. Unknown ids are reported by another rule. */
 export function findUnrehearsedSteps(caller: Runbook, { block }: Step, called: Runbook, find: Find): Unrehearsed[] {
   if (block.kind !== 'call' || (block.modes?.rehearsal ?? 'run') !== 'run') return [];
   return [
@@ -25,7 +25,7 @@ export function findUnrehearsedSteps(caller: Runbook, { block }: Step, called: R
   ];
 }
 
-/** What the call hands over comes from a step that a rehearsal only simulates or leaves out: it has no value then. */
+/** Finds call parameters that would be unset, because they come from a step that a rehearsal simulates or skips. */
 function* findMissingValues(caller: Runbook, { params = {} }: Call): Iterable<Unrehearsed> {
   for (const [param, text] of Object.entries(params))
     for (const name of variablesIn(text)) {
@@ -44,13 +44,15 @@ function yields(block: StepBlock, name: string): boolean {
   return block.capture?.[name] !== undefined || queryCapturesOf(block).some((capture) => capture.name === name);
 }
 
-/** A branch is decided by people in a rehearsal too, whatever its mode says short of skip. */
+/** The operator still makes decisions in a rehearsal, unless the step's mode is `skip`. */
 function yieldsInRehearsal(block: StepBlock): boolean {
   const mode = block.modes?.rehearsal ?? 'run';
   return mode !== 'skip' && (mode !== 'simulate' || block.kind === 'decide');
 }
 
-/** Calls further down that a rehearsal refuses. (A step that it refuses by itself is an error of the runbook that holds it.) */
+/**
+ * Finds nested calls that a rehearsal would reject. A step that is rejected in itself is reported in its own runbook.
+ */
 function* refusedBelow(called: Runbook, find: Find): Iterable<Unrehearsed> {
   for (const { front, steps } of below(called, find))
     for (const { id, block } of steps) {
@@ -65,7 +67,7 @@ function* refusedBelow(called: Runbook, find: Find): Iterable<Unrehearsed> {
     }
 }
 
-/** All runbooks of a run share its scratch resources by name; the caller's wins. */
+/** All runbooks in a run share sandbox resources by name, and the caller's definition takes precedence. */
 function* scratchThatClashes(caller: Runbook, called: Runbook, find: Find): Iterable<Unrehearsed> {
   const own = caller.front.scratch ?? {};
   for (const { front } of below(called, find))
@@ -80,7 +82,7 @@ function* scratchThatClashes(caller: Runbook, called: Runbook, find: Find): Iter
     }
 }
 
-/** The called runbook and those that it calls in a rehearsal, each once. */
+/** Returns the called runbook and all runbooks that it calls in a rehearsal, without duplicates. */
 function below(called: Runbook, find: Find, seen = new Set<string>()): Runbook[] {
   if (seen.has(called.front.id)) return [];
   seen.add(called.front.id);

@@ -1,9 +1,9 @@
-/** A workload that was changed has to be seen to work again. */
+/** Checks that a change to a workload is followed by a rollout check. */
 import type { StepBlock } from '../../../../contract/step.ts';
 import { kubectlVerb, kubectlWords, programBaseName, commandLinesOf } from '../commands.ts';
 import { type LintSubject, hasOption, optionValue, type SubjectAdvice, mainPrograms } from './subject.ts';
 
-/** `kubectl apply`, `scale`, `set` and `rollout restart|undo` return before a pod has changed. */
+/** `kubectl apply`, `scale`, `set` and `rollout restart|undo` return before any pod has been updated. */
 export function* rolloutCheck(subject: LintSubject): SubjectAdvice {
   const { step, draft } = subject;
   if (step === null) return;
@@ -53,13 +53,13 @@ function rollsOut(args: readonly string[]): PodChange | null {
   return changes ? { verb: `${verb} ${change}`, name: workloadIn(names, args), down: false } : null;
 }
 
-/** `deploy/web` and `deploy web` are web; a kind with a selector is any of them. */
+/** Returns `web` for `deploy/web` or `deploy web`, or null if a selector can match any workload. */
 function workloadIn(operands: readonly string[], args: readonly string[]): string | null {
   if (operands.length < 1 || hasOption(args, '-l', '--selector') || args.includes('--all')) return null;
   return operands.at(-1)?.split('/').at(-1) ?? null;
 }
 
-/** The step itself waits for, or asserts on, what the cluster says. */
+/** Returns true if the step itself polls or asserts on the cluster state. */
 function looksAtPods(block: StepBlock): boolean {
   return commandLinesOf(block).some(
     ({ argv, use }) =>
@@ -68,7 +68,7 @@ function looksAtPods(block: StepBlock): boolean {
   );
 }
 
-/** @param commands argv of the checks of kind command, by id */
+/** @param commands The argv of each `command` check, keyed by id. */
 function followsRollout(
   block: StepBlock,
   name: string | null,

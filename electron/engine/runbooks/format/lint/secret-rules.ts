@@ -1,12 +1,12 @@
-/** Secrets that a command line shows, prints, or cuts out of a text. */
+/** Lint rules for commands that expose, print or extract secrets. */
 import { kubectlVerb, kubectlWords } from '../commands.ts';
 import { type Judge, isInnermost, optionValue } from './subject.ts';
 
-/** Not what Vault says of itself, or what is public. */
+/** Excludes Vault's own metadata and public data. */
 const VAULT_PRINTS =
   /^(?:-\S+ )*(?:read (?!(?:-\S+ )*(?:sys\/|identity\/|auth\/\S+\/role-id|\S+\/(?:cert|ca|crl|ca_chain)(?:\/| |$)))|kv get\b|unwrap\b|token create\b)/u;
 
-/** A list shows how many values a secret has, and none of them; a certificate is public. */
+/** A listing shows only the number of values in a secret, and certificates are public, so both are allowed. */
 function kubectlPrintsSecret(args: readonly string[]): boolean {
   if (
     kubectlVerb(args) !== 'get' ||
@@ -84,7 +84,7 @@ export const passwordByPattern: Judge = ({ command }) => {
   const names = (arg: string): boolean => !arg.startsWith('/') && /pass(?:word|wd)|PGPASS/iu.test(arg);
   const isCut = cuts
     ? args.some(names)
-    : program === 'sed' && args.some((arg) => names(arg) && /\.\*|\[\^/u.test(arg) && /\\1|(.)\1[a-z]*$/u.test(arg)); // what stands around it is thrown away
+    : program === 'sed' && args.some((arg) => names(arg) && /\.\*|\[\^/u.test(arg) && /\\1|(.)\1[a-z]*$/u.test(arg)); // The substitution discards the surrounding text.
   return isCut
     ? {
         message:

@@ -1,4 +1,4 @@
-/** Steps that are right by themselves and wrong where they stand. */
+/** Lint rules for steps that are valid individually but in the wrong order. */
 import { kubectlWords, type StartedProgram } from '../commands.ts';
 import type { LintFinding } from '../../../../contract/runbook.ts';
 import { warningAt } from '../../../base/files/lint-finding.ts';
@@ -6,11 +6,11 @@ import type { RunbookDraft } from '../draft.ts';
 import { ancestorsOf } from '../rules/order-rules.ts';
 import { hasOption, type LintSubject, lintSubjectsOf, mainPrograms, optionValue } from './subject.ts';
 
-/** A step of a live run. */
+/** A step that runs in a live recovery. */
 interface Placed {
   subject: LintSubject;
   programs: StartedProgram[];
-  /** Its commands and their input, or what a person confirms. */
+  /** The step's commands and their input, or the confirmation text of a manual step. */
   text: string;
   before: ReadonlySet<string>;
 }
@@ -67,7 +67,7 @@ function kubectlArguments(programs: readonly StartedProgram[]): (readonly string
   return programs.filter(({ program }) => program === 'kubectl' || program === 'oc').map(({ args }) => args);
 }
 
-/** `wait job/load`, `rollout status deploy web`, or a `get` that is polled. */
+/** Returns the resources that a step waits for with `wait job/load`, `rollout status deploy web` or a polled `get`. */
 function awaitedBy({ argvs }: LintSubject): { kind: string; name: string | undefined }[] {
   return argvs.flatMap(({ commands, use }) =>
     kubectlArguments(commands).flatMap((args) => {
@@ -80,7 +80,7 @@ function awaitedBy({ argvs }: LintSubject): { kind: string; name: string | undef
 }
 
 function makes({ programs, text }: Placed, kind: string, name: string | undefined): boolean {
-  // cert-manager orders a certificate only once an Ingress or a Certificate asks for it.
+  // cert-manager only requests a certificate once an Ingress or Certificate resource exists.
   if (/^cert(?:ificate)?s?(?:\.|$)/u.test(kind))
     return /^kubectl .*\bapply .*(?:-k|--kustomize|-f|--filename)[ =][^-]|^helm .*\b(?:install|upgrade)\b|^velero .*restore|^kind: (?:Ingress|Certificate)$/mu.test(
       text,
@@ -105,7 +105,7 @@ function* waitForLater(step: Placed, earlier: Placed[], later: Placed[]): Iterab
   }
 }
 
-/** What gets its address when it is created, and the commands that use such an address. */
+/** Commands that create a resource with a new address, and the commands that use that address. */
 const NEW_ADDRESSES = [
   {
     made: /^(?:(?:terraform|tofu) .*\bapply|eksctl create cluster|aws .*\beks create-cluster)\b/mu,

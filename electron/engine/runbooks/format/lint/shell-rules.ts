@@ -1,11 +1,11 @@
-/** What a shell would have expanded, split or found, and a command line without a shell does not. */
+/** Lint rules for shell syntax, which has no effect because commands run without a shell. */
 import { isReadByShell, isShell, kubectlVerb, inlineShellScript, isLocalWrapper } from '../commands.ts';
 import type { RunbookDraft } from '../draft.ts';
 import { withoutSecretLoader } from '../system/places/command-words.ts';
 import { TEXT_TOOLS } from './secret-rules.ts';
 import { type ProgramUse, type Judge, isInnermost, positionalArguments, optionValues } from './subject.ts';
 
-/** Programs that understand patterns themselves, or whose arguments are another language. */
+/** Programs that expand globs themselves, or whose arguments are in another language. */
 const OWN_PATTERNS: ReadonlySet<string> = new Set([
   'find',
   'fd',
@@ -63,10 +63,10 @@ const OWN_PATTERNS: ReadonlySet<string> = new Set([
   'step',
 ]);
 
-/** `--exclude *.o`, `--exclude=*.o`: the program matches with it. */
+/** Options whose value is a pattern for the program itself, such as `--exclude *.o` or `--exclude=*.o`. */
 const PATTERN_OPTION = /^--?(?:exclude|include|ignore|pattern|match|filter|glob|iglob|name|iname|skip|only|raw)\b/u;
 
-/** A word in which a shell would look for file names, and a program does not. */
+/** Returns true if the argument looks like a glob that relies on shell expansion. */
 function isFilePattern(word: string): boolean {
   const text = word.replace(/^--?[\w-]+=/u, '');
   if (/[\s'"(){}|<>=]|:\/\//u.test(text)) return false;
@@ -86,7 +86,7 @@ export const globInArgv: Judge = ({ command }) => {
       };
 };
 
-/** JMESPath writes its literals between backticks, these dialects of SQL their names. */
+/** JMESPath uses backticks for literals, and these SQL dialects use them for identifiers. */
 const OWN_BACKTICKS: ReadonlySet<string> = new Set([
   'aws',
   'mysql',
@@ -102,7 +102,7 @@ export const substitutionInArgv: Judge = (found) => {
   const { command } = found;
   if (isReadByShell(command) || !isInnermost(found)) return null;
   const commands = OWN_BACKTICKS.has(command.program) ? /\$\(/u : /\$\(|`[^`]*`/u;
-  // Kubernetes itself puts $(NAME) into what a new container is told to run.
+  // Kubernetes itself expands $(NAME) in a container's command.
   const isPodVariable = (word: string): boolean =>
     found.used.commands.some(
       ({ program, args }) => program === 'kubectl' && ['run', 'create'].includes(kubectlVerb(args)),
@@ -127,7 +127,7 @@ export const substitutionInArgv: Judge = (found) => {
       };
 };
 
-/** `find … -exec PROGRAM … ;` has a semicolon of its own. */
+/** In `find … -exec PROGRAM … ;`, the semicolon is an argument to find. */
 function endsExec(argv: readonly string[], index: number): boolean {
   return argv[index] === ';' && argv.slice(0, index).some((arg) => /^-(?:exec|execdir|ok|okdir)$/u.test(arg));
 }
@@ -148,7 +148,7 @@ export const shellSyntaxInArgv: Judge = (found) => {
       };
 };
 
-/** Behind `ssh`, the words that load a secret are still there. */
+/** A command that runs over `ssh` still includes the secret loader prefix. */
 const loadsSecret = ({ program, args }: ProgramUse['command']): boolean =>
   withoutSecretLoader([program, ...args]).length <= args.length;
 
@@ -186,11 +186,11 @@ const INTERPRETERS: ReadonlySet<string> = new Set([
 
 const SCRIPT_FILE = /\.(?:sh|bash|zsh|ksh|py|pl|rb|ps1|bat|cmd|js|mjs|cjs|ts)$/iu;
 
-/** Programs of a package that happen to be scripts: nobody here wrote them. */
+/** Packaged third-party programs that happen to be scripts. */
 const PACKAGED =
   /^\/usr\/(?!local\/(?!bin\/docker-entrypoint))|^\/opt\/(?:bitnami|[\w.-]+\/bin)\/|^(?:kafka-[\w-]+|connect-\w+|zk\w+|zookeeper-[\w-]+|catalina|kc|acme|standalone|jboss-cli|docker-entrypoint)\.sh$/u;
 
-/** Whether readiness compares the file with a digest: then it is the program that was approved. */
+/** Returns true if a readiness check verifies the file's digest, which pins it to the approved version. */
 function isPinned(draft: RunbookDraft, file: string): boolean {
   return draft.runbook.checks.some(({ block }) => {
     if (block.kind !== 'file' && block.kind !== 'dir' && block.kind !== 'manifests') return false;
@@ -236,7 +236,7 @@ export const shellWord: Judge = ({ used, command }) => {
     : { message: `${word} is a shell command, not a program.`, fix: 'Use cwd or env in the step.' };
 };
 
-/** The program itself, or the script that an interpreter is given, when it is looked up from a folder. */
+/** Returns the program, or the script passed to an interpreter, if its path is relative. */
 function relativeProgram({ used, command }: ProgramUse): string | undefined {
   const word = used.argv[command.index] ?? '';
   const script =
@@ -250,7 +250,10 @@ function relativeProgram({ used, command }: ProgramUse): string | undefined {
   );
 }
 
-/** What they are given lies in an archive, or in a folder that they are told; only the archive itself is looked up. */
+/**
+ * These programs resolve operands inside an archive or a given directory. Only the archive path depends on the working
+ * directory.
+ */
 const OWN_FOLDER: ReadonlySet<string> = new Set([
   'tar',
   'bsdtar',
@@ -264,7 +267,7 @@ const OWN_FOLDER: ReadonlySet<string> = new Set([
   'make',
 ]);
 
-/** Files that are read from the folder in which the program starts: arguments, and the program itself. */
+/** Flags arguments and program paths that are relative to the working directory. */
 export const relativePath: Judge = (found) => {
   if (!isInnermost(found) || !found.command.inside.every(isLocalWrapper)) return null;
   const { args, program } = found.command;
@@ -276,7 +279,7 @@ export const relativePath: Judge = (found) => {
     !args.some((arg) => /^\.\.\//u.test(arg) || /^fileb?:\/\/\.\.\//u.test(arg))
   )
     return null;
-  // `logs -f` follows.
+  // In `logs -f`, -f means follow.
   const files =
     ['kubectl', 'psql', 'helm'].includes(program) && !(program === 'kubectl' && kubectlVerb(args) === 'logs')
       ? [...optionValues(args, '-f', '--filename', '--file', '-k', '--values')]
@@ -300,7 +303,7 @@ export const relativePath: Judge = (found) => {
 
 const PLACEHOLDER = /X{3,}|(?<![A-Za-z])x{3,}(?![A-Za-z])|YYYY-?MM-?DD|HHMMSS|_{4,}|<[A-Za-z][\w.-]*>|\bCHANGE_?ME\b/u;
 
-/** Formats of dates and patterns in SQL are what they look like. */
+/** Date formats and LIKE patterns in SQL are not placeholders. */
 const DATE_FORMAT = /\b(?:to_char|to_date|to_timestamp|date_format|strftime|parsedatetime)\s*\(|\blike\s+'/iu;
 
 export function findPlaceholder(text: string): string | null {

@@ -1,4 +1,4 @@
-/** What a step or a check forgets: proof, gates, waiting, budgets. */
+/** Lint rules for steps and checks that lack verification, confirmation, waits or budgets. */
 import type { Step } from '../../../../contract/runbook.ts';
 import { needsStepOutput } from '../../../../contract/assertion.ts';
 import {
@@ -44,7 +44,7 @@ function* noBudget({ step }: LintSubject): SubjectAdvice {
   };
 }
 
-/** Programs that put data back, by what they are called with. */
+/** Returns the name of the restore command in a command line, or null if there is none. */
 function restores(subject: LintSubject, used: ParsedCommandLine): string | null {
   for (const command of used.commands) {
     const { program } = command;
@@ -63,12 +63,12 @@ function restores(subject: LintSubject, used: ParsedCommandLine): string | null 
 function restoresBySubcommand({ program, args }: ParsedCommandLine['commands'][number]): string | null {
   if (args.some((arg) => /^--dry-?run$/iu.test(arg))) return null;
   const [first = '', second = ''] = positionalArguments(args);
-  if (program === 'restic' && args.includes('--verify')) return null; // it reads back what it wrote
+  if (program === 'restic' && args.includes('--verify')) return null; // restic verifies the restored files itself.
   if (['restic', 'kopia', 'etcdctl', 'etcdutl', 'pgbackrest'].includes(program))
     return args.includes('restore') ? `${program} restore` : null;
   switch (program) {
     case 'pg_restore':
-      return hasOption(args, '-l', '--list', '-f', '--file') ? null : program; // it only writes the script
+      return hasOption(args, '-l', '--list', '-f', '--file') ? null : program; // These options only write a listing or a script.
     case 'mongorestore':
     case 'pg_basebackup':
     case 'mysqlimport':
@@ -102,7 +102,9 @@ function* restoreWithoutVerify(subject: LintSubject): SubjectAdvice {
     };
 }
 
-/** An `approve` step covers the step after it, or a row of restores: a system may have many databases. */
+/**
+ * An `approve` step covers the next step or a series of consecutive restores, because a system can have many databases.
+ */
 function isApprovedBefore(step: Step, steps: readonly Step[]): boolean {
   const isRestore = ({ block }: Step): boolean => block.at?.does === 'restore';
   const earlier = steps.slice(0, steps.indexOf(step)).filter(({ id }) => step.needs.includes(id));
@@ -144,7 +146,7 @@ function* pipeHidesExit(subject: LintSubject): SubjectAdvice {
   const end = block.pipe.at(-1) ?? [];
   const last = programBaseName(end[0] ?? '');
   if (last === 'sort' && hasOption(end, '-o', '--output')) return;
-  // It fails when nothing matches: that is a judgement, and all that it is asked for.
+  // `grep -q` fails when nothing matches, so it already acts as an assertion.
   if (last === 'grep' && end.some((word) => /^(?:-[a-zA-Z]*q[a-zA-Z]*|--quiet|--silent)$/u.test(word))) return;
   if (['head', 'tail', 'grep', 'cut', 'less', 'more', 'sort', 'uniq', 'wc'].includes(last))
     yield {
@@ -182,7 +184,10 @@ function* awsAsync(subject: LintSubject): SubjectAdvice {
 
 const CLUSTER_RESTORES = /^restore-db-cluster-(?:from-snapshot|from-s3|to-point-in-time)$/u;
 
-/** An Aurora cluster is restored without an instance; a Multi-AZ cluster (with a class of its own) and a serverless one bring theirs. */
+/**
+ * An Aurora cluster is restored without an instance. Multi-AZ clusters (which specify an instance class) and serverless
+ * clusters provide their own.
+ */
 function* rdsNoInstance(subject: LintSubject): SubjectAdvice {
   const { step, draft } = subject;
   if (step === null) return;
@@ -205,7 +210,7 @@ function* rdsNoInstance(subject: LintSubject): SubjectAdvice {
     };
 }
 
-/** Through a pod `kubectl cp` is a tar that may stop in the middle and still end well. */
+/** `kubectl cp` streams a tar archive through the pod, and can exit with 0 after a partial copy. */
 function* copyUnverified(subject: LintSubject): SubjectAdvice {
   if (subject.step === null || assertionsOf(subject).length > 0) return;
   const copies = mainPrograms(subject).some(
@@ -238,7 +243,10 @@ function* terraformInit({ step, argvs, draft }: LintSubject): SubjectAdvice {
     };
 }
 
-/** What is said about an output never holds where there is none. An alternate by hand is no such case: the run names what it could not judge. */
+/**
+ * An output assertion can never pass on a step without output. Manual alternates are exempt, because the run reports
+ * the assertions that it could not evaluate.
+ */
 function* silentVerify({ step }: LintSubject): SubjectAdvice {
   if (step === null || (step.block.kind === 'run' && step.block.background === undefined)) return;
   const { kind, verify = [] } = step.block;

@@ -1,4 +1,4 @@
-/** What the linter's rules look at: a step or a check, with every program that it would start. */
+/** The input to lint rules: a step or check, with every program that it would start. */
 import type { Assertion } from '../../../../contract/assertion.ts';
 import type { CheckBlock } from '../../../../contract/check.ts';
 import type { Step } from '../../../../contract/runbook.ts';
@@ -8,9 +8,8 @@ import { withoutSecretLoader } from '../system/places/command-words.ts';
 import type { FieldPath } from '../../../base/files/lint-finding.ts';
 import { actionsOf, assertionsIn } from '../../../../contract/step.ts';
 
-/** A command line of a subject, taken apart. */
 export interface ParsedCommandLine extends StepCommandLine {
-  /** Outermost first; never empty. */
+  /** Outermost first. Never empty. */
   commands: readonly StartedProgram[];
 }
 
@@ -23,14 +22,14 @@ export interface LintSubject {
   draft: RunbookDraft;
 }
 
-/** One program in its surroundings. */
+/** A program invocation with its context. */
 export interface ProgramUse {
   subject: LintSubject;
   used: ParsedCommandLine;
   command: StartedProgram;
 }
 
-/** What is wrong and what to do; the rule's id and the place are added by the linter. */
+/** A problem and its fix. The linter adds the rule id and source position. */
 export interface LintAdvice {
   message: string;
   fix: string;
@@ -38,7 +37,7 @@ export interface LintAdvice {
 
 export type Judge = (found: ProgramUse) => LintAdvice | null;
 
-/** What a rule says about a step or a check; `path` is the field that it is about, by default `id`. */
+/** A rule's findings for a step or check. `path` is the affected field and defaults to `id`. */
 export type SubjectAdvice = Iterable<LintAdvice & { path?: FieldPath }>;
 
 export function lintSubjectsOf(draft: RunbookDraft): LintSubject[] {
@@ -65,7 +64,6 @@ function checkArgvs(block: CheckBlock): StepCommandLine[] {
   return [...own, ...runs];
 }
 
-/** What must hold after the step or in the check. */
 export function assertionsOf(subject: LintSubject): readonly Assertion[] {
   if (subject.step !== null) return assertionsIn(subject.step.block);
   return subject.check?.kind === 'command' || subject.check?.kind === 'http' ? (subject.check.verify ?? []) : [];
@@ -79,23 +77,23 @@ export function hasWait(subject: LintSubject): boolean {
   );
 }
 
-/** Whether anything looks at what the subject's program printed. */
+/** Returns true if an assertion, wait or capture uses the program's output. */
 export function hasOutputAssertion(subject: LintSubject): boolean {
   const block = subject.step?.block;
   return assertionsOf(subject).length > 0 || hasWait(subject) || (block !== undefined && block.capture !== undefined);
 }
 
-/** The program that does the work of a command line: the innermost. */
+/** The innermost program is the one that does the actual work. */
 export function isInnermost({ used, command }: ProgramUse): boolean {
   return used.commands.at(-1) === command;
 }
 
-/** The value of an option in any of its spellings: `--x=v`, `--x v`, `-xv`. */
+/** Returns the value of an option given as `--x=v`, `--x v` or `-xv`. */
 export function optionValue(args: readonly string[], ...names: readonly string[]): string | undefined {
   return optionValues(args, ...names)[0];
 }
 
-/** All values of a repeatable option. */
+/** Returns all values of a repeatable option. */
 export function optionValues(args: readonly string[], ...names: readonly string[]): string[] {
   return args.flatMap((arg, index) => {
     for (const name of names) {
@@ -111,15 +109,13 @@ export function hasOption(args: readonly string[], ...names: readonly string[]):
   return optionValue(args, ...names) !== undefined;
 }
 
-/** The words of a command that are no options, in order. */
 export function positionalArguments(args: readonly string[]): string[] {
   return args.filter((arg) => !arg.startsWith('-'));
 }
 
-/** What the step itself runs, not what looks at its result. */
+/** Returns true for the step's own command, as opposed to one that checks its result. */
 export const isMain = ({ use }: ParsedCommandLine): boolean => use === 'run' || use === 'pipe';
 
-/** The programs of these command lines. */
 export function mainPrograms({ argvs }: LintSubject): StartedProgram[] {
   return argvs.filter(isMain).flatMap(({ commands }) => commands);
 }

@@ -1,4 +1,4 @@
-/** Assertions that hold whatever happens. */
+/** Detects assertions that always pass. */
 import type { Assertion, OutputAssertion, QueryAssertion } from '../../../../contract/assertion.ts';
 import type { CheckBlock, Probe } from '../../../../contract/check.ts';
 import { sizeBytes } from '../../../../contract/scalars.ts';
@@ -78,7 +78,7 @@ function holdsAlways(item: PlacedAssertion['item']): string | null {
   return 'query' in item && (item.capture ?? item.max_age) === undefined ? 'nothing is said about the answer' : null;
 }
 
-/** Counts are never negative, so a lower bound of zero says nothing. */
+/** Counts are never negative, so a lower bound of zero always passes. */
 function boundHoldsAlways({ min, max }: NumberRule): string | null {
   return typeof min === 'number' && min <= 0 && max === undefined ? `min: ${min}` : null;
 }
@@ -96,7 +96,7 @@ function textHoldsAlways(test: {
   return matchesAll(test.matches);
 }
 
-/** A pattern that accepts nothing at all and something absurd accepts everything. */
+/** A pattern that matches both the empty string and random text is assumed to match everything. */
 function matchesAll(source: string): string | null {
   try {
     const regex = new RegExp(source, 'mu');

@@ -1,4 +1,4 @@
-/** The ways that a live run can take through a runbook. */
+/** Enumerates the execution paths that a live run can take through a runbook. */
 import type { Runbook, Step } from '../../../../contract/runbook.ts';
 import { type EvaluatedExpression, type ValueTypes, evaluateExpression, valueTypes } from '../expression.ts';
 
@@ -6,7 +6,9 @@ const MAX_WORLDS = 512;
 
 type World = Readonly<Record<string, string>>;
 
-/** Every combination of decisions, enums and truth values that can steer the run; empty when there are too many to try. */
+/**
+ * Returns every combination of decisions, enums and booleans that can affect the run, or none if there are too many.
+ */
 function worldsOf(runbook: Runbook): World[] {
   const axes: [name: string, values: string[]][] = [];
   for (const [name, param] of Object.entries(runbook.front.params ?? {})) {
@@ -22,14 +24,16 @@ function worldsOf(runbook: Runbook): World[] {
   return worlds;
 }
 
-/** Steps that run in one world: not skipped by `when` or by mode, not jumped over. */
+/**
+ * Returns the steps that run for one combination of values, excluding those skipped by `when`, by mode or by a jump.
+ */
 function executedIn(runbook: Runbook, world: World, conditionIn: Conditions): Set<Step> {
   const executed = new Set<Step>();
   let resumeAt = 0;
   runbook.steps.forEach((step, index) => {
     const { block } = step;
     if (index < resumeAt || block.teardown === true || block.modes?.live === 'skip') return;
-    // A step that is jumped to runs whatever its condition says.
+    // A jump target runs regardless of its condition.
     const when = block.when === undefined || (index > 0 && index === resumeAt) ? null : conditionIn(block.when, world);
     if (when?.kind === 'value' && !when.value) return;
     executed.add(step);
@@ -41,15 +45,15 @@ function executedIn(runbook: Runbook, world: World, conditionIn: Conditions): Se
   return executed;
 }
 
-/** Only a pattern that never ends takes so long, however busy the laptop is. */
+/** Even on a busy machine, only a runaway regex takes this long. */
 const CONDITION_MS = 400;
 const MOST_SLOW = 3;
 
 type Conditions = (text: string, world: World) => EvaluatedExpression | null;
 
 /**
- * A condition is evaluated once for each choice of the values that it names. One that takes too long is not asked again, and
- * after a few of them none is: the step counts as running.
+ * Evaluates each condition once per combination of the values that it uses. A condition that times out is not retried,
+ * and after a few timeouts all evaluation stops. Such steps are assumed to run.
  */
 function conditionsOver(types: ValueTypes): Conditions {
   const slow = new Set<string>();
@@ -66,7 +70,9 @@ function conditionsOver(types: ValueTypes): Conditions {
 
 const known = new WeakMap<Runbook, Set<Step>[]>();
 
-/** The steps of each way. Where there are too many ways, one in which every step runs that may. */
+/**
+ * Returns the steps on each execution path. If there are too many paths, returns one path with every step that can run.
+ */
 export function waysThrough(runbook: Runbook): Set<Step>[] {
   const conditions = conditionsOver(valueTypes(runbook));
   const worlds = worldsOf(runbook);

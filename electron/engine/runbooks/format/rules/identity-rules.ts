@@ -1,10 +1,10 @@
-/** Ids and names: each once in the file. */
+/** Checks that ids and names are unique within the file. */
 import type { LintFinding } from '../../../../contract/runbook.ts';
 import type { RunbookDraft, FieldLocator } from '../draft.ts';
 import { type TextPosition, errorAt } from '../../../base/files/lint-finding.ts';
 import { lineMark } from '../includes.ts';
 
-/** Ids of steps, checks, audiences, injects and symptoms share one space. */
+/** Steps, checks, audiences, injects and symptoms share one id namespace. */
 export function checkUniqueIds(draft: RunbookDraft): LintFinding[] {
   const all: { id: string; at: TextPosition }[] = [
     ...[...draft.steps].map(([step, locate]) => ({ id: step.id, at: locate(['id']) })),
@@ -20,7 +20,7 @@ export function checkUniqueGapIds(draft: RunbookDraft): LintFinding[] {
   return repeated(spots(draft.runbook.findings, draft.findings), 'id');
 }
 
-/** A renamed step has to arrive somewhere. What lies below a call is judged when an answers file names it. */
+/** A renamed step must map to an existing step. Steps inside a call are checked when an answers file refers to them. */
 export function* checkFormerIds({ runbook, former, broken }: RunbookDraft): Iterable<LintFinding> {
   const known = new Set(['*', ...runbook.steps.map(({ id }) => id), ...broken]);
   for (const [old, path] of Object.entries(runbook.former?.renamed ?? {})) {
@@ -56,7 +56,10 @@ export function repeated(all: readonly { id: string; at: TextPosition }[], what:
     });
 }
 
-/** A template names params, captures and decisions alike, so one name has one meaning. Branches may capture the same name, with one type. */
+/**
+ * Parameters, captures and decisions share one template namespace. Branches may capture the same name if the types
+ * match.
+ */
 export function checkUniqueNames(draft: RunbookDraft): LintFinding[] {
   const meanings = new Map<string, { meaning: string; line: number }>();
   const findings: LintFinding[] = [];

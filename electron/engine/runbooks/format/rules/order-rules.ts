@@ -1,9 +1,9 @@
-/** The order of steps: what they need, where they jump, and whether every one of them can be reached. */
+/** Validates step dependencies, jumps and reachability. */
 import type { LintFinding, Step } from '../../../../contract/runbook.ts';
 import type { RunbookDraft } from '../draft.ts';
 import { errorAt } from '../../../base/files/lint-finding.ts';
 
-/** A circle of hundreds is named by its beginning. */
+/** Longer cycles are truncated in the message. */
 const MOST_NAMED = 12;
 
 export function checkNeedsExist(draft: RunbookDraft): LintFinding[] {
@@ -26,7 +26,7 @@ function stepIds(draft: RunbookDraft): Map<string, Step> {
   return new Map(draft.runbook.steps.map((step) => [step.id, step]));
 }
 
-/** One finding a cycle, at the first of its steps in the file. */
+/** Reports one finding per cycle, at the step that comes first in the file. */
 export function checkNeedsAcyclic(draft: RunbookDraft): LintFinding[] {
   const ids = stepIds(draft);
   const state = new Map<string, 'open' | 'done'>();
@@ -106,7 +106,7 @@ function jumpsOf(step: Step): { target: string; path: string[] }[] {
   ];
 }
 
-/** When every option of a decision jumps, the steps that lie before the nearest target and wait for the decision never run. */
+/** If every option of a decision jumps, the dependent steps before the nearest jump target are unreachable. */
 export function checkStepsReachable(draft: RunbookDraft): LintFinding[] {
   const { steps } = draft.runbook;
   const findings: LintFinding[] = [];
@@ -133,7 +133,7 @@ export function checkStepsReachable(draft: RunbookDraft): LintFinding[] {
   return findings;
 }
 
-/** Steps that wait for `id`, directly or not. */
+/** Returns the steps that depend on `id`, directly or transitively. */
 function dependants(steps: readonly Step[], id: string): Set<string> {
   const found = new Set<string>([id]);
   for (let grown = true; grown;) {
@@ -145,7 +145,7 @@ function dependants(steps: readonly Step[], id: string): Set<string> {
   return found;
 }
 
-/** Every step that has ended before this one starts, by `needs`. */
+/** Returns the step's transitive dependencies, all of which finish before it starts. */
 export function ancestorsOf(steps: readonly Step[], step: Step): Set<string> {
   const byId = new Map(steps.map((other) => [other.id, other]));
   const found = new Set<string>();

@@ -1,11 +1,11 @@
-/** Whatever a block names must exist in the file. */
+/** Checks that every reference in a block is defined in the file. */
 import type { Probe } from '../../../../contract/check.ts';
 import type { SecretSource } from '../../../../contract/front-matter.ts';
 import type { LintFinding } from '../../../../contract/runbook.ts';
 import { type RunbookDraft, type FieldLocator, queryCapturesOf } from '../draft.ts';
 import { type FieldPath, errorAt, closestWord } from '../../../base/files/lint-finding.ts';
 
-/** Ids that blocks may refer to, by what they are. */
+/** Returns the ids that blocks can refer to, grouped by type. */
 function vocabulary(draft: RunbookDraft) {
   const { runbook } = draft;
   const steps = new Set(runbook.steps.map((step) => step.id));
@@ -23,7 +23,7 @@ function vocabulary(draft: RunbookDraft) {
   };
 }
 type Words = ReturnType<typeof vocabulary>;
-/** A list names one thing with each item. */
+/** Each item of a list is a separate reference. */
 type Add = (what: keyof Words, named: string | readonly string[] | undefined, path: FieldPath) => void;
 
 export function checkReferencesExist(draft: RunbookDraft): LintFinding[] {
@@ -99,7 +99,7 @@ function otherReferences(draft: RunbookDraft, adder: (locate: FieldLocator) => A
   front.components?.forEach(({ covered_by }, index) => add('check', covered_by, ['components', index, 'covered_by']));
 }
 
-/** `targets.rpo_from` is a captured datetime. */
+/** `targets.rpo_from` must refer to a capture of type datetime. */
 export function checkRpoCapture(draft: RunbookDraft): LintFinding[] {
   const name = draft.runbook.front.targets?.rpo_from;
   if (name === undefined || draft.broken.has(name)) return [];

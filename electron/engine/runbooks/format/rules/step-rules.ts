@@ -1,4 +1,4 @@
-/** What a step or a check must have, and what cannot stand together in one. */
+/** Validates required and mutually exclusive fields of steps and checks. */
 import type { LintFinding, Step } from '../../../../contract/runbook.ts';
 import type { Probe } from '../../../../contract/check.ts';
 import { actionsOf, type StepBlock, type StepOf } from '../../../../contract/step.ts';
@@ -95,7 +95,10 @@ function* commonFaults(block: StepBlock, locate: FieldLocator): Iterable<LintFin
     );
 }
 
-/** A process's environment can be read by others of the same account and lands in crash dumps; an escrowed key goes by file or stdin. */
+/**
+ * Environment variables are visible to the user's other processes and end up in crash dumps, so a recovery key must be
+ * passed by file or stdin.
+ */
 function* secretFaults(block: StepBlock, locate: FieldLocator, draft: RunbookDraft): Iterable<LintFinding> {
   if (block.kind !== 'run' && block.kind !== 'secret') return;
   for (const [name, value] of Object.entries(block.env ?? {})) {
@@ -156,7 +159,7 @@ export function* checkNoSelfCall(draft: RunbookDraft): Iterable<LintFinding> {
       yield errorAt(locate(['runbook']), 'call-cycle', 'The runbook calls itself.', 'Call another runbook.');
 }
 
-/** Why a rehearsal may not run a step as it stands; null when it may. Also asked at run time. */
+/** Returns the reason that a step is unsafe to run in a rehearsal, or null if it is safe. Also checked at run time. */
 export function rehearsalRefusalReason(step: Step, params: Params): string | null {
   const { rehearsed: block = step.block, ...live } = step;
   if (block.at?.confined === true) return null;
@@ -193,27 +196,31 @@ function programTexts(block: StepBlock): string[] {
 
 type Params = RunbookDraft['runbook']['front']['params'];
 
-/** Parameters that have the real value in a rehearsal too. */
+/** Returns the parameters that keep their production value in a rehearsal. */
 function withoutRehearsalValue(names: readonly string[], params: Params): string[] {
   return names.filter((name) => params?.[name] !== undefined && params[name].rehearsal === undefined);
 }
 
-/** Whether something in it takes another value in a rehearsal. */
+/** Returns true if any of the variables has a different value in a rehearsal. */
 function differsInRehearsal(names: readonly string[], params: Params): boolean {
   return names.some(
     (name) => params?.[name] !== undefined || name.startsWith('scratch.') || name === 'run_dir' || name === 'data_dir',
   );
 }
 
-/** Whether a rehearsal is aimed elsewhere by it. The same value in both says that it names no target: a database, a prefix. */
+/**
+ * Returns true if the parameter points a rehearsal at a different target. A value that is the same in both modes, such
+ * as a database name or prefix, does not identify a target.
+ */
 function redirectsRehearsal(param: NonNullable<Params>[string] | undefined): boolean {
   return param?.rehearsal !== undefined && param.rehearsal !== param.default;
 }
 
 /**
- * The parameters that a call gives a value of its own where the called runbook has one for rehearsals: its steps would no
- * longer be aimed at what the rehearsal may touch. Also asked at run time.
- * @param own the calling runbook's parameters @param called those of the called one
+ * Returns the parameters for which a call overrides the called runbook's rehearsal value, which could point its steps
+ * outside the sandbox. Also checked at run time.
+ * @param own The calling runbook's parameters.
+ * @param called The called runbook's parameters.
  */
 export function paramsEscapingRehearsal(block: StepBlock, own: Params, called: Params): string[] {
   if (block.kind !== 'call' || (block.modes?.rehearsal ?? 'run') !== 'run') return [];
@@ -224,7 +231,7 @@ export function paramsEscapingRehearsal(block: StepBlock, own: Params, called: P
   );
 }
 
-/** No drill touches production by omission. */
+/** Ensures that a missing setting cannot make a rehearsal touch production. */
 export function* checkRehearsalsSafe(draft: RunbookDraft): Iterable<LintFinding> {
   for (const [step, locate] of draft.steps) {
     const why = rehearsalRefusalReason(step, draft.runbook.front.params);

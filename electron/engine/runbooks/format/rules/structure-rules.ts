@@ -1,4 +1,4 @@
-/** Every rule that makes a file no runbook; each looks at the whole and returns errors. */
+/** Validation rules that apply to the runbook as a whole. Their findings are errors. */
 import type { LintFinding } from '../../../../contract/runbook.ts';
 import type { RunbookDraft } from '../draft.ts';
 import { checkFormerIds, checkUniqueGapIds, checkUniqueIds, checkUniqueNames } from './identity-rules.ts';
@@ -11,7 +11,7 @@ import { errorAt } from '../../../base/files/lint-finding.ts';
 import { paramValueProblem } from '../params.ts';
 import { rowName } from '../table-rows.ts';
 
-/** What a step with `for_each` must have, and cannot have. */
+/** Fields that cannot be combined with `for_each`. */
 const ONCE_A_STEP = ['capture', 'tty', 'background', 'undo', 'attach'] as const;
 
 export function* checkTables(draft: RunbookDraft): Iterable<LintFinding> {
@@ -72,7 +72,9 @@ export const STRUCTURE_RULES: readonly StructureRule[] = [
   checkRehearsalsSafe,
 ];
 
-/** Files and folders are looked for when a run starts; every other literal value is judged here as it is judged there. */
+/**
+ * Validates literal values with the same rules as at run time. Files and folders are only checked when a run starts.
+ */
 export function* checkFrontValues(draft: RunbookDraft): Iterable<LintFinding> {
   for (const [name, param] of Object.entries(draft.runbook.front.params ?? {}))
     for (const field of ['default', 'rehearsal', 'tabletop'] as const) {
@@ -88,7 +90,7 @@ export function* checkFrontValues(draft: RunbookDraft): Iterable<LintFinding> {
     }
 }
 
-/** A run would refuse them at its start. */
+/** Reports variables that would be rejected when a run starts. */
 export function* checkEnvironment(draft: RunbookDraft): Iterable<LintFinding> {
   for (const [index, name] of (draft.runbook.front.env_pass ?? []).entries())
     if (canInjectCode(name))

@@ -1,4 +1,4 @@
-/** Templates, regexes, pointers and conditions: every text of a block that is a small language of its own. */
+/** Validates the templates, regexes, JSON pointers and conditions in a block. */
 import type { LintFinding } from '../../../../contract/runbook.ts';
 import { MESSAGE_VARIABLES } from '../../../../contract/run/messages.ts';
 import { errorMessage } from '../../../base/platform/attempt.ts';
@@ -10,7 +10,7 @@ import { tableOf } from '../table-rows.ts';
 import { isRecord } from '../../../base/files/plain-data.ts';
 import { PINNED_FIELDS } from '../system/places/kubernetes.ts';
 
-/** Fields in which `{{` has no meaning; ids, enums and durations are refused by their own form. */
+/** Fields that do not support templates. Ids, enums and durations are already rejected by their schemas. */
 const NO_TEMPLATES: ReadonlySet<string> = new Set([
   'when',
   'regex',
@@ -31,11 +31,11 @@ interface Text {
   text: string;
   path: FieldPath;
   locate: FieldLocator;
-  /** Names besides those of the whole runbook. */
+  /** Variables available in addition to the runbook-wide ones. */
   extra: readonly string[];
 }
 
-/** Every string of every block that is a template, a regex or a pointer, with its place. */
+/** Collects every template, regex and JSON pointer in the runbook, with its location. */
 function textsOf(draft: RunbookDraft): Text[] {
   const { runbook } = draft;
   const found: Text[] = [];
@@ -60,7 +60,7 @@ function textsOf(draft: RunbookDraft): Text[] {
     const table = tableOf(block);
     const columns = Object.keys(table[0] ?? {}).map((column) => `row.${column}`);
     walk({ ...block, for_each: undefined }, locate, block.kind === 'notify' ? MESSAGE_VARIABLES : columns);
-    // The author names the columns, so their names say nothing about what a cell holds.
+    // Column names are chosen by the author, so they do not determine how a cell is validated.
     for (const [index, row] of table.entries())
       for (const text of Object.values(row)) found.push({ text, path: ['for_each', index], locate, extra: [] });
   }
@@ -99,18 +99,21 @@ function namesOf(draft: RunbookDraft): Names {
   };
 }
 
-/** Templates, regexes and pointers of the blocks, in one walk. */
+/** Validates all templates, regexes and JSON pointers in a single pass. */
 export function checkTexts(draft: RunbookDraft): LintFinding[] {
   const names = namesOf(draft);
   return textsOf(draft).flatMap((text) => [...judgeTemplate(text, names), ...judgePattern(text)]);
 }
 
-/** The template of a message in a file of its own; what is wrong in it is told where the runbook names it. */
+/** Validates an external message template. Findings are reported where the runbook references the file. */
 export function checkMessageTemplate(draft: RunbookDraft, text: string, locate: FieldLocator): LintFinding[] {
   return judgeTemplate({ text, path: ['template_file'], locate, extra: MESSAGE_VARIABLES }, namesOf(draft));
 }
 
-/** Values of the front matter may use the built-ins; what a mode replaces may also use scratch; sources of secrets any parameter. */
+/**
+ * Front matter values may use built-ins. Mode overrides may also use `scratch`, and secret sources may use any
+ * parameter.
+ */
 export function* checkFrontTemplates(draft: RunbookDraft): Iterable<LintFinding> {
   const { front } = draft.runbook;
   const names = namesOf(draft);
@@ -133,7 +136,7 @@ function judgeTemplate({ text, path, locate, extra }: Text, names: Names): LintF
   const field = path.findLast((part) => typeof part === 'string') ?? '';
   if (field === 'query' && !text.replaceAll('{{{{', '').includes('{{')) return [];
   const at = locate(path);
-  // The keys below a call's params are the other runbook's names, not fields of the format.
+  // The keys of a call's `params` are the called runbook's parameter names, not schema fields.
   const isCallParam = path.length === 2 && path[0] === 'params';
   if (!isCallParam && NO_TEMPLATES.has(String(field)))
     return [
@@ -203,7 +206,7 @@ export function* checkParamPatterns(draft: RunbookDraft): Iterable<LintFinding> 
       yield* judgePattern({ text: param.pattern, path: ['params', name, 'pattern'], locate: draft.front, extra: [] });
 }
 
-/** Regexes compile as ECMAScript with the flags `mu`, JSON pointers follow RFC 6901. */
+/** Regexes use ECMAScript syntax with the `mu` flags. JSON pointers follow RFC 6901. */
 function judgePattern({ text, path, locate }: Text): LintFinding[] {
   const field = String(path.at(-1));
   if (field === 'json' && !/^(?:\/(?:[^~/]|~[01])*)*$/u.test(text))

@@ -1,4 +1,7 @@
-/** The words that tell `blackstart isolated start` what the application is, and where its restored data lies. */
+/**
+ * Builds the arguments for `blackstart isolated start`, which describe the application and the location of its restored
+ * data.
+ */
 import type { Application, Works } from '../../../../contract/application.ts';
 import type { Place } from '../../../../contract/system.ts';
 import { kindOf } from './places/behaviour-of.ts';
@@ -14,7 +17,11 @@ export function isDataPlace(place: Place | undefined): boolean {
 const option = (name: string, value: string | number | undefined): string[] =>
   value === undefined ? [] : [name, String(value)];
 
-/** The application sees its data at the live paths and addresses, so all its own texts are those of the live places. @throws NothingToAsk */
+/**
+ * The application sees its data at the production paths and addresses, so its templates are resolved against the live
+ * targets.
+ * @throws NoHealthCheckTarget
+ */
 export function orderOf(application: Application, works: Works, system: System, scene: Scene): string[] {
   const live = new Scene(system.definition, 'check');
   const places = Object.keys(system.definition.places ?? {}).map((name) => live.place(name));

@@ -1,4 +1,7 @@
-/** In a rehearsal, the `start` step starts the application on this laptop, and the `works` step asks it there. */
+/**
+ * In a rehearsal, the `start` step starts the application on this laptop, and the `works` step runs the health check
+ * against it.
+ */
 import {
   ASKS_APPLICATION,
   ISOLATED,
@@ -18,7 +21,7 @@ import { NothingToAsk, PATIENCE, questionOf, WHAT_TO_ADD } from './works.ts';
 
 const SCRATCH = 'started_application';
 const TITLE = 'the application, started on this laptop without a network';
-/** These speak of the live service. A `timeout` would end the application. */
+/** These fields only apply to the production service. A `timeout` would kill the application. */
 const LIVE_ONLY = /^(?:at|undo|alternate|needs_alive|timeout|quiet_alarm|attach|target)$/u;
 
 interface Surroundings {
@@ -27,7 +30,10 @@ interface Surroundings {
   before: readonly Step[];
 }
 
-/** Where no `start` step can start the application, this step does that too. @throws NoSandbox */
+/**
+ * Also starts the application if no `start` step can do so.
+ * @throws NoSandbox
+ */
 export function askApplication(written: WrittenStepOf<'check'>, { scene, system, before }: Surroundings): StepBlock {
   const { application, works } = system.definition;
   if (application === undefined || works === undefined) throw new NothingToAsk(WHAT_TO_ADD);
@@ -62,7 +68,7 @@ export function askApplication(written: WrittenStepOf<'check'>, { scene, system,
   return block;
 }
 
-/** @throws NothingToAsk for a program that needs more than the application has around it */
+/** @throws NoHealthCheckTarget if the health check command cannot run in the application's environment. */
 function askingWords(works: Works, isCompose: boolean, live: Scene): string[] {
   if ('http' in works) return ['--http'];
   const { definition, behaviour } = live.place(works.on ?? THIS_LAPTOP);
@@ -74,7 +80,7 @@ function askingWords(works: Works, isCompose: boolean, live: Scene): string[] {
   );
 }
 
-/** The last `start` step that has no sandbox, unless the data changes after it or it may not run. */
+/** Returns the last `start` step that has no sandbox, unless the data changes after it or it may be skipped. */
 function findStarter(before: readonly Step[], when: string | undefined): Step | undefined {
   const last = before.findLast(
     ({ block, rehearsed }) =>
@@ -84,7 +90,10 @@ function findStarter(before: readonly Step[], when: string | undefined): Step | 
   return [undefined, when].includes(last.block.when) && last.block.alternate === undefined ? last : undefined;
 }
 
-/** What else the author expects of the step is looked at on its own places. @throws NoSandbox */
+/**
+ * The step's other assertions run on their own targets.
+ * @throws NoSandbox
+ */
 function placedVerify({ id, on, verify }: WrittenStepOf<'check'>, scene: Scene): StepBlock['verify'] {
   return verify && spellOutStep({ id, kind: 'wait', on, verify }, scene).verify;
 }

@@ -1,11 +1,11 @@
-/** The backups of a system file, as their checks and `restore` steps read them. */
+/** Converts the backups in a system file to the form used by checks and `restore` steps. */
 import { CheckBlock, type ProbeOf } from '../../../../contract/check.ts';
 import type { FrontMatter } from '../../../../contract/front-matter.ts';
 import type { Backup, SystemFile } from '../../../../contract/system.ts';
 
 export const checkIdOfBackup = (name: string, { check }: Backup): string => check ?? `backup-${name}`;
 
-/** Where it lies, what opens it, and what it must hold. */
+/** Returns the backup's location, credentials, key and expected contents. */
 export function probeOfBackup(backup: Backup): ProbeOf<'backup'> {
   const { at, or_at: other, endpoint, region, credentials, key, engine, only, database, stanza, holds } = backup;
   return {
@@ -18,7 +18,7 @@ export function probeOfBackup(backup: Backup): ProbeOf<'backup'> {
   };
 }
 
-/** A copy that is older than the RPO would lose more than the system allows. */
+/** A backup older than the RPO fails the check, because restoring it would lose too much data. */
 export function checkOfBackup(name: string, backup: Backup, system: SystemFile, front: FrontMatter): CheckBlock {
   const { max_age, schedule, keeps, covers = [], needs_alive, or_at, assert, app_key: key } = backup;
   const covered = covers.filter((id) => front.components?.some((component) => component.id === id));

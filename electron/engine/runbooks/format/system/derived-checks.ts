@@ -1,4 +1,4 @@
-/** The checks that nobody writes: they follow from the system file and from what the steps do. */
+/** Derives implicit checks from the system file and the runbook's steps. */
 import type { CheckBlock } from '../../../../contract/check.ts';
 import type { Check, Runbook, Step } from '../../../../contract/runbook.ts';
 import { stageOrderOf } from '../../../../contract/step.ts';
@@ -11,19 +11,22 @@ import { asWords } from './places/command-words.ts';
 import type { ResolvedPlace } from './places/place-kind.ts';
 import { describePlace, machineOf, reach, Scene } from './scene.ts';
 
-/** The id of a place's check is this and the name of the place. */
+/** A target's check id is this prefix followed by the target name. */
 export const PLACE_CHECK_PREFIX = 'place-';
 
 type Unfinished = Pick<Runbook, 'front' | 'steps' | 'checks'>;
-/** A check without its severity, which depends on whether a run needs it. */
+/** A check without a severity, which depends on whether the run requires the check. */
 interface Derived {
   block: CheckBlock;
   steps: Step[];
-  /** The runbook names it, although no step needs it. */
+  /** Whether the runbook references the check even though no step requires it. */
   isNamed?: boolean;
 }
 
-/** A check that the runbook has under the same id stands in its place. @param named the ids of checks that its other blocks name */
+/**
+ * A check in the runbook overrides a derived check with the same id.
+ * @param named Check ids that other blocks reference.
+ */
 export function deriveChecks(runbook: Unfinished, system: SystemFile, named: readonly string[]): Check[] {
   const steps = runbook.steps.filter(({ block }) => (block.modes?.live ?? 'run') === 'run' && block.teardown !== true);
   const isNeeded = neededByDefault(runbook);
@@ -41,7 +44,7 @@ export function deriveChecks(runbook: Unfinished, system: SystemFile, named: rea
     }));
 }
 
-/** What lies on a way that is not the usual one, or that a decision opens, must not keep a run from starting. */
+/** Steps that are off the default path, or that depend on a decision, must not block the start of a run. */
 function neededByDefault(runbook: Unfinished): (step: Step) => boolean {
   const defaults = Object.entries(runbook.front.params ?? {}).flatMap(([name, param]) =>
     param.default === undefined ? [] : [[name, String(param.default)] as const],
@@ -99,7 +102,10 @@ function keyChecks(steps: readonly Step[], { secrets = {} }: SystemFile): Derive
   });
 }
 
-/** Only a warning: on a quiet day the place may be out of this laptop's reach, and on the bad day it may be what is lost. */
+/**
+ * These checks are only warnings. A target may normally be unreachable from this laptop, and during an incident it may
+ * be what was lost.
+ */
 function placeChecks(steps: readonly Step[], system: SystemFile): Derived[] {
   const scene = new Scene(system, 'check');
   const testedBy = (step: Step): string | undefined =>
@@ -122,7 +128,10 @@ function placeChecks(steps: readonly Step[], system: SystemFile): Derived[] {
   });
 }
 
-/** Of a file or a folder, its machine. Nothing of this laptop, and nothing of a cluster that the run has yet to create. */
+/**
+ * Returns the target to test, which is the host for a file or folder. Returns null for this laptop and for a cluster
+ * that the run has yet to create.
+ */
 export function testedPlace(place: ResolvedPlace): ResolvedPlace | null {
   for (let one: ResolvedPlace | null = place; one !== null; one = one.parent)
     if (typeof one.definition === 'object' && 'new' in one.definition && one.definition.new === true) return null;

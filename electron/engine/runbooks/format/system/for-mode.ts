@@ -1,4 +1,4 @@
-/** A runbook as one run carries it out. */
+/** Specialises a runbook for the mode of a run. */
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { Mode } from '../../../../contract/vocabulary.ts';
 import { withoutOpenCondition } from './rehearsed-steps.ts';
@@ -6,8 +6,9 @@ import { namesUsedIn } from './shared-values.ts';
 import { withOpenValues } from './open-values.ts';
 
 /**
- * In a rehearsal no command of a live place is left to run. Values that nothing uses are left out, so that no record lists them.
- * @param given names of the values that a person gave
+ * For a rehearsal, removes all commands for live targets. Unused parameters are dropped, so they do not appear in the
+ * audit log.
+ * @param given Names of the parameters that the user provided.
  */
 export function runbookForMode(read: Runbook, mode: Mode, given: readonly string[]): Runbook {
   const runbook = mode === 'live' ? withOpenValues(read) : read;
@@ -36,7 +37,7 @@ export function runbookForMode(read: Runbook, mode: Mode, given: readonly string
   };
 }
 
-/** What a part has changed in the live block holds in a rehearsal too. */
+/** A part's changes to the live block also apply in a rehearsal. */
 function ofPart({ block: { needs, when, restores_service } }: Runbook['steps'][number]) {
   return { needs, when, restores_service };
 }

@@ -1,4 +1,7 @@
-/** Joins a runbook to its system while it is read: steps and checks get their commands, and the checks that follow are added. */
+/**
+ * Merges a runbook with its system file during parsing. Compiles steps and checks to commands, and adds the derived
+ * checks.
+ */
 import { WORKS } from '../../../../contract/application.ts';
 import type { CheckBlock } from '../../../../contract/check.ts';
 import type { LintFinding, Runbook, Step } from '../../../../contract/runbook.ts';
@@ -22,21 +25,21 @@ export class SystemJoiner {
   readonly #steps = new Map<StepBlock, { written: WrittenStep; locate: FieldLocator }>();
   readonly #checks: WrittenCheck[] = [];
 
-  /** @param findings gets what cannot be spelled out */
+  /** @param findings Receives compilation errors. */
   constructor(system: System | null, findings: LintFinding[]) {
     this.#system = system;
     this.#findings = findings;
     this.#live = new Scene(system?.definition ?? null, 'live');
   }
 
-  /** Null when it is wrong. */
+  /** Returns null if the step is invalid. */
   step(written: WrittenStep, locate: FieldLocator): StepBlock | null {
     const block = this.#trying(locate, () => spellOutStep(written, this.#live));
     if (block !== null) this.#steps.set(block, { written, locate });
     return block;
   }
 
-  /** Null when it is wrong. */
+  /** Returns null if the check is invalid. */
   check(written: WrittenCheck, locate: FieldLocator): CheckBlock | null {
     this.#checks.push(written);
     if (written.id === WORKS && this.#live.system?.works !== undefined)
@@ -46,7 +49,10 @@ export class SystemJoiner {
     return this.#trying(locate, () => spellOutCheck(written, new Scene(this.#live.system, 'check')));
   }
 
-  /** Once all blocks are read. Each step gets what a rehearsal does in its stead. @param named ids of checks that other blocks name */
+  /**
+   * Call after all blocks have been read. Adds the rehearsal variant of each step.
+   * @param named Check ids that other blocks reference.
+   */
   finish(
     runbook: Pick<Runbook, 'front' | 'steps' | 'checks'>,
     named: readonly string[],
@@ -55,7 +61,7 @@ export class SystemJoiner {
     const before: Step[] = [];
     for (const step of runbook.steps) {
       const read = this.#steps.get(step.block);
-      // Without a system file, a step can only name this laptop.
+      // Without a system file, the only possible target is this laptop.
       if (read !== undefined && (this.#system !== null || step.block.at !== undefined))
         this.#trying(read.locate, () =>
           rehearseStep(step, read.written, { scene, checks: this.#checks, before, system: this.#system }),
@@ -69,7 +75,7 @@ export class SystemJoiner {
     const { file, definition, values } = this.#system;
     const formerly = Object.values(this.#system.former.runbooks?.[runbook.front.id]?.checks ?? {});
     const scratch = { ...scene.scratch };
-    // In place: the linter finds the line of a check by the object.
+    // Mutate the check, because the linter looks up its line by object identity.
     for (const check of runbook.checks) {
       const written = this.#checks.find((one) => one.id === check.id && namesPlace(one));
       if (written !== undefined) check.written = written;

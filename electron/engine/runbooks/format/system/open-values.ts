@@ -1,6 +1,7 @@
 /**
- * At night the server may be another one, and the newest copy may be bad. So in a live run the addresses of places and the copies of
- * backups are values, which can be given at the start and changed later. What the system file says is their default.
+ * During an incident, the server may have been replaced and the latest backup may be corrupt. A live run therefore
+ * exposes target addresses and restore points as parameters, which can be set at the start or changed later. Their
+ * defaults come from the system file.
  */
 import type { Param } from '../../../../contract/front-matter.ts';
 import type { Check, OpenedValue, Runbook, Step } from '../../../../contract/runbook.ts';
@@ -21,11 +22,11 @@ import {
 } from './works-address.ts';
 
 interface OpenField {
-  /** Of the place, and the word for it in the name of the value. */
+  /** `field` is the target's field, and `word` is the suffix of the parameter name. */
   field: string;
   word: string;
   value: string;
-  /** The field with a template in place of the value. */
+  /** Returns the field with its value replaced by a template. */
   around?(template: string): string;
 }
 
@@ -33,7 +34,7 @@ const PATTERNS: Readonly<Record<string, string>> = {
   host: String.raw`^[\w.:/\[\]-]+$`,
   port: String.raw`^\d{0,5}$`,
   path: '^/',
-  /** A login in the address would reach the arguments of a program, and the journal. */
+  /** Credentials in the address would end up in process arguments and in the journal. */
   address: '^[^@]+$',
 };
 
@@ -53,7 +54,7 @@ function openFieldsOf(place: Place): OpenField[] {
   }
   if ('postgres' in place || 'mysql' in place) {
     const [kind, database] = 'postgres' in place ? ['postgres', place.postgres] : ['mysql', place.mysql];
-    // A restore connects to the database `postgres` while it replaces another one.
+    // A restore connects to the `postgres` database while it replaces another database.
     const named = database === 'postgres' ? [] : field(kind, 'name', database);
     return [
       ...field('host', 'host', place.host),
@@ -97,7 +98,7 @@ class Opener {
     return { ...place, ...Object.fromEntries(fields) };
   }
 
-  /** @param system with its places opened */
+  /** @param system The system, with its targets already parameterised. */
   works(system: SystemFile, front: Runbook['front']): SystemFile {
     const defaults = defaultsOf({ params: { ...front.params, ...this.params } });
     const address = findAddress(system, defaults);
@@ -118,7 +119,10 @@ class Opener {
   }
 }
 
-/** It changes nothing a second time. @param only the names to open; default all */
+/**
+ * Idempotent.
+ * @param only The parameters to expose. Defaults to all.
+ */
 export function withOpenValues(runbook: Runbook, only?: readonly string[]): Runbook {
   const { system, front } = runbook;
   if (system === undefined || system.opened !== undefined) return runbook;
@@ -141,7 +145,7 @@ export function withOpenValues(runbook: Runbook, only?: readonly string[]): Runb
   };
 }
 
-/** What a part has changed in a step stays, and so does the name by which a database or folder is found in a copy. */
+/** Preserves a part's changes to the step, and the name used to find the database or folder in a backup. */
 function asBefore(spelled: StepBlock, before: StepBlock): StepBlock {
   const { needs, when, restores_service } = before;
   const order = stageOrderOf(spelled);
@@ -160,7 +164,10 @@ function respellChecks(runbook: Runbook, definition: SystemFile): Check[] {
   });
 }
 
-/** The runbook and the values as readiness judges them. A check that no other address touches keeps its results. */
+/**
+ * Returns the runbook and parameters for readiness checks. A check that is not affected by a changed address keeps its
+ * results.
+ */
 export function forReadiness(
   runbook: Runbook,
   given: Readonly<Record<string, string>>,

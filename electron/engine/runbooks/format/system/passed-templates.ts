@@ -1,4 +1,4 @@
-/** What a call hands to the runbook that it calls. Pure. */
+/** Pure functions that compute the parameters a call passes to the called runbook. */
 import type { RunbookSnapshot } from '../../../../contract/run/snapshot.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import { takesValue } from '../../../../contract/shown-params.ts';
@@ -13,9 +13,9 @@ export interface Call {
   mode: Mode;
 }
 
-/** The values of a system reach every runbook that is called, except where that has its own for this mode. */
+/** System parameters are passed to every called runbook, unless it defines its own value for this mode. */
 export function sharedNames({ caller: { runbook: caller, open }, called, mode }: Call): string[] {
-  // Another system may have a place of the same name.
+  // Another system may have a target with the same name.
   const opened = caller.front.system === called.front.system ? Object.keys(caller.system?.opened ?? {}) : [];
   return [...(caller.system?.values ?? []), ...opened].filter(
     (name) =>
@@ -29,7 +29,7 @@ export function writtenValues({ block, called }: Call): Record<string, string> {
   return withRenamedValues(called, (block.kind === 'call' ? block.params : undefined) ?? {});
 }
 
-/** In the names of the caller. */
+/** The returned templates refer to the caller's variables. */
 export function passedTemplates(call: Call): Record<string, string> {
   return { ...Object.fromEntries(sharedNames(call).map((name) => [name, `{{${name}}}`])), ...writtenValues(call) };
 }

@@ -1,10 +1,10 @@
-/** The files of this laptop that the places of a system name. */
+/** Lists the local files that a system's targets refer to. */
 import type { SystemShare } from '../../../../contract/runbook.ts';
 import type { Place, SystemFile } from '../../../../contract/system.ts';
 
 type Places = Readonly<Record<string, Place | 'temporary' | 'none'>>;
 
-/** As they are written, so with their templates. */
+/** Returns the paths as written, with templates unexpanded. */
 export function listPlaceFiles({ places = {}, rehearsal }: SystemFile): SystemShare['files'] {
   const all = [places, { ...places, ...rehearsal?.places }].flatMap((named: Places) =>
     Object.values(named).flatMap((place) => (typeof place === 'object' && isOnLaptop(place, named) ? [place] : [])),

@@ -1,4 +1,4 @@
-/** Finds and reads the system file of a runbook, and the former names beside it. */
+/** Finds and reads a runbook's system file and the accompanying file of former names. */
 import type { z } from 'zod';
 import type { Param } from '../../../../contract/front-matter.ts';
 import { FormerFile, type LintFinding } from '../../../../contract/runbook.ts';
@@ -22,15 +22,18 @@ const STATED_SYSTEM = /^["']?system["']?: *["']?([\w-]+)/mu;
 
 export interface SystemLookup {
   system: System | null;
-  /** Their lines are those of `file`. */
+  /** Line numbers refer to `file`. */
   faults: (LintFinding & { file: string })[];
-  /** Of each file that was looked for; empty for one that is not there or is not this system's. */
+  /** Digest of each candidate file. Empty if the file does not exist or belongs to another system. */
   digests: Record<string, string>;
-  /** Why a file was passed over that is probably meant as this system's. */
+  /** The reason that a likely system file was ignored. */
   ignored?: Pick<LintFinding, 'message' | 'fix'> | undefined;
 }
 
-/** A folder with several systems has a `NAME.system.yaml` for each. A file of that name that is not Blackstart's is passed over. */
+/**
+ * A folder with several systems has one `NAME.system.yaml` per system. A matching file that is not a Blackstart file is
+ * ignored.
+ */
 export function findSystem(name: unknown, readBeside: ReadBeside): SystemLookup {
   const lookup: SystemLookup = { system: null, faults: [], digests: {} };
   const id = Id.safeParse(name).data;

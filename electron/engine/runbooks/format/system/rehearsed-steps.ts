@@ -1,4 +1,4 @@
-/** Each step as a rehearsal carries it out: in a sandbox, in a temporary place, or not at all. */
+/** Compiles the rehearsal variant of each step, which runs in a sandbox, runs on a temporary target, or is omitted. */
 import { Probe } from '../../../../contract/check.ts';
 import type { Step } from '../../../../contract/runbook.ts';
 import { capturesOf, type StepBlock } from '../../../../contract/step.ts';
@@ -19,7 +19,10 @@ interface Surroundings {
   system: System | null;
 }
 
-/** Sets `rehearsed` where it differs from the block. @throws PlaceMistake */
+/**
+ * Sets `rehearsed` if it differs from the live block.
+ * @throws TargetError
+ */
 export function rehearseStep(step: Step, written: WrittenStep, { scene, checks, before, system }: Surroundings): void {
   if (isLeftOut(step.block)) return;
   const block = inSandbox(step.block, written, { scene, checks, before, system });
@@ -42,7 +45,7 @@ function inSandbox(live: StepBlock, written: WrittenStep, { scene, checks, befor
   } catch (thrown) {
     if (!(thrown instanceof NoSandbox)) throw thrown;
     if (thrown instanceof NothingToAsk) return notProven(live, thrown.message);
-    // A person is still asked, but what would be looked at lies on the live place.
+    // Interactive steps still run, unless they have assertions that would query the live target.
     if (['decide', 'approve', 'notify'].includes(live.kind) && live.verify === undefined) return live;
     return notProven(live, `A sandbox for the place ${thrown.message}, under rehearsal.places in the system file.`);
   }
@@ -56,14 +59,20 @@ function notProven(live: StepBlock, provenBy: string): StepBlock {
   return { ...live, modes: { ...live.modes, rehearsal }, proven_by: live.proven_by ?? provenBy };
 }
 
-/** A step that is left out captures nothing, so a step that needs such a value is left out too. @returns the id of the first */
+/**
+ * An omitted step captures nothing, so any step that uses its captures is omitted too.
+ * @returns The id of the first omitted step that this block depends on.
+ */
 function valueNeverTaken(block: StepBlock, before: readonly Step[]): string | undefined {
   if (isLeftOut(block) || ['decide', 'approve', 'notify', 'manual'].includes(block.kind)) return undefined;
   const names = [...valuesFilledInto({ ...block, at: undefined }), ...(block.when?.match(/\w+/gu) ?? [])];
   return leftOutTaker(names, before);
 }
 
-/** A step that is left out anyway does not wait for a condition whose value no step of the rehearsal takes. */
+/**
+ * Removes the condition from an omitted step if it uses a value that is never captured in the rehearsal, so the step
+ * does not wait for it.
+ */
 export function withoutOpenCondition(step: Step, steps: readonly Step[]): Step {
   const isOpen = isLeftOut(step.block) && leftOutTaker(step.block.when?.match(/\w+/gu) ?? [], steps) !== undefined;
   return isOpen ? { ...step, block: { ...step.block, when: undefined } } : step;

@@ -1,4 +1,4 @@
-/** The places of a system as one mode sees them: the live ones, or what a rehearsal has in their stead. */
+/** Resolves a system's targets for one mode, to either the live targets or their rehearsal replacements. */
 import type { ScratchSpec } from '../../../../contract/front-matter.ts';
 import { quoteTemplate } from '../../../../contract/quoting.ts';
 import type { PinnedPlace } from '../../../../contract/runbook.ts';
@@ -9,10 +9,10 @@ import { asWords } from './places/command-words.ts';
 import { ASK_CLUSTER, PINNED_FIELDS } from './places/kubernetes.ts';
 import { type PlacedCommand, PlaceMistake, type ResolvedPlace } from './places/place-kind.ts';
 
-/** Always there. A step on it runs here, in every mode. */
+/** This target always exists. Its steps run locally in every mode. */
 export const THIS_LAPTOP = 'laptop';
 
-/** A rehearsal has nothing in the stead of this place. */
+/** Thrown when a target has no replacement in a rehearsal. */
 export class NoSandbox extends Error {
   override readonly name = 'NoSandbox';
 }
@@ -25,18 +25,21 @@ const scratchName = (place: string): string => `place_${place.replaceAll('-', '_
 export class Scene {
   readonly system: SystemFile | null;
   readonly isRehearsal: boolean;
-  /** What the temporary places that were asked for need. */
+  /** Sandbox resources required by the temporary targets resolved so far. */
   readonly scratch: Record<string, ScratchSpec> = {};
   readonly #isPinned: boolean;
 
-  /** @param system null for a runbook without a system file */
+  /** @param system Null for a runbook without a system file. */
   constructor(system: SystemFile | null, use: 'live' | 'rehearsal' | 'check', isPinned = use !== 'check') {
     this.system = system;
     this.isRehearsal = use === 'rehearsal';
     this.#isPinned = isPinned;
   }
 
-  /** @throws PlaceMistake for an unknown name, NoSandbox in a rehearsal */
+  /**
+   * @throws TargetError if the name is unknown.
+   * @throws NoSandbox if the target has no replacement in a rehearsal.
+   */
   place(name: string): ResolvedPlace {
     if (name === THIS_LAPTOP) return this.#resolved(name, 'laptop', null);
     const live = this.system?.places?.[name];
@@ -58,7 +61,7 @@ export class Scene {
     return this.#resolved(name, definition, parent === undefined ? null : this.place(parent));
   }
 
-  /** A place goes along with the one that it lies on, unless it names an address of its own, which would be the live one. */
+  /** A target follows its parent into the sandbox, unless it has its own address, which would point to production. */
   #insideSandbox(name: string, live: Place): ResolvedPlace | null {
     const parent = parentNameOf(live);
     if (parent === undefined || parent === THIS_LAPTOP || hasOwnAddress(live)) return null;
@@ -83,7 +86,7 @@ export class Scene {
     );
   }
 
-  /** Puts in what `{{place.NAME.FIELD}}` stands for. What only a run knows stays a template. */
+  /** Expands `{{place.NAME.FIELD}}`. Values that are only known at run time remain templates. */
   fill(text: string): string {
     return text.replace(
       /\{\{\{\{|\{\{place\.([\w-]+)\.([a-z]+)([|a-z]*)\}\}/gu,
@@ -101,7 +104,7 @@ export class Scene {
     );
   }
 
-  /** The clusters of this scene. */
+  /** Returns the clusters to pin in this mode. */
   pins(): PinnedPlace[] {
     const unpinned = new Scene(this.system, this.isRehearsal ? 'rehearsal' : 'live', false);
     const names = Object.keys({ ...this.system?.places, ...(this.isRehearsal ? this.system?.rehearsal?.places : {}) });
@@ -131,18 +134,20 @@ function hasOwnAddress(place: Place): boolean {
   return 'host' in place && place.host !== undefined && !/^(?:localhost$|127\.0\.0\.1$|\/)/u.test(place.host);
 }
 
-/** The command as this laptop runs it. */
+/** Wraps the command so that it runs on the target when started from this laptop. */
 export function reach(place: ResolvedPlace | null, command: PlacedCommand): PlacedCommand {
   return place === null ? command : reach(place.parent, place.behaviour.enter(command));
 }
 
-/** The nearest machine: a command there does not need the folder or the database to exist. Null for this laptop. */
+/**
+ * Returns the nearest host, or null for this laptop. A command there does not require the folder or database to exist.
+ */
 export function machineOf(place: ResolvedPlace | null): ResolvedPlace | null {
   if (place === null) return null;
   return ['laptop', 'ssh', 'pod', 'container'].includes(kindOf(place.definition)) ? place : machineOf(place.parent);
 }
 
-/** Such as "the database shop, on root@shop.example.com". */
+/** Returns a description such as "the database shop, on root@shop.example.com". */
 export function describePlace(place: ResolvedPlace): string {
   if (place.isTemporary) return `a temporary stand-in for ${place.name} on this laptop`;
   const below = place.parent?.behaviour.fields['path'] === undefined ? place.parent : machineOf(place.parent);

@@ -1,4 +1,4 @@
-/** The values and the front matter that a runbook has from its system. */
+/** Parameters and front matter that a runbook inherits from its system. */
 import type { Param } from '../../../../contract/front-matter.ts';
 import type { FormerIds, Runbook } from '../../../../contract/runbook.ts';
 import { SharedFront } from '../../../../contract/system.ts';
@@ -7,10 +7,10 @@ import type { System } from './system.ts';
 import { takesValue } from '../../../../contract/shown-params.ts';
 import { valuesFilledInto } from '../template.ts';
 
-/** Of these, a runbook has the system's entries beside its own. Any other field that it has replaces the system's. */
+/** These fields are merged with the system's entries. Any other field in the runbook overrides the system's. */
 const JOINED = ['secrets', 'scratch', 'params'] as const;
 
-/** @param own the front matter as it is written */
+/** @param own The front matter as written. */
 export function withSharedFront(own: Record<string, unknown>, { definition, values }: System): Record<string, unknown> {
   const shared: Record<string, unknown> = { ...SharedFront.strip().parse(definition), params: values };
   const joined = JOINED.flatMap((field) => {
@@ -23,7 +23,7 @@ export function withSharedFront(own: Record<string, unknown>, { definition, valu
   return { ...shared, ...own, ...Object.fromEntries(joined) };
 }
 
-/** A runbook's own default must not lead a rehearsal out of the system's sandbox. */
+/** A runbook's own default must not point a rehearsal outside the system's sandbox. */
 function withRehearsalValues(params: unknown, values: System['values']): unknown {
   if (!isRecord(params)) return params;
   return Object.fromEntries(
@@ -34,7 +34,7 @@ function withRehearsalValues(params: unknown, values: System['values']): unknown
   );
 }
 
-/** The names of the values that a runbook fills in or decides by. */
+/** Returns the names of the variables used in templates and conditions. */
 export function namesUsedIn({
   front,
   steps,
@@ -51,7 +51,7 @@ export function namesUsedIn({
   return new Set([...valuesFilledInto(blocks), ...conditions]);
 }
 
-/** A parameter that is accepted, but nobody is asked for it and no file is looked for. */
+/** Makes a parameter optional, so it is accepted but never prompted for, and no file lookup is done. */
 export function withoutDemands(param: Param): Param {
   if (param.type === 'file' || param.type === 'directory') return { type: param.type };
   const relaxed = { ...param, required: false, confirm: false };
@@ -59,7 +59,7 @@ export function withoutDemands(param: Param): Param {
   return relaxed;
 }
 
-/** Of a whole runbook or a part: it asks only for the values that it uses, and knows its former names. */
+/** Limits a runbook or part to the system parameters that it uses, and attaches its former names. */
 export function withSystemNames(runbook: Runbook, { values, former }: System, own: readonly string[]): Runbook {
   if (runbook.system === undefined) return runbook;
   const used = namesUsedIn(runbook);
@@ -70,7 +70,7 @@ export function withSystemNames(runbook: Runbook, { values, former }: System, ow
     params[name] = used.has(name) ? param : withoutDemands(param);
     if (!used.has(name)) unasked[name] = param;
   }
-  // In one runbook, an old name may be that of another value of the system, if this runbook does not use that one.
+  // A former name in a runbook may match another system parameter, provided the runbook does not use that parameter.
   const ownNames = Object.entries(former.runbooks?.[runbook.front.id]?.renamed_values ?? {});
   const renamed = [
     ...Object.entries(former.renamed_values ?? {}).filter(([old]) => !(old in params)),
@@ -98,7 +98,7 @@ export function withSystemNames(runbook: Runbook, { values, former }: System, ow
   };
 }
 
-/** The commands of a step name the context that was pinned, and not the value that chose it. */
+/** Compiled commands refer to the pinned context, not to the parameter that selected it. */
 function usedByPins({ system, steps }: Runbook): string[] {
   const text = JSON.stringify(steps);
   return [...(system?.pins ?? []), ...(system?.rehearsal.pins ?? [])]
@@ -113,7 +113,7 @@ function typeOnly(param: Param = { type: 'string' }): Param {
   return param.type === 'enum' ? { type: 'enum', values: param.values } : paramOfType(param.type);
 }
 
-/** A part also has the former names of its whole. */
+/** A part inherits the former names of its parent runbook. */
 function formerIdsOf({ front, former = {}, checks, part_of }: Runbook, file: System['former']): FormerIds {
   const { renamed = {}, removed = [], checks: own } = file.runbooks?.[front.id] ?? {};
   const whole = file.runbooks?.[part_of ?? ''] ?? {};
@@ -126,7 +126,7 @@ function formerIdsOf({ front, former = {}, checks, part_of }: Runbook, file: Sys
   };
 }
 
-/** Given values under today's names. */
+/** Maps values given under former parameter names to the current names. */
 export function withRenamedValues(
   { system }: Pick<Runbook, 'system'>,
   given: Readonly<Record<string, string>>,
@@ -139,8 +139,8 @@ export function withRenamedValues(
 }
 
 /**
- * A run asks at its start for the values that the runbooks below it use.
- * @param find null for a runbook that is missing, which is said where the call is frozen
+ * Adds the parameters used by called runbooks, so they are requested at the start of the run.
+ * @param find Returns null for a missing runbook, which is reported when the call is frozen.
  */
 export function withValuesOfCalled(runbook: Runbook, find: (id: string) => Runbook | null): Runbook {
   if (runbook.system === undefined) return runbook;

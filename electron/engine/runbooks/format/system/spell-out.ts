@@ -1,4 +1,4 @@
-/** From a step or a check as it is written to the commands of stock programs, for one mode. */
+/** Compiles a step or check to commands for standard tools, for one mode. */
 import { CheckBlock } from '../../../../contract/check.ts';
 import { type StepAction, StepBlock } from '../../../../contract/step.ts';
 import type { WrittenCheck, WrittenStep, WrittenStepOf } from '../../../../contract/written-step.ts';
@@ -15,7 +15,7 @@ type Fields = Record<string, unknown>;
 
 const BUDGETS: Partial<Record<WrittenStep['kind'], string>> = { sql: '1m', stop: '2m', start: '5m', restore: '15m' };
 
-/** @throws PlaceMistake, and in a rehearsal NoSandbox */
+/** @throws TargetError, or NoSandbox in a rehearsal. */
 export function spellOutStep(written: WrittenStep, scene: Scene): StepBlock {
   if (asksWorks(written, scene.system)) return spellOutStep(asWaitStep(written, scene), scene);
   const step = scene.isRehearsal ? withRehearsalCommand(written) : written;
@@ -25,7 +25,7 @@ export function spellOutStep(written: WrittenStep, scene: Scene): StepBlock {
   const fields: Fields = { ...(budget === undefined ? {} : { budget }), ...own, ...spellWork(step, placer) };
   if (Object.keys(placer.env).length > 0) fields['env'] = placer.env;
   const instead = written.modes?.rehearsal;
-  // The live block only says that a rehearsal runs something else.
+  // The live block only records that a rehearsal runs a different command.
   if (typeof instead === 'object')
     fields['modes'] = { ...written.modes, rehearsal: scene.isRehearsal ? commandIn(fields) : unplaced(instead) };
   if (on !== undefined)
@@ -38,7 +38,7 @@ export function spellOutStep(written: WrittenStep, scene: Scene): StepBlock {
   return StepBlock.parse(finish(fields, scene));
 }
 
-/** @throws PlaceMistake, and in a rehearsal NoSandbox */
+/** @throws TargetError, or NoSandbox in a rehearsal. */
 export function spellOutCheck(written: WrittenCheck, scene: Scene): CheckBlock {
   if (!('on' in written)) return CheckBlock.parse(finish(written, scene));
   const { on, ...check } = written;
@@ -47,7 +47,7 @@ export function spellOutCheck(written: WrittenCheck, scene: Scene): CheckBlock {
   return CheckBlock.parse(finish({ ...check, run: placer.at(placer.place(), check.run), verify }, scene));
 }
 
-/** In a rehearsal, the command that stands in for the step's own is the one that has to find its place. */
+/** In a rehearsal, the replacement command is compiled for the target instead of the step's own command. */
 function withRehearsalCommand(step: WrittenStep): WrittenStep {
   const instead = step.modes?.rehearsal;
   if (typeof instead !== 'object') return step;
@@ -94,7 +94,7 @@ function spellWork(step: WrittenStep, placer: StepPlacer): Fields {
   }
 }
 
-/** What the author expects of the step is judged after its last action. */
+/** The step's own assertions are evaluated after its last action. */
 function withActions(
   step: WrittenStep,
   actions: StepAction[],
@@ -118,9 +118,9 @@ function spellProgram(step: WrittenStepOf<'run' | 'secret'>, placer: StepPlacer)
   const pipe = step.kind === 'run' ? step.pipe : undefined;
   const place = placer.place();
   const isWhole = pipe?.every((stage) => Array.isArray(stage) && place.behaviour.takes(stage)) ?? true;
-  // The step's variables and folder go along to another machine, unless a part of its pipe stays here.
+  // The step's env and cwd apply on the remote host, unless part of the pipeline runs locally.
   const travels = isWhole && (machineOf(place)?.definition ?? 'laptop') !== 'laptop';
-  // A folder would otherwise take the place of the step's own.
+  // A folder target would otherwise override the step's cwd.
   const movesCwd = travels || (isWhole && kindOf(place.definition) === 'folder');
   const settings = { ...(travels ? { env } : {}), ...(movesCwd ? { cwd } : {}) };
   if (!travels) Object.assign(placer.env, env);
@@ -156,7 +156,7 @@ function spellResults(step: WrittenStep, placer: StepPlacer, settings: Parameter
   };
 }
 
-/** Puts in the fields of places, and leaves out the fields that have no value. */
+/** Expands target templates and drops undefined fields. */
 function finish(fields: object, scene: Scene): unknown {
   return JSON.parse(
     JSON.stringify(fields, (_key, value: unknown) =>

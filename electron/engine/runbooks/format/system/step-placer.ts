@@ -1,4 +1,4 @@
-/** Brings the commands of one step to their places, and gathers what they need of this laptop's environment. */
+/** Wraps a step's commands for their targets, and collects the local environment variables that they need. */
 import type { Assertion, OutputAssertion, WaitUntil } from '../../../../contract/assertion.ts';
 import type { EnvValue } from '../../../../contract/step.ts';
 import type { Expected, WrittenAssertion, WrittenStage, WrittenWait } from '../../../../contract/written-step.ts';
@@ -12,26 +12,26 @@ type Settings = Partial<Omit<PlacedCommand, 'argv'>>;
 
 export class StepPlacer {
   readonly scene: Scene;
-  /** For the programs that this laptop starts. */
+  /** Environment for the processes started on this laptop. */
   readonly env: Record<string, EnvValue> = {};
-  /** Whether everything that may change something acts on a place. */
+  /** Whether every command that can modify something is confined to a target. */
   isConfined = true;
   readonly #on: string | undefined;
   readonly #hasEnv: boolean;
 
-  /** @param hasEnv whether the step can give its programs variables; if not, they stand in the commands */
+  /** @param hasEnv Whether the step supports environment variables. If not, they are embedded in the commands. */
   constructor(scene: Scene, on: string | undefined, hasEnv: boolean) {
     this.scene = scene;
     this.#on = on;
     this.#hasEnv = hasEnv;
   }
 
-  /** The step's own, unless another is named. */
+  /** Defaults to the step's own target. */
   place(on = this.#on): ResolvedPlace {
     return this.scene.place(on ?? THIS_LAPTOP);
   }
 
-  /** Any program, at this very place. */
+  /** Wraps any program to run on exactly this target. */
   at(place: ResolvedPlace | null, argv: readonly string[], settings: Settings = {}): string[] {
     const reached = reach(place, { env: {}, ...settings, argv });
     if (!confines(place, argv)) this.isConfined = false;
@@ -43,12 +43,14 @@ export class StepPlacer {
     return asWords({ ...reached, env: {} });
   }
 
-  /** A program that changes only this folder or file, which need not exist. */
+  /** Wraps a program that only modifies this folder or file, which does not have to exist. */
   onMachineOf(place: ResolvedPlace, argv: readonly string[], readsInput = false): string[] {
     return this.#looking(() => this.at(machineOf(place), argv, { readsInput }));
   }
 
-  /** A program beside the step's main one. If it has no business at the step's place, as `jq` at a cluster, it stays on this laptop. */
+  /**
+   * Wraps a secondary program. It runs locally if it does not apply to the step's target, such as `jq` for a cluster.
+   */
   beside(argv: readonly string[], on: string | undefined, settings: Settings = {}): string[] {
     if (on === undefined && this.#on === undefined) return this.#here(argv);
     const place = this.place(on);
@@ -70,7 +72,7 @@ export class StepPlacer {
     });
   }
 
-  /** @throws PlaceMistake when the place is no database */
+  /** @throws TargetError if the target is not a database. */
   sql(statements: string | readonly string[], on?: string): string[] {
     const place = this.place(on);
     const argv = place.behaviour.ask?.([statements].flat());
@@ -98,7 +100,7 @@ export class StepPlacer {
     return { ...rest, run: this.#looking(() => this.beside(written.run, on, settings)) };
   }
 
-  /** What only looks at a result changes nothing, wherever it runs. */
+  /** Read-only commands do not affect `isConfined`, regardless of where they run. */
   #looking(place: () => string[]): string[] {
     const before = this.isConfined;
     const argv = place();
@@ -107,7 +109,7 @@ export class StepPlacer {
   }
 }
 
-/** On this laptop, only the client of a database, a cluster or a cloud keeps to its place. */
+/** Locally, only database, cluster and cloud clients are confined to their target. */
 function confines(place: ResolvedPlace | null, argv: readonly string[]): boolean {
   if (place === null) return false;
   const machine = machineOf(place);
@@ -115,7 +117,7 @@ function confines(place: ResolvedPlace | null, argv: readonly string[]): boolean
   return !['laptop', 'folder'].includes(kindOf(place.definition)) && place.behaviour.takes(argv);
 }
 
-/** The short form as the assertions that it stands for. */
+/** Expands the `expect` shorthand to assertions. */
 export function expectations({ min, max, equals, ...text }: Expected): OutputAssertion[] {
   const number = { min, max, equals: typeof equals === 'number' ? equals : undefined };
   const stdout = { ...text, equals: typeof equals === 'string' ? equals : undefined };

@@ -1,4 +1,4 @@
-/** The commands of `stop` and `start`: for a Kubernetes workload, a Compose service or a systemd unit. */
+/** Compiles `stop` and `start` steps for Kubernetes workloads, Compose services and systemd units. */
 import type { StepAction, StepOf } from '../../../../contract/step.ts';
 import type { WrittenStepOf } from '../../../../contract/written-step.ts';
 import { kindOf } from './places/behaviour-of.ts';
@@ -13,17 +13,17 @@ type Spelled = { actions: StepAction[] } & Pick<StepOf<'run'>, 'undo'>;
 interface Order {
   step: Switching;
   names: string[];
-  /** The command, at the place of the step. */
+  /** Wraps a command for the step's target. */
   there(...argv: string[]): string[];
   patience: { every: string; within: string };
 }
 
-/** The cluster keeps the size, so that it outlives a run that was aborted and a laptop that died. */
+/** The replica count is stored in the cluster, so it survives an aborted run or a laptop failure. */
 const SIZE_NOTE = 'blackstart-size';
 
 export function spellSwitching(step: Switching, placer: StepPlacer): Spelled {
   const place = placer.place();
-  // The services of this laptop are live ones.
+  // Services on this laptop are live services.
   if (place.name === THIS_LAPTOP && placer.scene.isRehearsal) throw new NoSandbox(place.name);
   const order: Order = {
     step,
@@ -45,7 +45,7 @@ export function spellSwitching(step: Switching, placer: StepPlacer): Spelled {
   );
 }
 
-/** The size that it has; of one that is stopped, the size that was noted; else 1. */
+/** Reads the current replica count, falling back to the saved count for a stopped workload, and then to 1. */
 function readSize({ step, there }: Order, name: string, index: number): { action: StepAction; size: string } {
   const size = `${step.id.replaceAll('-', '_').slice(0, 50)}_size${index === 0 ? '' : `_${index + 1}`}`;
   const run = there(
@@ -129,7 +129,7 @@ function switchServices({ step, names, there, patience }: Order, compose: string
   return { actions, ...(step.kind === 'stop' ? { undo: { run: there(...up, ...names) } } : {}) };
 }
 
-/** A unit may wait for others, as a member of etcd does, so systemd is not asked to wait for it. */
+/** Does not block on systemd, because a unit can wait for other units, as an etcd member does. */
 function switchUnits({ step, names, there, patience }: Order): Spelled {
   const isStop = step.kind === 'stop';
   const actions = names.map((name) => ({

@@ -1,4 +1,4 @@
-/** What a system file must hold to, beyond its schema. */
+/** Validation rules for a system file that its schema cannot express. */
 import type { Param } from '../../../../contract/front-matter.ts';
 import { Id } from '../../../../contract/scalars.ts';
 import type { Backup, Place, SystemFile } from '../../../../contract/system.ts';
@@ -58,7 +58,7 @@ function* checkValues({ rehearsal }: SystemFile, values: Values): Iterable<Syste
     }
 }
 
-/** @param captured the field that may name what a step captures */
+/** @param captured The field that is allowed to refer to a step's capture. */
 function* checkTemplates(
   path: string[],
   fields: Readonly<Record<string, unknown>>,
@@ -92,7 +92,8 @@ function* checkPlace(path: string[], place: Place, all: Places, system: SystemFi
   const name = path.at(-1) ?? '';
   if (name === THIS_LAPTOP) yield { path, message: `The name ${name} is taken.`, fix: 'Choose another name.' };
   if (place === 'laptop') return;
-  // A step captures the address of a server that the run creates. The name is checked where a step uses the place.
+  // The address of a server created during the run comes from a capture. The name is validated where a step uses the
+  // target.
   yield* checkTemplates(path, place, system, 'new' in place && place.new === true ? 'host' : null);
   if ('password' in place && place.password !== undefined && system.secrets?.[place.password] === undefined)
     yield {
@@ -120,7 +121,7 @@ function* checkParent(path: string[], place: Place, all: Places, above: string[]
   else yield* checkParent(path, parent, all, [...above, name]);
 }
 
-/** What tells one place from another. Who logs in does not. */
+/** Fields that identify a target. Login details do not. */
 const ADDRESS_FIELDS = /^(?!(?:user|owner|password|identity|via|sudo|as|new|client|engine|credentials|endpoints)$)/u;
 
 function* checkSandbox(path: string[], sandbox: Place, live: Places, values: Values): Iterable<SystemFault> {
@@ -130,7 +131,7 @@ function* checkSandbox(path: string[], sandbox: Place, live: Places, values: Val
     yield { path, message: 'A sandbox must be of the same kind as its place.', fix: `Write it with ${kindOf(own)}.` };
   if ('kubernetes' in sandbox && sandbox.kubernetes === 'current' && (sandbox.kubeconfig ?? sandbox.on) === undefined)
     yield { path, message: 'The current context may be the live cluster.', fix: 'Name a context or a kubeconfig.' };
-  // What lies on another place goes with that one into its sandbox.
+  // A nested target follows its parent into the parent's sandbox.
   const parent = parentNameOf(sandbox);
   if (parent !== undefined && parent !== THIS_LAPTOP) return;
   const same = Object.keys(live).find(

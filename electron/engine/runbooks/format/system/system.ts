@@ -1,19 +1,19 @@
-/** A system file once it is read. */
+/** A parsed system file. */
 import type { Param } from '../../../../contract/front-matter.ts';
 import type { FormerFile } from '../../../../contract/runbook.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
 import type { FieldPath } from '../../../base/files/lint-finding.ts';
 
 export interface System {
-  /** Its name, in the folder of the runbook. */
+  /** File name, relative to the runbook's folder. */
   file: string;
   definition: SystemFile;
-  /** Each as a parameter, with its value for rehearsals. */
+  /** The `values` field as parameters, including their rehearsal values. */
   values: Record<string, Param>;
   former: FormerFile;
-  /** The Compose file of its application; the digest is empty when the file is not there. */
+  /** The application's Compose file. The digest is empty if the file does not exist. */
   compose?: { file: string; sha256: string };
-  /** Its name, whether it is there or not. */
+  /** File name, set even if the file does not exist. */
   formerFile: string;
 }
 

@@ -1,4 +1,7 @@
-/** The address that the health check requests. In a live run it is a parameter, and it follows the server when that is replaced. */
+/**
+ * Tracks the address that the health check requests. In a live run it is a parameter, which is updated when the server
+ * is replaced.
+ */
 import type { Works } from '../../../../contract/application.ts';
 import type { Runbook } from '../../../../contract/runbook.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
@@ -28,7 +31,7 @@ export function defaultsOf({ params = {} }: Pick<Runbook['front'], 'params'>): V
   );
 }
 
-/** The hosts of the system as templates. SSH hosts come first, because the application runs there. */
+/** Returns the system's hosts as templates. SSH hosts come first, because the application runs there. */
 function listServers({ places = {} }: Pick<SystemFile, 'places'>): { host: string; isSsh: boolean }[] {
   return Object.values(places)
     .flatMap((place) => {
@@ -39,7 +42,7 @@ function listServers({ places = {} }: Pick<SystemFile, 'places'>): { host: strin
     .toSorted((a, b) => Number(b.isSsh) - Number(a.isSsh));
 }
 
-/** The first URL of the health check. Without a literal URL, the first server that the check names. */
+/** Returns the first URL in the health check or, if it has no literal URL, the first server that it mentions. */
 export function findAddress(system: SystemFile, defaults: Values): string | undefined {
   const text = system.works === undefined ? '' : wordsOf(system.works).join(' ');
   const [url] = URL_IN_TEXT.exec(text) ?? [];
@@ -54,10 +57,10 @@ export function withAddress(works: Works, address: string, replacement: string):
   return 'http' in works ? { ...works, http: replace(works.http) } : { ...works, run: works.run.map(replace) };
 }
 
-/** The parameters that hold the host of the server to which the address points. */
+/** Returns the parameters that contain the host that the address points to. */
 export function findFollowedHosts(system: SystemFile, address: string, defaults: Values): string[] {
   const isLocal = LOOPBACK.test(hostOf(address));
-  // A loopback address that is requested on a server means that server, whatever its name is.
+  // A loopback address requested on a server always refers to that server, regardless of its name.
   if (isLocal && (system.works?.on ?? THIS_LAPTOP) !== THIS_LAPTOP) return [];
   const same = listServers(system).filter(
     ({ host, isSsh }) => (isSsh || !isLocal) && normalize(fill(host, defaults)) === hostOf(address),
@@ -72,7 +75,7 @@ export function hostsFollowed({ system }: Pick<Runbook, 'system'>): readonly str
   return opened !== undefined && 'follows' in opened ? opened.follows : [];
 }
 
-/** @returns the new address of the health check, or nothing if `changes` do not move it */
+/** @returns The new health check address, or an empty object if `changes` do not affect it. */
 export function followHost(runbook: Pick<Runbook, 'system'>, before: Values, changes: Values): Values {
   const address = before[WORKS_ADDRESS];
   if (address === undefined || (changes[WORKS_ADDRESS] ?? address) !== address) return {};
@@ -87,7 +90,7 @@ export function followHost(runbook: Pick<Runbook, 'system'>, before: Values, cha
   return { [WORKS_ADDRESS]: moved };
 }
 
-/** @returns a warning if a server was replaced and the health check requests none of the current servers */
+/** @returns A warning if a server was replaced and the health check does not point to any current server. */
 export function describeHostMismatch(runbook: Pick<Runbook, 'system' | 'front'>, values: Values): string | null {
   const { works, places } = runbook.system?.definition ?? {};
   if (works === undefined) return null;

@@ -1,4 +1,4 @@
-/** What `works` and `application` must hold to, beyond their schemas. */
+/** Validation rules for `works` and `application` that their schemas cannot express. */
 import type { Works } from '../../../../contract/application.ts';
 import type { Param } from '../../../../contract/front-matter.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
@@ -64,7 +64,7 @@ function asksTheSame(live: Works, sandbox: Works, values: Values): boolean {
       String(values[name]?.[mode] ?? values[name]?.default ?? name),
     );
   const [theirs, ours] = [fill(live, 'default'), fill(sandbox, 'rehearsal')];
-  // On another place, the same command and the address of the machine itself mean the sandbox of that place.
+  // On a remote target, the same command or a loopback address refers to that target's sandbox.
   const isElsewhere = (sandbox.on ?? THIS_LAPTOP) !== THIS_LAPTOP;
   const isShared = (host: string): boolean => !isElsewhere || !/^(?:localhost|127\.0\.0\.1)\b/u.test(host);
   return (

@@ -1,4 +1,4 @@
-/** The step that asks whether the system works. */
+/** Compiles the health check step. */
 import { WORKS, type Works } from '../../../../contract/application.ts';
 import type { OutputAssertion } from '../../../../contract/assertion.ts';
 import type { SystemFile } from '../../../../contract/system.ts';
@@ -9,7 +9,10 @@ import { expectations } from './step-placer.ts';
 export const PATIENCE = '5m';
 export const WHAT_TO_ADD = 'The field application or rehearsal.works in the system file.';
 
-/** A rehearsal has nothing to ask in the stead of the live system. The message says what would prove the step. */
+/**
+ * Thrown when a rehearsal has nothing to run the health check against. The message states what is required to verify
+ * the step.
+ */
 export class NothingToAsk extends NoSandbox {}
 
 export function asksWorks(step: WrittenStep, system: SystemFile | null): step is WrittenStepOf<'check'> & IsWorks {
@@ -17,7 +20,10 @@ export function asksWorks(step: WrittenStep, system: SystemFile | null): step is
 }
 type IsWorks = { check: typeof WORKS };
 
-/** The step as the `wait` that it stands for. @throws NothingToAsk */
+/**
+ * Converts the health check to the equivalent `wait` step.
+ * @throws NoHealthCheckTarget
+ */
 export function asWaitStep(step: WrittenStepOf<'check'>, scene: Scene): WrittenStepOf<'wait'> {
   const works = scene.isRehearsal ? scene.system?.rehearsal?.works : scene.system?.works;
   if (works === undefined) throw new NothingToAsk(WHAT_TO_ADD);
@@ -32,12 +38,12 @@ export function asWaitStep(step: WrittenStepOf<'check'>, scene: Scene): WrittenS
   };
 }
 
-/** The program that asks, what it must answer, and for how long it is asked. */
+/** Returns the health check's command, expected output and polling settings. */
 export function questionOf(works: Works) {
   const patience = { every: '2s', within: works.within ?? PATIENCE };
   if ('run' in works) return { run: works.run, expect: works.expect && expectations(works.expect), ...patience };
   const { http, status = 200, contains } = works;
-  // The status goes to standard error, so that no text of the page can be taken for it.
+  // Write the status code to stderr, so it cannot be confused with the response body.
   const run = [
     ...['curl', '--disable', '--silent', '--show-error', '--globoff', '--max-time', '20'],
     ...['--write-out', '%{stderr}HTTP %{http_code}', '--url', http],

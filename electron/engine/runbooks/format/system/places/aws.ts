@@ -1,9 +1,9 @@
-/** An account and a region of AWS. */
+/** Target type for an AWS account and region. */
 import type { PlaceOf } from '../../../../../contract/system.ts';
 import { programOf, withOptions } from './command-words.ts';
 import type { PlaceBehaviour } from './place-kind.ts';
 
-/** These services exist once, and refuse a request that is signed for another region. */
+/** Global services reject requests that are signed for another region. */
 const GLOBAL_SERVICES: ReadonlySet<string> = new Set([
   'route53',
   'route53domains',
@@ -22,7 +22,7 @@ export function awsRegion(place: PlaceOf<'aws'>): PlaceBehaviour {
     fields: { region, account, endpoint },
     takes,
     enter(command) {
-      // A laptop is no instance, and asking for the keys of one takes long.
+      // A laptop is not an EC2 instance, and querying the metadata service for credentials is slow to time out.
       const env = { ...keys, AWS_EC2_METADATA_DISABLED: 'true', ...command.env };
       if (!takes(command.argv)) {
         const chosen = profile === undefined ? {} : { AWS_PROFILE: profile };

@@ -1,4 +1,4 @@
-/** The table of the kinds of places. */
+/** Registry of target types. */
 import { type Place, PLACE_KINDS, type PlaceKindName } from '../../../../../contract/system.ts';
 import { awsRegion } from './aws.ts';
 import { composeProject } from './compose.ts';
@@ -12,7 +12,7 @@ export type PlaceWord = PlaceKindName | 'laptop';
 
 const MACHINES = ['laptop', 'ssh', 'pod', 'container'] as const;
 
-/** What each kind may lie on. */
+/** The parent types allowed for each target type. */
 export const MAY_LIE_ON: Readonly<Record<PlaceWord, readonly PlaceWord[]>> = {
   laptop: [],
   ssh: [],
@@ -32,7 +32,7 @@ const isKindName = (word: string): word is PlaceKindName => Object.hasOwn(PLACE_
 
 export function kindOf(place: Place): PlaceWord {
   if (place === 'laptop') return place;
-  // A pod also has the field `container`, and stands before it in the table.
+  // A pod also has a `container` field, so it must come before `container` in the table.
   return (
     Object.keys(PLACE_KINDS)
       .filter(isKindName)

@@ -1,4 +1,4 @@
-/** Words that several kinds of places put around a command. */
+/** Command wrappers shared by several target types. */
 import { quoteTemplate } from '../../../../../contract/quoting.ts';
 import { programBaseName } from '../../commands.ts';
 import { secretFilesIn } from '../../template.ts';
@@ -6,7 +6,7 @@ import { type PlacedCommand, PlaceMistake } from './place-kind.ts';
 
 export const programOf = (argv: readonly string[]): string => programBaseName(argv[0] ?? '');
 
-/** Options go behind the program. One that the command has already, in any of its spellings, stays as the author wrote it. */
+/** Inserts options after the program name. An option that the command already has, in any form, is left unchanged. */
 export function withOptions(
   argv: readonly string[],
   options: readonly (readonly [spellings: string, value: string | number | undefined])[],
@@ -21,7 +21,9 @@ export function withOptions(
   return [...argv.slice(0, 1), ...added, ...argv.slice(1)];
 }
 
-/** With its folder and its plain variables as words; its secrets are still to be passed. */
+/**
+ * Moves the working directory and non-secret variables into an `env` prefix. Secrets must still be passed separately.
+ */
 export function withPlainSettings({ argv, env, cwd, ...rest }: PlacedCommand): PlacedCommand {
   const entries = Object.entries(env);
   const words = [
@@ -35,7 +37,10 @@ export function withPlainSettings({ argv, env, cwd, ...rest }: PlacedCommand): P
   };
 }
 
-/** The whole command as words. A secret reaches its variable from a file, so that it stands in no argument. */
+/**
+ * Returns the complete command as an argv. Secrets are loaded into variables from files, so they never appear in an
+ * argument.
+ */
 export function asWords(command: PlacedCommand): string[] {
   const { argv, env } = withPlainSettings(command);
   return Object.entries(env).reduce<string[]>(
@@ -47,14 +52,14 @@ export function asWords(command: PlacedCommand): string[] {
 
 const secretLoader = (name: string): string => `${name}=$(cat "$0") && export ${name} && exec "$@"`;
 
-/** For the linter: the words that `asWords` puts before a command are not its author's. */
+/** Strips the prefix added by `toArgv`, so the linter only sees the author's command. */
 export function withoutSecretLoader(argv: readonly string[]): readonly string[] {
   const [shell, option, script = ''] = argv;
   const isLoader = shell === 'sh' && option === '-c' && script === secretLoader(/^\w+/u.exec(script)?.[0] ?? '');
   return isLoader && argv.length > 4 ? withoutSecretLoader(argv.slice(4)) : argv;
 }
 
-/** As another account of the same machine. */
+/** Runs the command as another user on the same host. */
 export function asAccount(command: PlacedCommand, account: string, isRoot: boolean): PlacedCommand {
   const inner = withPlainSettings(command);
   const kept = Object.keys(inner.env);
@@ -64,7 +69,7 @@ export function asAccount(command: PlacedCommand, account: string, isRoot: boole
   return { ...inner, argv: [...words, ...inner.argv] };
 }
 
-/** One line for a POSIX shell, which gives the program exactly these words, whatever their values are. */
+/** Quotes an argv for a POSIX shell, so the program receives exactly these arguments regardless of their values. */
 export function asShellLine(argv: readonly string[]): string {
   const isPlain = (word: string, index: number): boolean =>
     /^[\w@%+=:,./-]+$/u.test(word) && (index > 0 || !word.includes('='));
@@ -83,7 +88,7 @@ export function secretCannotEnter(secret: string, where: string): PlaceMistake {
   );
 }
 
-/** SQL whose values stay text where they stand between quotes. */
+/** Escapes template values that appear inside quotes in SQL. */
 export function withQuotedValues(sql: string, marks: Readonly<Record<string, string>>): string {
   return sql.replace(/--.*|'[^']*'|"[^"]*"|`[^`]*`/gu, (quoted) => {
     const mark = marks[quoted.charAt(0)];

@@ -1,4 +1,4 @@
-/** A Compose project, named by its folder. */
+/** Target type for a Compose project, identified by its folder. */
 import type { PlaceOf } from '../../../../../contract/system.ts';
 import type { PlaceBehaviour } from './place-kind.ts';
 

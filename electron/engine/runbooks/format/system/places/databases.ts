@@ -1,4 +1,4 @@
-/** Databases on a server, reached by their makers' clients. */
+/** Target types for database servers, accessed with their standard clients. */
 import type { PlaceOf } from '../../../../../contract/system.ts';
 import { asAccount, programOf, withOptions, withQuotedValues } from './command-words.ts';
 import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
@@ -9,7 +9,7 @@ function titleOf(database: string, { host = '', port = '' }: Pick<PlaceOf<'mysql
   return `the database ${database}${host === '' ? '' : ` at ${host}`}${port === '' ? '' : `, port ${port}`}`;
 }
 
-/** `pg_restore` gets no database: with one, it would restore where its author only wanted to list. */
+/** `pg_restore` is not given a database, because that would turn a command that only lists into a restore. */
 const POSTGRES_CLIENTS: Readonly<Record<string, boolean>> = {
   psql: true,
   pg_dump: true,
@@ -25,7 +25,7 @@ const POSTGRES_CLIENTS: Readonly<Record<string, boolean>> = {
 export function postgres(place: PlaceOf<'postgres'>, { parent }: PlaceSetting): PlaceBehaviour {
   const { postgres: database, host, port, user, password, owner } = place;
   const machine = typeof parent?.definition === 'object' && 'ssh' in parent.definition ? parent.definition : null;
-  // A server that was installed from a package lets in its own account, and nobody else.
+  // By default, a server installed from a package only accepts its own OS user.
   const isOwnAccount = (machine !== null || parent?.definition === 'laptop') && (host ?? user) === undefined;
   const account = place.as ?? (isOwnAccount ? 'postgres' : undefined);
   const ask = (statements: readonly string[]): string[] => [
@@ -54,7 +54,7 @@ export function postgres(place: PlaceOf<'postgres'>, { parent }: PlaceSetting): 
       if (account === undefined) return inner;
       return asAccount(inner, account, machine?.sudo === true || machine?.ssh.startsWith('root@') === true);
     },
-    // The database itself may be what is lost.
+    // Connect to `postgres`, because the target database may be what was lost.
     test: { run: [...ask(['SELECT 1']), '--dbname=postgres'], verify: ANSWERS },
     ask,
     session: (where) => [
@@ -123,7 +123,7 @@ export function mongodb({ mongodb: address, user, options }: PlaceOf<'mongodb'>)
     fields: { address, user, options },
     takes,
     enter: (command) => (takes(command.argv) ? { ...command, argv: withOptions(command.argv, login) } : command),
-    // The collection need not exist.
+    // The collection does not have to exist.
     test: {
       run: ['mongoexport', '--db=test', '--collection=blackstart', '--limit=1', '--fields=_id'],
       verify: [{ stderr: { contains: 'exported' } }],

@@ -1,4 +1,4 @@
-/** A folder, and a database that is one file. */
+/** Target types for folders and single-file databases. */
 import type { PlaceOf } from '../../../../../contract/system.ts';
 import { programOf, withQuotedValues } from './command-words.ts';
 import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
@@ -6,13 +6,13 @@ import { MACHINE_ANSWERS } from './machines.ts';
 
 const TEMPORARY_FOLDER = { kind: 'directory', temporary: true } as const;
 
-/** On a place that has a path, a path is a part of that one. */
+/** Resolves the path relative to the parent target's path, if it has one. */
 function wholePath(path: string, { parent }: PlaceSetting): string {
   const above = parent?.behaviour.fields['path'];
   return above === undefined ? path : `${above}/${path}`;
 }
 
-/** What was lost need not be there; the machine must answer. */
+/** Only the host is tested, because the file or folder may be what was lost. */
 const test = MACHINE_ANSWERS;
 
 export function folder(place: PlaceOf<'folder'>, setting: PlaceSetting): PlaceBehaviour {
@@ -35,7 +35,7 @@ export function sqlite(place: PlaceOf<'sqlite'>, setting: PlaceSetting): PlaceBe
     takes: (argv) => programOf(argv) === 'sqlite3',
     enter: (command) => command,
     test,
-    // With mode=rw, a file that is not there is an error and is not created.
+    // With mode=rw, a missing file causes an error instead of being created.
     ask: (statements) => [
       ...['sqlite3', '-bail', `file:${path}?mode=rw`],
       ...statements.map((sql) => withQuotedValues(sql, { "'": 'sql', '"': 'sqlname' })),

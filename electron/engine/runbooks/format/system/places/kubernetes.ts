@@ -1,19 +1,19 @@
-/** A context of a kubeconfig, with a namespace. */
+/** Target type for a kubeconfig context and namespace. */
 import type { PlaceOf } from '../../../../../contract/system.ts';
 import { programOf, withOptions } from './command-words.ts';
 import type { PlaceBehaviour, PlaceSetting } from './place-kind.ts';
 
-/** Each program with its options for the context and the namespace. Velero's namespace is its own. */
+/** The context and namespace options of each client. Velero uses its own namespace. */
 const CLIENTS: Readonly<Record<string, { context: string; namespace?: string }>> = {
   kubectl: { context: '--context', namespace: '--namespace -n --all-namespaces -A' },
   helm: { context: '--kube-context', namespace: '--namespace -n --all-namespaces -A' },
   velero: { context: '--kubecontext' },
 };
 
-/** What a run knows of a cluster once it has pinned it. */
+/** Fields that are available once a run has pinned the cluster. */
 export const PINNED_FIELDS = ['context', 'address', 'kubeconfig'] as const;
 
-/** Prints the context and its address. It reads only the kubeconfig. */
+/** Prints the context and its server address. Only reads the kubeconfig. */
 export const ASK_CLUSTER = [
   ...['kubectl', 'config', 'view', '--minify'],
   String.raw`--output=jsonpath={.current-context}{"\n"}{.clusters[0].cluster.server}`,

@@ -1,4 +1,4 @@
-/** Places on which any program can run: this laptop, a host by SSH, a pod, a container. */
+/** Target types that can run any program: this laptop, an SSH host, a pod and a container. */
 import type { PlaceOf } from '../../../../../contract/system.ts';
 import { PLACE_OPTION } from '../../../../base/tool/ssh-place.ts';
 import {
@@ -53,7 +53,7 @@ export function pod({ pod: target, container }: PlaceOf<'pod'>): PlaceBehaviour 
   };
 }
 
-/** On a Compose project, `container` names a service. */
+/** In a Compose project, `container` is a service name. */
 export function container(place: PlaceOf<'container'>, { parent }: PlaceSetting): PlaceBehaviour {
   const { container: target, user, engine = 'docker' } = place;
   const project = typeof parent?.definition === 'object' && 'compose' in parent.definition ? parent.definition : null;
@@ -74,7 +74,7 @@ export function container(place: PlaceOf<'container'>, { parent }: PlaceSetting)
               ...(hasTerminal ? ['--tty'] : []),
             ]
           : [...composeProgram(project), 'exec', ...(hasTerminal ? [] : ['-T'])];
-      // A variable that is named without a value is taken from the environment.
+      // `--env=NAME` without a value inherits the value from the environment.
       const options = [
         ...(user === undefined ? [] : [`--user=${user}`]),
         ...Object.keys(inner.env).map((name) => `--env=${name}`),

@@ -1,21 +1,21 @@
-/** What every kind of place answers. All texts here are templates: the values come when a run starts. */
+/** The interface that every target type implements. All strings are templates, which are expanded when a run starts. */
 import type { Assertion } from '../../../../../contract/assertion.ts';
 import type { ScratchSpec } from '../../../../../contract/front-matter.ts';
 import type { EnvValue } from '../../../../../contract/step.ts';
 import type { Place } from '../../../../../contract/system.ts';
 import type { FieldPath } from '../../../../base/files/lint-finding.ts';
 
-/** A command on its way from its place to this laptop. */
+/** A command that is being wrapped, layer by layer, to run on its target from this laptop. */
 export interface PlacedCommand {
   argv: readonly string[];
   env: Readonly<Record<string, EnvValue>>;
   cwd?: string | undefined;
   readsInput?: boolean | undefined;
-  /** A person types into it. */
+  /** Whether the command is interactive. */
   hasTerminal?: boolean | undefined;
 }
 
-/** A place with those that it lies on. */
+/** A target with its chain of parents. */
 export interface ResolvedPlace {
   name: string;
   definition: Place;
@@ -28,30 +28,36 @@ export interface ResolvedPlace {
 export interface PlaceSetting {
   name: string;
   parent: ResolvedPlace | null;
-  /** A run has pinned its clusters; a check has not. */
+  /** Clusters are pinned in a run, but not in a check. */
   isPinned: boolean;
 }
 
 export interface PlaceBehaviour {
-  /** Such as "the database shop". */
+  /** Display name, such as "the database shop". */
   title: string;
-  /** What `{{place.NAME.FIELD}}` stands for. */
+  /** Values for `{{place.NAME.FIELD}}`. */
   fields: Readonly<Record<string, string | undefined>>;
-  /** Whether a program acts on this place and on nothing else. Of a machine, every program does. */
+  /** Returns true if the program only acts on this target. Always true for a host. */
   takes(argv: readonly string[]): boolean;
-  /** The command as the place below has to run it. */
+  /** Wraps the command for execution by the parent target. */
   enter(command: PlacedCommand): PlacedCommand;
-  /** Shows that the place can be reached, and changes nothing. */
+  /** A read-only connectivity test. */
   test: { run: string[]; verify: Assertion[] };
-  /** Of a database: the command that prints the rows of these statements. */
+  /** For databases, returns a command that runs the statements and prints the rows. */
   ask?(statements: readonly string[]): string[];
-  /** Of a database server: the client that reads statements from its input, in the database or beside it. */
+  /**
+   * For database servers, returns a client command that reads statements from stdin, connected to the database or to
+   * the server.
+   */
   session?(where: 'database' | 'server'): string[];
-  /** What stands in for it in a rehearsal. @param scratch the start of the names of that resource, such as `scratch.place_db` */
+  /**
+   * Returns the temporary replacement for this target in a rehearsal.
+   * @param scratch The variable prefix of the sandbox resource, such as `scratch.place_db`.
+   */
   temporary?(scratch: string): { place: Place; spec: ScratchSpec };
 }
 
-/** A step or a check cannot be spelled out as it is written. */
+/** Thrown when a step or check cannot be compiled. */
 export class PlaceMistake extends Error {
   override readonly name = 'PlaceMistake';
   readonly fix: string;

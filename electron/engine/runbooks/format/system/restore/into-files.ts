@@ -1,4 +1,4 @@
-/** A folder and an SQLite file are written with the programs that every Linux has, also where that is BusyBox. */
+/** Restores a folder or SQLite file using only standard Linux utilities, including the BusyBox versions. */
 import type { StepAction } from '../../../../../contract/step.ts';
 import { keptName, type LoadTarget, onFailure, script, stagedFile } from './load-target.ts';
 import { requireEmpty } from './require-empty.ts';
@@ -7,7 +7,10 @@ const IF_ROOT = 'if [ "$(id -u)" = 0 ]; then';
 const ENTRIES = ['-mindepth', '1', '-maxdepth', '1'];
 const moveInto = (folder: string): string[] => ['-exec', 'sh', '-c', 'mv -- "$@" "$0"', folder, '{}', '+'];
 
-/** Beside the folder, where no application serves it. Inside, if it is a mount point or nothing can be written beside it. */
+/**
+ * Stages next to the folder, where the application cannot serve the files. Stages inside it if it is a mount point or
+ * its parent is not writable.
+ */
 const FIND_ROOM = [
   'set -e',
   'umask 022',
@@ -17,7 +20,7 @@ const FIND_ROOM = [
   'if [ -w .. ] && [ "$(stat -c %d .)" = "$(stat -c %d ..)" ]; then echo "$PWD.blackstart-"; else echo "$PWD/.blackstart-"; fi',
 ];
 
-/** A folder that only gets single files stays as it is, unless it was lost. */
+/** When restoring individual files, the folder's owner and mode are only set if it was missing or empty. */
 const OWN_THE_FOLDER = [
   'set -e',
   'if [ "$3" = files ] && [ -n "$(ls -A "$1/.")" ]; then exit; fi',
@@ -28,7 +31,7 @@ const OWN_THE_FOLDER = [
 const KEEP_NAMESAKES =
   'd=$1; shift; for f; do f=$d/${f##*/}; if [ -e "$f" ] || [ -L "$f" ]; then mv -- "$f" "$0" || exit; fi; done';
 
-/** A folder that is created here is private. */
+/** Creates the folder with mode 700 if it is missing. */
 const COUNT_IN_FOLDER = ['set -e', 'mkdir -p -m 700 -- "$1"', 'ls -A "$1/." | wc -l'];
 const COUNT_FILE = [
   'set -e',
@@ -36,7 +39,7 @@ const COUNT_FILE = [
   'if [ -e "$1" ]; then echo 1; else echo 0; fi',
 ];
 
-/** The content is moved, and not the folder: that may be a mount point, or be mounted into a container. */
+/** Moves the contents rather than the folder, which may be a mount point or be mounted into a container. */
 export function intoFolder(target: LoadTarget): StepAction[] {
   const { name: path, named, fact, onMachine: there } = target;
   const [fresh, kept] = [`{{${named('room')}}}${fact('new')}`, `{{${named('room')}}}${fact('kept')}`];
@@ -104,7 +107,7 @@ export function intoFolder(target: LoadTarget): StepAction[] {
   ];
 }
 
-/** On a rebuilt machine the application may have another number than in the backup. */
+/** On a rebuilt host, the application's UID may differ from the one in the backup. */
 function giveFiles({ name: path, owner, named, fact, onMachine }: LoadTarget, fresh: string): StepAction[] {
   const likeFolder: StepAction = {
     title: 'Give the files to the owner of the folder, if the backup names no owners',
@@ -123,7 +126,7 @@ function giveFiles({ name: path, owner, named, fact, onMachine }: LoadTarget, fr
   ];
 }
 
-/** SQLite writes its log beside the database, so the owner needs the folder too. */
+/** SQLite writes its journal next to the database, so the owner also needs write access to the folder. */
 const MAKE_FOLDER = [
   'set -e',
   'umask 022',
@@ -138,7 +141,7 @@ const OWN_THE_FILE = [
   '[ -z "$3" ] || chown -- "$3" "$2"',
 ];
 
-/** Copies, so that the database and its log stay together whenever this is interrupted. */
+/** Copies rather than moves, so an interruption cannot separate the database from its journal. */
 const KEEP_THE_FILE = [
   'set -e',
   'for end in "" -wal -shm -journal; do if [ -e "$1$end" ]; then [ ! -e "$2$end" ]; cp -p -- "$1$end" "$2$end"; fi; done',
@@ -164,7 +167,8 @@ export function intoSqlite(target: LoadTarget): StepAction[] {
     ...onFailure(incomplete, [
       {
         title: 'Write the database beside what is there',
-        // As the last command, cat would take the shell's place and close its output. containerd then ends the input too.
+        // If cat were the last command, it would replace the shell and close stdout, and containerd would then close
+        // stdin too.
         run: there(script(['set -e', 'umask 077', 'rm -f -- "$1"', 'cat > "$1"', 'echo written'], fresh), true),
         stdin: stagedFile(target, 'data'),
       },

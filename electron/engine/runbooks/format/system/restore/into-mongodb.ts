@@ -1,4 +1,7 @@
-/** MongoDB cannot rename a database, so a dump is only loaded where its collections are empty. This needs the database tools, and no shell of MongoDB. */
+/**
+ * MongoDB cannot rename a database, so a dump is only loaded if its collections are empty on the server. Requires the
+ * database tools, but not the MongoDB shell.
+ */
 import type { StepAction } from '../../../../../contract/step.ts';
 import { MONGORESTORE_OPTIONS } from './clients.ts';
 import { incompleteServer, type LoadTarget, onFailure, script, stagedFile } from './load-target.ts';
@@ -6,7 +9,7 @@ import { NOTHING_REPLACED } from './require-empty.ts';
 
 const ALL_CHECKED = 'All collections are checked.';
 
-/** Prints the collections that have a document, and never the document. */
+/** Lists the non-empty collections without printing any documents. */
 const LIST_FILLED = [
   'set -e',
   'while read -r d c; do one=$("$@" --db="$d" --collection="$c" </dev/null); [ -z "$one" ] || echo "$d.$c"; done',

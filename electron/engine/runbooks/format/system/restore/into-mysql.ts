@@ -1,4 +1,7 @@
-/** Loads a dump into MariaDB or MySQL. They cannot rename a database, so a replacement is tried beside it, and then loaded again. */
+/**
+ * Loads a dump into MariaDB or MySQL. Neither can rename a database, so a replacement is first loaded into a staging
+ * database as a test, and then loaded again.
+ */
 import { quoteTemplate } from '../../../../../contract/quoting.ts';
 import type { StepAction } from '../../../../../contract/step.ts';
 import {
@@ -19,7 +22,7 @@ const ofDatabase = (database: string): string =>
   `FROM information_schema.schemata WHERE schema_name = ${text(database)}`;
 const UTF8 = '--default-character-set=utf8mb4';
 const LOAD_OPTIONS = ['--skip-force', '--binary-mode', '--loose-skip-print-query-on-error', '--max-allowed-packet=1G'];
-/** Every user may connect to it. */
+/** Every user can connect to this database. */
 const NO_DATABASE = 'information_schema';
 
 function commandsOf(target: LoadTarget) {
@@ -32,7 +35,7 @@ function commandsOf(target: LoadTarget) {
     loading,
     ask: (...statements: string[]): string[] =>
       target.client([...rows, `--database=${NO_DATABASE}`, `--execute=${statements.join('; ')}`]),
-    // The events of a copy would keep changing it, so they are left out.
+    // Scheduled events are excluded, because they would keep modifying the copy.
     copy: (from: string, to: string): string[][] => [
       target.client([
         ...(client === 'mysql' ? ['mysqldump', '--loose-set-gtid-purged=OFF'] : ['mariadb-dump']),
@@ -96,7 +99,7 @@ function loadAllDatabases(target: LoadTarget): StepAction[] {
       stdin: stagedFile(target, 'roles'),
     },
     ...onFailure(incompleteServer(target), [load(NO_DATABASE, 'the server'), count(NO_DATABASE, 'all databases')]),
-    // This comes last, because it may change the password of this login. A temporary server does not allow it.
+    // This must run last, because it may change the current user's password. It is not permitted on a temporary server.
     ...(target.isTemporary === true
       ? []
       : [{ title: 'Activate the accounts of the dump', run: ask('FLUSH PRIVILEGES') }]),
@@ -149,7 +152,7 @@ function loadAndReplace(target: LoadTarget): StepAction[] {
   ];
 }
 
-/** `owner` is USER or USER@HOST. An account that is missing stays locked, because it has no password. */
+/** `owner` is USER or USER@HOST. A missing account is created locked, because it has no password. */
 function grantToOwner(target: LoadTarget, ask: (...statements: string[]) => string[]): StepAction[] {
   const { owner, isTemporary, name: database, named } = target;
   // A temporary server has no accounts.

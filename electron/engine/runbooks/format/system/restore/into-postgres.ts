@@ -1,4 +1,7 @@
-/** Loads a dump into PostgreSQL. To replace a database, it goes into a new one, and one transaction swaps the names. */
+/**
+ * Loads a dump into PostgreSQL. To replace a database, the dump is loaded into a new one and the names are swapped in a
+ * single transaction.
+ */
 import { quoteTemplate } from '../../../../../contract/quoting.ts';
 import type { StepAction } from '../../../../../contract/step.ts';
 import { PG_RESTORE, PSQL } from './clients.ts';
@@ -17,10 +20,13 @@ import { COUNT_ON_SERVER, requireEmpty } from './require-empty.ts';
 const inOneLine = (sql: string): string => sql.replace(/\n\s*/gu, ' ');
 const text = (template: string): string => `'${quoteTemplate(template, '|sql')}'`;
 
-/** A block of code cannot take arguments, and a name inside it could end it. So names come as settings of the session. */
+/**
+ * A DO block takes no arguments, and an interpolated name could break out of it, so names are passed as session
+ * settings.
+ */
 const [LIVE, NEW, KEPT] = ['live', 'new', 'kept'].map((name) => `current_setting('restore.${name}')`);
 
-/** Who may connect, and what `ALTER DATABASE … SET` has said: both stay with a database when it is renamed. */
+/** Copies privileges and `ALTER DATABASE … SET` settings, which would otherwise stay with the renamed old database. */
 const COPY_SETTINGS = inOneLine(`DO $$ DECLARE r record; old pg_database; BEGIN
   SELECT * INTO old FROM pg_database WHERE datname = ${LIVE};
   IF old.datacl IS NOT NULL THEN EXECUTE format('REVOKE ALL ON DATABASE %I FROM PUBLIC', ${NEW}); END IF;
@@ -33,7 +39,7 @@ const COPY_SETTINGS = inOneLine(`DO $$ DECLARE r record; old pg_database; BEGIN
       CASE WHEN r.name ~ '^search_path$|_tablespaces$|_libraries$' AND r.value <> '""' THEN r.value ELSE quote_literal(r.value) END);
   END LOOP; END $$`);
 
-/** What belongs to an extension, or to another object, keeps its owner or follows that object. */
+/** Skips objects that belong to an extension or another object. They keep their owner or follow their parent. */
 const GIVE_TO_OWNER = inOneLine(`DO $$ DECLARE r record; BEGIN
   FOR r IN SELECT (pg_identify_object(class, o.oid, 0)).* FROM (
     SELECT tableoid AS class, oid FROM pg_namespace WHERE nspname !~ '^pg_' UNION ALL SELECT tableoid, oid FROM pg_proc
@@ -44,7 +50,7 @@ const GIVE_TO_OWNER = inOneLine(`DO $$ DECLARE r record; BEGIN
     EXECUTE format('ALTER %s %s OWNER TO %s', r.type, r.identity, (SELECT datdba::regrole FROM pg_database WHERE datname = current_database()));
   END LOOP; END $$`);
 
-/** A client that connects again at once makes the first renaming fail, so it is tried five times. */
+/** A client that reconnects immediately makes the rename fail, so it is attempted up to five times. */
 const SWAP = inOneLine(`DO $$ BEGIN FOR try IN 1..5 LOOP BEGIN
   PERFORM pg_stat_clear_snapshot();
   PERFORM pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname IN (${LIVE}, ${NEW}) AND usename IS NOT NULL;
@@ -52,7 +58,7 @@ const SWAP = inOneLine(`DO $$ BEGIN FOR try IN 1..5 LOOP BEGIN
   EXECUTE format('ALTER DATABASE %I RENAME TO %I', ${NEW}, ${LIVE});
   RETURN; EXCEPTION WHEN object_in_use THEN IF try = 5 THEN RAISE; END IF; END; END LOOP; END $$`);
 
-/** Those of the database that is there. Of a lost one, the dump knows only the encoding. */
+/** Uses the options of the existing database. If it was lost, only the encoding is available from the dump. */
 function askOptions({ name, owner = '', fact }: LoadTarget): string {
   const [live, encoding] = [text(name), `nullif(${text(fact('encoding'))}, '')`];
   return inOneLine(`SELECT format('OWNER %I ', coalesce(nullif(${text(owner)}, ''), CASE WHEN datname = ${live} THEN pg_get_userbyid(datdba) END,
@@ -71,7 +77,7 @@ function commandsOf(target: LoadTarget) {
     run: target.client(argv, true),
     stdin: stagedFile(target, file),
   });
-  // A user who only adds tables may have no access to other databases.
+  // A user who only adds tables may not have access to other databases.
   const server = mode === 'add' ? name : name === 'postgres' && mode !== 'all-databases' ? 'template1' : 'postgres';
   const identifier = (database: string): string => `"${quoteTemplate(database, '|sqlname')}"`;
   return {
@@ -135,7 +141,7 @@ export function intoPostgres(target: LoadTarget): StepAction[] {
         count(name),
       ];
     case 'add':
-      // The load is one transaction, so a failure leaves nothing.
+      // The load runs in a single transaction, so a failure needs no cleanup.
       return [roles, ...load(name), count(name)];
     case 'all-databases': {
       const data = reading('data', ...PSQL, `--dbname=${server}`, '--file=-');

@@ -1,4 +1,7 @@
-/** The one definition of the commands that load a staged backup into a target. The step, the `restore` command and printed commands all use it. */
+/**
+ * Defines the commands that load a staged backup into a target. Shared by the restore step, the `restore` command and
+ * printed instructions.
+ */
 import type { StepAction } from '../../../../../contract/step.ts';
 import { intoFolder, intoSqlite } from './into-files.ts';
 import { intoMongoDb } from './into-mongodb.ts';
@@ -14,5 +17,5 @@ const PLANS = {
   folder: intoFolder,
 };
 
-/** Pure. What is known only once the backup has been opened appears as templates and as `only_if`. */
+/** Pure function. Anything that is unknown until the backup is opened is expressed with templates and `only_if`. */
 export const planLoad = (target: LoadTarget): StepAction[] => PLANS[target.into](target);

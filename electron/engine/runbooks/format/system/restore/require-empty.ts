@@ -1,9 +1,9 @@
-/** The first action of a restore that must not replace anything. */
+/** The first action of a restore that must not overwrite existing data. */
 import type { StepAction } from '../../../../../contract/step.ts';
 
 export const NOTHING_REPLACED = 'Check that nothing would be replaced';
 
-/** @param count prints how many things are in the way */
+/** @param count A command that prints the number of conflicting objects. */
 export const requireEmpty = (title: string, count: string[]): StepAction => ({
   title: NOTHING_REPLACED,
   run: count,

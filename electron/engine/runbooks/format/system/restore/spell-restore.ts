@@ -1,4 +1,6 @@
-/** The actions of `restore`. The copy is read first, then loaded beside what is there, counted, and only then swapped in. */
+/**
+ * Compiles a `restore` step. The backup is read, loaded next to the existing data and counted before it is swapped in.
+ */
 import { STAGE_FACTS, type StageOrder } from '../../../../../contract/stage-order.ts';
 import type { StepAction } from '../../../../../contract/step.ts';
 import type { Backup, Place } from '../../../../../contract/system.ts';
@@ -77,7 +79,7 @@ export function spellRestore(
 
 const isTarget = (kind: string): kind is StageOrder['into'] => Object.hasOwn(KINDS, kind);
 
-/** A dump of MongoDB always names its own databases. */
+/** A MongoDB dump always specifies its own databases. */
 function modeOf({ all_databases: isAll, replace }: Restore, into: StageOrder['into']): LoadTarget['mode'] {
   if (isAll !== true && into !== 'mongodb') return replace === false ? 'new' : 'replace';
   if (into === 'folder' || into === 'sqlite')
@@ -103,7 +105,7 @@ function findBackup({ backup: name }: Restore, { system }: Scene): Backup {
   throw new PlaceMistake(`There is no backup ${name}.`, fix, ['backup']);
 }
 
-/** `credentials` may name a secret, or a profile or a file. */
+/** `credentials` can refer to a secret, a profile or a file. */
 function secretsOf({ key, credentials, or_at: other }: Backup): string[] {
   const names = [key, credentials, typeof other === 'object' ? other.credentials : undefined];
   return names.flatMap((name) => name?.replace(/^secret:/u, '') ?? []);
