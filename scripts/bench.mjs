@@ -16,7 +16,7 @@ const present = readdirSync(FOLDER)
   .map((file) => file.slice(0, -'.ts'.length));
 const named = process.argv.slice(2);
 const unknown = named.filter((name) => !present.includes(name));
-if (unknown.length > 0) stop(`there is no measurement ${unknown.join(', ')}; there are ${present.join(', ')}`);
+if (unknown.length > 0) stop(`unknown benchmark: ${unknown.join(', ')} (available: ${present.join(', ')})`);
 await ensureBuilt(['engine']);
 for (const name of named.length > 0 ? named : present) {
   say(`── ${name}`);

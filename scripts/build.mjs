@@ -91,7 +91,7 @@ function buildTarget(target, { out, isShipping }) {
     });
     if (status !== 0)
       stop(
-        `the ${target} could not be built${error === undefined ? '; the messages are above' : ` (${error.message})`}`,
+        `failed to build ${target}${error === undefined ? '; see the output above' : ` (${error.message})`}`,
       );
   }
   writeFileSync(join(fresh, '.stamp'), state);

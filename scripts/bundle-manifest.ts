@@ -78,7 +78,7 @@ export async function checkBundle(folder: string, verifiers: readonly Verifier[]
   const file = join(folder, BUNDLE_MANIFEST);
   if (!existsSync(file)) return [`${BUNDLE_MANIFEST} is missing.`];
   const [header, , ...rest] = openNote(readFileSync(file), verifiers).text.trimEnd().split('\n');
-  if (header !== HEADER) return [`${BUNDLE_MANIFEST} is signed, but not as a bundle's.`];
+  if (header !== HEADER) return [`${BUNDLE_MANIFEST} is signed, but is not a bundle manifest.`];
   const pathOf = (line: string): string => line.split(' ').slice(2).join(' ');
   const signed = new Map(rest.map((line) => [pathOf(line), line]));
   const present = new Map((await measureAll(folder)).map((line) => [line.path, format(line)]));
@@ -87,6 +87,6 @@ export async function checkBundle(folder: string, verifiers: readonly Verifier[]
     ...[...present].filter(([path]) => !signed.has(path)).map(([path]) => `${path} was added.`),
     ...[...present]
       .filter(([path, line]) => signed.has(path) && signed.get(path) !== line)
-      .map(([path]) => `${path} was changed.`),
+      .map(([path]) => `${path} was modified.`),
   ];
 }

@@ -12,7 +12,7 @@ if (folder === undefined || key === undefined) {
 try {
   const problems = await checkBundle(folder, [parseVerifier(existsSync(key) ? readFileSync(key, 'utf8').trim() : key)]);
   for (const problem of problems) process.stdout.write(`${problem}\n`);
-  if (problems.length === 0) process.stdout.write('Every file is as it was signed.\n');
+  if (problems.length === 0) process.stdout.write('All files match the signed manifest.\n');
   process.exitCode = problems.length === 0 ? 0 : 1;
 } catch (error) {
   process.stdout.write(`${error.message}\n`);

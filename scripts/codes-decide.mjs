@@ -28,7 +28,7 @@ export const codesDecide = {
   meta: {
     type: 'problem',
     schema: [],
-    messages: { wording: 'This depends on the wording of “{{name}}”. Give it a code where it is made, and use that.' },
+    messages: { wording: 'This depends on the wording of “{{name}}”. Add a code where it is created, and check that instead.' },
   },
   create(context) {
     /**

@@ -97,9 +97,9 @@ export function sum(all) {
  */
 export function withLeftOut(counts, why, isCi) {
   if (!counts.leftOut?.length) return counts;
-  const named = { ...counts, leftOut: [`the tests with a window (${counts.leftOut.join(', ')}). ${why}`] };
+  const named = { ...counts, leftOut: [`window tests (${counts.leftOut.join(', ')}). ${why}`] };
   if (!isCi && counts.passed + counts.failed > 0) return named;
-  const failure = isCi ? 'in CI, nothing may be left out' : 'no test ran';
+  const failure = isCi ? 'suites must not be skipped in CI' : 'no tests ran';
   return { ...named, failed: counts.failed + 1, failures: [...(counts.failures ?? []), failure] };
 }
 
@@ -110,9 +110,9 @@ export function withLeftOut(counts, why, isCi) {
 export function closingLines({ passed, failed, skipped, flaky, failures = [], leftOut = [] }) {
   const more = [...(skipped > 0 ? [`${skipped} skipped`] : []), ...(flaky.length > 0 ? [`${flaky.length} flaky`] : [])];
   return [
-    ...leftOut.map((what) => `left out: ${what}`),
+    ...leftOut.map((what) => `not run: ${what}`),
     ...failures.map((name) => `failed: ${name}`),
-    ...flaky.map((name) => `flaky, it failed and passed when it was run again: ${name}`),
+    ...flaky.map((name) => `flaky (passed on retry): ${name}`),
     [`${passed} passed`, `${failed} failed`, ...more].join(', '),
   ];
 }

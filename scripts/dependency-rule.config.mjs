@@ -45,9 +45,9 @@ const PACKAGES = {
 const STARTS_PROGRAMS = {
   'record/verify/verify-in-child.ts': 'The verifier shares no code with the rest of the engine.',
   'escrow/child/call-key-child.ts':
-    'Keys pass through its pipes: they must not be masked, and their bytes are wiped afterwards.',
+    'Keys pass through its pipes, so they must not be masked and must be wiped afterwards.',
   'backup/contents/scratch-server.ts':
-    'A server runs until it is stopped by a signal of its own, and writes straight to its log.',
+    'The server runs until it receives its own stop signal, and writes directly to its log.',
 };
 
 const at = (paths) => `^(${paths.join('|')})`;
@@ -61,7 +61,7 @@ export const config = {
     ...Object.entries(PARTS).map(([name, [part, allowed]]) =>
       rule(
         `part-${name}`,
-        `It may import ${allowed.join(' and ') || 'nothing of ours'}.`,
+        `This component may import ${allowed.join(' and ') || 'no other components'}.`,
         { path: at([part]) },
         { path: '^(electron|renderer|scripts|test)/', pathNot: at([part, ...allowed]) },
       ),
@@ -69,55 +69,55 @@ export const config = {
     ...FLOORS.map((folder, floor) =>
       rule(
         `floor-${folder}`,
-        'A folder of the engine imports only folders that stand before it in the list of rooms.',
+        'An engine folder may only import folders listed before it in LAYERS.',
         { path: at([`${ENGINE}${folder}/`]) },
         { path: at([ENGINE]), pathNot: at(FLOORS.slice(0, floor + 1).map((name) => `${ENGINE}${name}/`)) },
       ),
     ),
     rule(
       'floor-missing',
-      'Each folder of the engine has its place in the list of rooms.',
+      'Every engine folder must be listed in LAYERS.',
       { path: at([ENGINE]), pathNot: at(FLOORS.map((name) => `${ENGINE}${name}/`)) },
       {},
     ),
     rule(
       'hosts-share-tasks',
-      'What the command line shares with the window belongs in console/tasks.',
+      'Code shared by the CLI and the window belongs in console/tasks.',
       { path: at(['electron/cli/']) },
       { path: at([`${ENGINE}console/window/`]) },
     ),
     rule(
       'verifier-is-independent',
-      "The verifier shares no code with the journal's writer.",
+      "The verifier must not share code with the journal writer.",
       { path: at([`${ENGINE}record/verify/`]) },
       { path: at([ENGINE]), pathNot: at([`${ENGINE}(record/verify|base/signed-note)/`]) },
     ),
     rule(
       'no-node-in-the-page',
-      'The page runs in a sandbox, and the contract runs in the page.',
+      'The renderer is sandboxed, and the contract also runs in the renderer.',
       { path: at([CONTRACT, 'renderer/src/']) },
       { dependencyTypes: ['core'] },
     ),
     ...Object.entries(PACKAGES).map(([name, [packages, allowed]]) =>
       rule(
         `package-${name}`,
-        `Only ${allowed.join(' and ')} may use it.`,
+        `Only ${allowed.join(' and ')} may use this package.`,
         { path: '^(electron|renderer|scripts)/', pathNot: at(allowed) },
         { path: `(^|/)node_modules/${packages}/|^${packages}$` }, // Also matches unresolved type-only and native packages.
       ),
     ),
     rule(
       'starts-programs',
-      'Programs are started through base/tool/.',
+      'Processes must be spawned through base/tool/.',
       { path: '^electron/', pathNot: at(['base/tool/', ...Object.keys(STARTS_PROGRAMS)].map((path) => ENGINE + path)) },
       { path: '^(node:)?child_process$' },
     ),
     rule(
       'screens-by-table',
-      'The frame of the window knows screens only through its table.',
+      'The window frame may only reference screens through its screen table.',
       { path: '^renderer/src/app/', pathNot: '^renderer/src/app/screens\\.tsx$' },
       { path: '^renderer/src/screens/.*Screen\\.tsx$' },
     ),
-    rule('no-circles', 'No order to read them in.', { path: '^(electron|renderer|scripts)/' }, { circular: true }),
+    rule('no-circles', 'Circular imports are not allowed.', { path: '^(electron|renderer|scripts)/' }, { circular: true }),
   ],
 };

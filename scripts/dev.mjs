@@ -34,7 +34,7 @@ async function startPageServer() {
     const address = /(http:\/\/127\.0\.0\.1:\d+)/.exec(line)?.[1];
     if (address !== undefined) return address;
   }
-  throw new Error("the page's server ended before it was ready");
+  throw new Error("the dev server exited before it was ready");
 }
 
 function openConsole(runtime, page) {
@@ -66,7 +66,7 @@ for (let outcome = 'changed'; outcome === 'changed';) {
   const closed = once(opened, 'exit').then(() => 'closed');
   outcome = await Promise.race([nextChange(watcher), closed]);
   if (outcome === 'changed') {
-    say('shell or engine changed, starting again …');
+    say('shell or engine changed, restarting …');
     end();
     await closed;
   }

@@ -54,7 +54,7 @@ async function isReachable() {
 async function fetchOwn() {
   if (failedLately()) return null;
   if (await isReachable()) {
-    say('fetching Electron …');
+    say('downloading Electron …');
     const { status } = spawnSync(findNode(), [join(OWN, 'install.js')], {
       cwd: ROOT,
       stdio: ['ignore', 2, 2],
@@ -63,21 +63,21 @@ async function fetchOwn() {
     if (status === 0) return ownRuntime();
   }
   mkdirSync(CACHE, { recursive: true });
-  writeFileSync(UNREACHABLE, 'Electron could not be fetched; tried again a day after this file was written.\n');
+  writeFileSync(UNREACHABLE, 'The Electron download failed. It is retried one day after this file was written.\n');
   return null;
 }
 
 /** @returns {Runtime} */
 function fetchStandIn() {
-  let why = `There is none for ${process.platform}-${process.arch}.`;
+  let why = `No fallback build is available for ${process.platform}-${process.arch}.`;
   if (hasPinnedNode && !existsSync(STAND_IN)) {
-    say('fetching Electron 41 (97 MB) from conda-forge, for development and tests …');
+    say('downloading Electron 41 (97 MB) from conda-forge for development and tests …');
     const words = [join(ROOT, 'scripts', 'fetch-stand-in-electron.ts'), STAND_IN];
     const { stderr, error } = spawnSync(findNode(), words, { encoding: 'utf8', timeout: DOWNLOAD_MS });
     why = error?.message ?? stderr;
   }
   const runtime = readRuntime(STAND_IN, 'electron');
-  if (runtime === null) throw new Error(`Electron could not be fetched from GitHub, nor from conda-forge. ${why}`);
+  if (runtime === null) throw new Error(`Failed to download Electron from GitHub or conda-forge. ${why}`);
   return runtime;
 }
 

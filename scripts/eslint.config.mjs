@@ -23,7 +23,7 @@ const READ_FOREIGN_MESSAGES = [
 const lines = (max) => ['error', { max, skipBlankLines: true, skipComments: true }];
 const size = { 'max-lines': lines(600), complexity: ['error', { max: 25, variant: 'modified' }] };
 const longFunction = { 'max-lines-per-function': lines(220) };
-const noDefaultExport = { selector: 'ExportDefaultDeclaration', message: 'Export by name.' };
+const noDefaultExport = { selector: 'ExportDefaultDeclaration', message: 'Use a named export.' };
 // A cast at a boundary hides errors that a schema would catch. `as const` and `satisfies` are safe.
 const noCast = {
   selector:
@@ -32,7 +32,7 @@ const noCast = {
 };
 const noJournalWrite = {
   selector: 'MemberExpression[property.name=/^append(All)?$/]',
-  message: 'Only the engine writes the journal. Call a task, which terminal and window then share.',
+  message: 'Only the engine may write to the journal. Call a task that the CLI and the window can share.',
 };
 
 export default defineConfig([

@@ -28,11 +28,11 @@ const UNUSED = /\/(?:resources\/app\/|libGLESv2\.so$)/u;
 async function downloadByConda(work: string, context: FetchContext): Promise<string> {
   const conda = findConda(work, context);
   if (conda === null)
-    throw new Error('Install micromamba, or set BLACKSTART_PACKAGES to the address of conda-forge or of a mirror.');
+    throw new Error('Install micromamba, or set BLACKSTART_PACKAGES to the URL of conda-forge or a mirror.');
   const { name, version, build } = splitPackageName(PINNED);
   const found = await conda.run(['search', '--json', ...CONDA_FORGE, `${name}=${version}=${build}`]);
   const address = found.split('"').find((text) => text.endsWith(`/${basename(PINNED.path)}`));
-  if (address === undefined) throw new Error(`${conda.name} does not find ${PINNED.path}.`);
+  if (address === undefined) throw new Error(`${conda.name} could not find ${PINNED.path}.`);
   return conda.download([address]);
 }
 

@@ -86,7 +86,7 @@ export async function ensureInstalled() {
   await withLock('install', () => {
     if (isStamped()) return;
     if (!isInPlace()) {
-      say('installing packages (npm ci), this takes a minute the first time …');
+      say('installing packages (npm ci); the first run takes about a minute …');
       const { status, error } = runNpm([
         'ci',
         '--ignore-scripts',
@@ -97,9 +97,9 @@ export async function ensureInstalled() {
       ]);
       if (status !== 0)
         stop(
-          `npm ci failed${error ? ` (${error.message})` : ''}; its messages are above. Nothing is marked as installed: the next call tries again.`,
+          `npm ci failed${error ? ` (${error.message})` : ''}; see the output above. The install will be retried on the next run.`,
         );
-      say('packages are installed');
+      say('packages installed');
     }
     writeFileSync(STAMP, wanted());
   });

@@ -35,8 +35,8 @@ const DEPENDS = [
 const RPM_REQUIRES = ['gtk3', 'nss', 'alsa-lib', 'mesa-libgbm', 'libXScrnSaver', 'at-spi2-atk', 'libdrm', 'libX11-xcb'];
 const SUMMARY = 'offline recovery console';
 const DESCRIPTION = [
-  'Proves that backups restore, leads through a recovery against the clock,',
-  'and keeps a record that an auditor can verify. It needs no network.',
+  'Tests that backups can be restored, guides and times a recovery, and keeps',
+  'an audit log that can be verified independently. Works without a network.',
 ];
 
 interface PackageParts {

@@ -44,7 +44,7 @@ function layExtras() {
 function releaseSigner() {
   const file = process.env.BLACKSTART_SIGNING_KEY;
   if (file !== undefined) return parseSigningKey(readFileSync(file, 'utf8'));
-  process.stderr.write('this package is not signed: name a signing key file in BLACKSTART_SIGNING_KEY\n');
+  process.stderr.write('this package is not signed: set BLACKSTART_SIGNING_KEY to a signing key file\n');
   return null;
 }
 
@@ -102,4 +102,4 @@ const others = targets.filter((target) => target !== 'deb' && target !== 'rpm');
 const prepackaged = process.platform === 'darwin' ? join(unpacked, layout.resources, '..', '..') : unpacked;
 if (others.length > 0) await build({ ...common, prepackaged, targets: Platform.current().createTarget(others) });
 const changes = signer === null || others.length === 0 ? [] : await checkBundle(unpacked, [parseVerifier(signer.vkey)]);
-if (changes.length > 0) throw new Error(`the packager changed the signed folder: ${changes.join(' ')}`);
+if (changes.length > 0) throw new Error(`the packager modified the signed folder: ${changes.join(' ')}`);

@@ -25,8 +25,8 @@ export function isRecentEnough(version) {
 export function demandUsableHost() {
   if (hasPinnedNode || isRecentEnough(process.versions.node)) return;
   stop(
-    `this system (${process.platform}-${process.arch}) needs Node 22.15 or newer, but ${process.versions.node} is running. ` +
-      'Install the newest Node 22 or 24 and try again; only Linux on x64 brings its own.',
+    `Node 22.15 or later is required on ${process.platform}-${process.arch}, but found ${process.versions.node}. ` +
+      'Install the latest Node 22 or 24 and try again. Node is only bundled for Linux x64.',
   );
 }
 
@@ -40,6 +40,6 @@ export function findNode() {
   if (isRecentEnough(process.versions.node)) return process.execPath;
   demandUsableHost();
   return stop(
-    `Node ${process.versions.node} is too old, and the Node that comes with Blackstart is missing. Install Blackstart again, without --omit=optional.`,
+    `Node ${process.versions.node} is too old, and the bundled Node is missing. Reinstall Blackstart without --omit=optional.`,
   );
 }

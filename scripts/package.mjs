@@ -19,7 +19,7 @@ export async function makePackage(targets = []) {
   await ensureBuilt(['engine', 'renderer']);
   await ensureBuilt(['shell'], { out, isShipping: true });
   const runtime = await ensureElectron();
-  if (runtime.isStandIn) say('Electron’s own download is out of reach: this package is for tests, do not ship it');
+  if (runtime.isStandIn) say('the official Electron download is unavailable: this package is for testing only and must not be shipped');
   stagePackage(join(out, 'stage'), join(out, 'shell'));
   const script = fileURLToPath(new URL('./make-package.mjs', import.meta.url));
   // Under a test runner, electron-builder creates hard links instead of copies, which could be modified through the
@@ -40,7 +40,7 @@ export async function makePackage(targets = []) {
       env,
     },
   );
-  if (status !== 0) throw new Error('electron-builder failed; its messages are above');
+  if (status !== 0) throw new Error('electron-builder failed; see the output above');
   return unpacked;
 }
 

@@ -11,7 +11,7 @@ const known = Object.keys(PICTURES);
 const tests = process.argv.length > 2 ? process.argv.slice(2) : known;
 for (const test of tests)
   if (!known.includes(test))
-    stop(`the manual has no picture from ${test}. Name some of these tests: ${known.join(', ')}`);
+    stop(`the manual has no screenshots from ${test}. Available tests: ${known.join(', ')}`);
 ensureSystemPackages(['pngquant']);
 
 for (const test of tests) {
@@ -22,7 +22,7 @@ for (const test of tests) {
     cwd: ROOT,
     env: { ...process.env, BLACKSTART_PICTURES: '1', ...(isLong ? { BLACKSTART_LONG_TESTS: '1' } : {}) },
   });
-  if (status !== 0) stop(`the test ${test} failed, so its pictures stay as they were`);
+  if (status !== 0) stop(`test ${test} failed, so its screenshots were not updated`);
   for (const [picture, shot] of Object.entries(shots)) {
     const output = join(ROOT, 'docs', 'pictures', `${picture}.png`);
     execFileSync('pngquant', ['--force', '--strip', '--nofs', '--output', output, join(folder, `${shot}-1280.png`)]);

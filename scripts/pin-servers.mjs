@@ -12,7 +12,7 @@ const SERVERS = new Map([
   ['mysql', { series: ['8.0', '8.4', '9.6'], versioned: ['mysql-server', 'mysql-client'], further: [] }],
 ]);
 const name = process.argv[2] ?? '';
-const server = SERVERS.get(name) ?? stop('name a server: postgres or mysql');
+const server = SERVERS.get(name) ?? stop('specify a server: postgres or mysql');
 /** Linux only. On macOS, a relocated binary must be re-signed, which `kit add` does not do. */
 const PLATFORMS = { 'linux-x64': 'linux-64', 'linux-arm64': 'linux-aarch64' };
 /** The oldest glibc that Node supports. */
@@ -23,7 +23,7 @@ function resolvePackages(subdir, series) {
   const wanted = [...server.versioned.map((one) => `${one}=${series}`), ...server.further];
   const args = ['create', '--dry-run', '--json', '-y', ...where, ...wanted];
   const { error, status, stdout } = spawnSync('micromamba', args, { env, encoding: 'utf8' });
-  if (error !== undefined) stop(`micromamba could not be started: ${error.message}`);
+  if (error !== undefined) stop(`failed to start micromamba: ${error.message}`);
   return status === 0 ? JSON.parse(stdout).actions.LINK : [];
 }
 
@@ -34,14 +34,14 @@ for (const [platform, subdir] of Object.entries(PLATFORMS)) {
     const packages = resolvePackages(subdir, series);
     say(`${platform}, ${name} ${series}: ${packages.length} packages`);
     for (const { subdir: folder, fn, size, sha256 } of packages) {
-      if (!fn.endsWith('.conda')) stop(`${fn} has a format that kit add does not read`);
+      if (!fn.endsWith('.conda')) stop(`the format of ${fn} is not supported by kit add`);
       const row = `${folder}/${fn} ${size} ${sha256}`;
       rows.set(row, [...(rows.get(row) ?? []), series]);
     }
   }
   if (rows.size > 0) table[platform] = [...rows].map(([row, all]) => `${row} ${all.join(',')}`).sort();
 }
-if (Object.keys(table).length === 0) stop('nothing could be resolved, so the table stays as it is');
+if (Object.keys(table).length === 0) stop('no packages could be resolved, so the table was not updated');
 writeFileSync(
   join(ROOT, `electron/engine/backup/servers/${name}-packages.json`),
   `${JSON.stringify(table, null, 2)}\n`,

@@ -52,8 +52,8 @@ export const plainWords = {
     type: 'suggestion',
     schema: [],
     messages: {
-      name: 'The glossary retired “{{word}}”. Name it after {{use}}.',
-      text: 'The glossary retired “{{word}}” in texts. Say: {{use}}.',
+      name: '“{{word}}” is a retired term. Use a name based on {{use}}.',
+      text: '“{{word}}” is a retired term. Use: {{use}}.',
     },
   },
   create(context) {

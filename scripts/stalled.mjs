@@ -53,7 +53,7 @@ function kill(pid) {
 /** Kills the worker's descendants, and returns true if there were any. This unblocks the worker and fails its test. */
 function endPrograms(worker, all, tell) {
   const programs = below(worker.pid, all);
-  for (const { pid, state, words } of programs) tell(`  ended ${pid} (${state}) ${words.slice(0, 300)}`);
+  for (const { pid, state, words } of programs) tell(`  killed ${pid} (${state}) ${words.slice(0, 300)}`);
   for (const { pid } of programs) kill(pid);
   return programs.length > 0;
 }
@@ -80,7 +80,7 @@ export function endStalled(pid, { limit, tell, seen }) {
       seen.add(worker.pid);
       continue;
     }
-    tell('  ended the worker');
+    tell('  killed the worker');
     kill(worker.pid);
   }
 }

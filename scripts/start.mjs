@@ -42,11 +42,11 @@ function sayHowToGoOn(what, args, cwd) {
   const ways = waysOn(args, cwd);
   if (ways?.length === 0)
     say(
-      `${what}. No run was under way; nothing is lost. Start it again when there is a display, or work in this terminal: ${COMMAND} --help`,
+      `${what}. No run was in progress, so nothing was lost. Restart when a display is available, or use the command line: ${COMMAND} --help`,
     );
   else
     say(
-      `${what}. The run that was under way is kept in the journal, with everything that was acknowledged. Start the window again when there is a display, or go on in this terminal:\n${ways === null ? `  ${COMMAND} resume last` : ways.join('\n')}`,
+      `${what}. The run in progress is saved in the audit log, including all acknowledged actions. Reopen the window when a display is available, or resume in this terminal:\n${ways === null ? `  ${COMMAND} resume last` : ways.join('\n')}`,
     );
 }
 
@@ -63,13 +63,13 @@ async function openConsole(args) {
   const status = await runChild(runtime.executable, [...sandboxWords(), ROOT, ...args], { cwd, env });
   const { dead } = await askDisplays(alive);
   if (dead.length > 0) {
-    sayHowToGoOn(`the display (${namesOf(dead)}) went away, and the window with it`, args, cwd);
+    sayHowToGoOn(`the window closed because the display (${namesOf(dead)}) was disconnected`, args, cwd);
     return status === 0 ? 1 : status;
   }
   const what =
     alive.length === 0 && never.length > 0
-      ? `the display (${namesOf(never)}) does not answer`
-      : `the window ended by itself (status ${status})`;
+      ? `the display (${namesOf(never)}) is not responding`
+      : `the window exited unexpectedly (exit code ${status})`;
   // No explanation is needed if the user pressed Ctrl+C.
   if (![0, 130, 143].includes(status)) sayHowToGoOn(what, args, cwd);
   return status;
@@ -77,7 +77,7 @@ async function openConsole(args) {
 
 async function drillInTerminal(args, missing) {
   await ensureBuilt(['engine']);
-  say(`no ${missing} here, so the First drill runs in this terminal (with one, npm start opens the console)`);
+  say(`no ${missing} available, so the demo runs in this terminal (otherwise, npm start opens the window)`);
   return runCommandLine(['drill', 'first', ...args], process.env.INIT_CWD);
 }
 

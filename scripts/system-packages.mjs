@@ -111,7 +111,7 @@ export function installPackages(names) {
     mkdirSync('/etc/ssh', { recursive: true });
     writeFileSync(
       NO_SSHD,
-      'The tests of Blackstart installed openssh-server. Remove this file to run it as a service.\n',
+      'The Blackstart tests installed openssh-server. Remove this file to run it as a service.\n',
     );
   }
   const install = () =>
@@ -130,8 +130,8 @@ export function ensureSystemPackages(names = [...PACKAGES, ...KUBECTL]) {
   const line = `apt-get install -y --no-install-recommends ${namesToInstall(missing).join(' ')}`;
   const before = missing.includes('openssh-server') ? `sudo install -D -m 644 /dev/null ${NO_SSHD} && ` : '';
   if (process.getuid?.() !== 0)
-    stop(`the tests need Debian packages that are not installed. Run:\n  ${before}sudo ${line}`);
-  if (!installPackages(missing)) stop(`could not install them; run by hand:\n  ${line}`);
+    stop(`the tests require Debian packages that are not installed. Run:\n  ${before}sudo ${line}`);
+  if (!installPackages(missing)) stop(`failed to install the packages. Run this command manually:\n  ${line}`);
 }
 
 // When run directly, prints the package list for another installer. The `window` argument limits it to those that

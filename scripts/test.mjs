@@ -89,7 +89,7 @@ async function runSuite(name, files = []) {
   const { report, good } = await runVitest(name, suite, files);
   const failed = AGAIN.has(name) ? failedFiles(report) : [];
   if (failed.length === 0) return withFailures(readCounts(report, good), name, report);
-  say(`${failed.length} of the files failed and are run once more, from their beginning: ${failed.join(', ')}`);
+  say(`retrying the failed files (${failed.length}): ${failed.join(', ')}`);
   const second = await runVitest(`${name}-again`, suite, failed);
   return withFailures(countsWithSecond(report, second), name, second.report);
 }
@@ -110,12 +110,12 @@ const STAGES = {
   ...Object.fromEntries(Object.keys(SUITES).map((name) => [name, () => runSuite(name)])),
   /** Fast checks for use during development. */
   quick: async () => {
-    say(`left out: lint, dependency rule, windows, the packaged app, and the slower unit tests (${SLOW.join(', ')})`);
+    say(`not run: lint, dependency rule, window tests, packaged app tests and slow unit tests (${SLOW.join(', ')})`);
     return sum([await STAGES.types(), await runSuite('unit', quickFiles())]);
   },
   /** The subset that runs on macOS and Windows. */
   portable: async () => {
-    say(`only types and the unit tests of ${PORTABLE.join(', ')}`);
+    say(`running only the type check and the unit tests in ${PORTABLE.join(', ')}`);
     return sum([await STAGES.types(), await runSuite('unit', portableFiles())]);
   },
   /** Runs the same tests with thousands of kills and power failures instead of dozens. Takes hours. */
@@ -165,8 +165,8 @@ function requireArea(word) {
   const area = filesOfArea(word);
   if (area.length === 0)
     stop(
-      `there is neither a stage nor a test called ${word}. Stages: ${Object.keys(STAGES).join(', ')}. ` +
-        `Areas are words in the path of a test, such as ${areaNames().join(', ')}`,
+      `unknown stage or test: ${word}. Stages: ${Object.keys(STAGES).join(', ')}. ` +
+        `An area is any part of a test's path, such as ${areaNames().join(', ')}`,
     );
   return area;
 }

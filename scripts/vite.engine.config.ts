@@ -18,7 +18,7 @@ function programs(): Record<string, string> {
   const files = globSync('electron/engine/**/*-{child,worker}.ts', { cwd: ROOT }).map((file) => resolve(ROOT, file));
   const byName = new Map(files.map((file) => [basename(file, '.ts'), file]));
   if (byName.size !== files.length)
-    throw new Error('two programs of the engine have the same name; one would overwrite the other');
+    throw new Error('two engine entry points have the same name, so one would overwrite the other');
   return Object.fromEntries(byName);
 }
 
@@ -32,7 +32,7 @@ function placeKeeper(): Plugin {
     transform(code, id) {
       if (!id.startsWith(ROOT) || id.includes('node_modules') || !code.includes('import.meta.url')) return null;
       if (COMPUTED_PLACE.test(code))
-        throw new Error(`${id} computes a place beside itself; write it out, so that the bundle can keep it`);
+        throw new Error(`${id} computes a URL relative to import.meta.url; use a string literal so that the bundler can rewrite it`);
       const changed = code.replace(PLACE, (_whole, _quote, place: string) => {
         const target = resolve(dirname(id), place);
         if (!place.endsWith('.ts')) {

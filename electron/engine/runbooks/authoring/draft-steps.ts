@@ -53,7 +53,7 @@ function findMove(text: string, commands: string): string | undefined {
 
 const quote = (words: string): string => `"${shorten(words.replace(/^[.!]|[`\\]/gu, ''), 80)}"`;
 const unsureOfMachine = (words: string): string =>
-  `The page works ${quote(words)} too, and does not say where this command belongs. Find that out, and type it there.`;
+  `The page also runs commands ${quote(words)}, and does not specify the host for this one. Identify the correct host and run it there.`;
 
 export class StepDrafter {
   readonly phases: DraftPhase[];
@@ -88,7 +88,7 @@ export class StepDrafter {
         this.notes.push({
           kind: 'changed',
           line: null,
-          message: `${name.replace(/^\b/u, '$')} has no value in the original. A run asks for it.`,
+          message: `${name.replace(/^\b/u, '$')} is not set in the original. You are prompted for it when you run the runbook.`,
         });
   }
 
@@ -121,7 +121,7 @@ export class StepDrafter {
     const said = home ?? named ?? move;
     if (said === undefined) return;
     const isMachine = said !== move || /\b(?:ssh|log|login|connect|on)\b/iu.test(said);
-    const reason = `The page says ${quote(said)}. Type this where the page means it.`;
+    const reason = `The page says ${quote(said)}. Run this command in that context.`;
     if (!isMachine) sessions.leaveToPerson(reason);
     else if (home !== undefined || sessions.login === null || !meansLogin(said, sessions.login.place)) {
       const isGuess = move === undefined && commands === null && home === undefined;
@@ -142,7 +142,7 @@ export class StepDrafter {
       piece.byHand ??
       (condition === undefined || piece.runsIn === 'script'
         ? undefined
-        : `The page says "${condition}". Decide whether this applies.`);
+        : `The page says "${condition}". Check whether this step applies.`);
     for (const one of this.shell.translate({ ...piece, byHand }, later)) this.#addTranslated(one, piece.language);
   }
 
@@ -157,13 +157,13 @@ export class StepDrafter {
         fields: one.kind === 'program' ? one.fields : null,
         context: one.context,
       });
-      if (one.kind === 'by-hand') this.remark(step, 'by-hand', `By hand: ${one.reason}`);
+      if (one.kind === 'by-hand') this.remark(step, 'by-hand', `Manual step: ${one.reason}`);
       else if (one.change !== undefined) this.remark(step, 'changed', one.change);
     } else if (one.kind === 'setting') {
       this.#settings.push(text);
       if (this.#isTitleOfComment) this.#title = undefined;
     } else if (one.kind === 'transcript') {
-      this.#keep(`The original shows this output. No step checks it.\n\n${formatFence('text', text)}`);
+      this.#keep(`Sample output from the original (not checked by any step):\n\n${formatFence('text', text)}`);
       this.#flush();
     } else {
       const words = text

@@ -38,10 +38,10 @@ export interface ImportedRunbook {
 }
 
 const INTRODUCTION =
-  'The steps name real systems, so a rehearsal only simulates them. Every planned time (`budget`) is a guess.';
-const RUNS_HERE = 'Commands run on this laptop, without the variables of your terminal. Check where the original ran.';
+  'These steps act on real systems, so a rehearsal only simulates them. All time budgets (`budget`) are estimates.';
+const RUNS_HERE = 'Commands run on this laptop, without the environment variables of your shell. Check which host the original ran on.';
 const RUNS_THERE =
-  'The commands between "ssh" and "exit" run on that host, which is a place in the system file. They have no terminal, so sudo cannot ask for a password.';
+  'Commands between "ssh" and "exit" run on the remote host, which is defined as a target in the system file. They run without a terminal, so sudo cannot prompt for a password.';
 /** Rules that apply to the structure of the draft rather than to the imported commands. */
 const OWN_RULES = wordSet('unreviewed shell pace');
 /** Rules that also apply when the command is run manually. */
@@ -52,7 +52,7 @@ function blockOf({ fields, context }: DraftStep): object {
   if (fields === null)
     return {
       kind: 'manual',
-      confirm: 'I have done this.',
+      confirm: 'I have completed this step.',
       checklist: context.length === 0 ? undefined : context,
       modes,
     };
@@ -86,7 +86,7 @@ function formatDraft(
   add(front, INTRODUCTION);
   if (notes.length > 0)
     add(
-      '## Notes from the import',
+      '## Import notes',
       summarise(notes)
         .map((note) => `- ${escapeMarkdown(shorten(note, 2000))}`)
         .join('\n'),
@@ -141,7 +141,7 @@ function addLinterRemarks(front: string, drafter: StepDrafter, at: Date): void {
     const error = known.find(({ severity }) => severity === 'error');
     if (error !== undefined) {
       step.fields = null;
-      drafter.remark(step, 'by-hand', `By hand: ${error.message}`);
+      drafter.remark(step, 'by-hand', `Manual step: ${error.message}`);
       continue;
     }
     step.remarks.push(
@@ -179,7 +179,7 @@ function importFile(path: string, author: Author, withPlaces: boolean): Imported
   const steps = drafter.phases.flatMap((phase) => phase.steps);
   if (steps.length === 0)
     throw new EngineError('refused', `No commands or instructions were found in ${name}.`, {
-      hint: 'Put commands into code blocks, and instructions into a numbered list.',
+      hint: 'Put commands in code blocks and instructions in a numbered list.',
     });
   const stem = name.replace(/\.\w+$/u, '');
   const title = shorten(source.title ?? '', 190) || shorten(stem, 190);

@@ -23,10 +23,10 @@ function backupCheck(place: string, known: KnownBackup | null): object {
       ? {
           title: 'A recent backup exists',
           kind: 'attest',
-          statement: escapeTemplate(`I saw a recent backup: ${place}`),
+          statement: escapeTemplate(`I confirmed that a recent backup exists: ${place}`),
         }
       : {
-          title: 'The newest backup restores',
+          title: 'The latest backup can be restored',
           kind: 'backup',
           engine: known.engine,
           at: escapeTemplate(known.at),
@@ -37,7 +37,7 @@ function backupCheck(place: string, known: KnownBackup | null): object {
     ...probe,
     severity: 'blocker',
     expires: '7d',
-    remedy: 'Look at the backup job, and try an older backup.',
+    remedy: 'Check the backup job, and try an older backup.',
   };
 }
 
@@ -48,8 +48,8 @@ export function writeNewRunbook(
   known: KnownBackup | null,
 ): { id: string; text: string } {
   if (Object.values(answers).some((answer) => findSecrets(answer).length > 0))
-    throw new EngineError('refused', 'An answer seems to contain a password, and runbooks are copied and printed.', {
-      hint: 'Leave the password out.',
+    throw new EngineError('refused', 'An answer appears to contain a password. Runbooks are copied and printed, so they must not contain secrets.', {
+      hint: 'Remove the password.',
     });
   const [what, tell] = [shorten(tidy(answers.what), 150), tidy(answers.tell)];
   const [backup, onto, works] = [tidy(answers.backup), tidy(answers.onto), tidy(answers.works)];
@@ -61,32 +61,32 @@ export function writeNewRunbook(
     : byHand(works);
   const parts = [
     formatFrontMatter(
-      { id, title: `Bring back ${what}`, system, scenario: `We have lost ${what}. The backup is still there.` },
+      { id, title: `Restore ${what}`, system, scenario: `We have lost ${what}. The backup is still available.` },
       author,
     ),
-    '## Before the day',
+    '## Readiness',
     formatBlock('check', backupCheck(backup, known)),
     '## Restore',
     step('Check the backup', {
       id: 'check-backup',
-      ...(known === null ? byHand(`I have the newest backup: ${backup}`) : { kind: 'check', check: 'backup' }),
+      ...(known === null ? byHand(`I have the latest backup: ${backup}`) : { kind: 'check', check: 'backup' }),
       budget: '15m',
     }),
-    step(`Restore onto ${onto}`, {
+    step(`Restore to ${onto}`, {
       id: 'restore',
-      ...byHand(`I restored the newest backup from ${backup} onto ${onto}.`),
+      ...byHand(`I restored the latest backup from ${backup} to ${onto}.`),
       budget: '30m',
     }),
-    'Keep a copy of what you overwrite. In a rehearsal, restore onto a test system.',
-    step('See that it works', { id: 'see-it-work', ...proof, budget: '5m', restores_service: true }),
+    'Keep a copy of any data that you overwrite. In a rehearsal, restore to a test system.',
+    step('Run the health check', { id: 'see-it-work', ...proof, budget: '5m', restores_service: true }),
     step(`Notify ${tell}`, {
       id: 'notify',
       kind: 'notify',
       audience: 'people',
       budget: '5m',
-      template: escapeTemplate(`We have restored ${what}. Changes since the last backup are lost.`),
+      template: escapeTemplate(`We have restored ${what}. Changes made since the last backup are lost.`),
     }),
-    '## Who must know',
+    '## Notifications',
     formatBlock('audience', { id: 'people', title: escapeTemplate(tell), channels: ['phone', 'email'] }),
   ];
   return { id, text: `${parts.join('\n\n')}\n` };

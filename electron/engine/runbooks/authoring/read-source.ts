@@ -14,13 +14,13 @@ const HIDDEN = /(?![\n\t])[\p{Cc}\p{Cf}]/gu;
 
 function refuseLong(length: number): void {
   if (length > COUNT_LIMITS.importedCharacters)
-    throw new EngineError('refused', 'This file is too long for one runbook.', {
-      hint: 'Split it, and import each part.',
+    throw new EngineError('refused', 'This file is too large for one runbook.', {
+      hint: 'Split the file and import each part separately.',
     });
 }
 
 function readScript(text: string): Source {
-  const message = 'The script went on after a command that failed. A run stops there and asks you.';
+  const message = 'The original script continued after a failed command. The runbook stops and prompts you instead.';
   return {
     format: 'shell script',
     title: null,
@@ -42,7 +42,7 @@ function readFormat(text: string, name: string): Source {
   if (/\.(?:ya?ml|json|xml)$/iu.test(name) || isRundeckJob(text)) return readRundeck(text);
   if (isWikiMarkup(text)) return readWiki(text);
   if (/\.(?!txt$|text$|wiki$)\w+$/iu.test(name) || /^\.\w+$/u.test(name))
-    throw new EngineError('refused', `The format of ${name} cannot be imported.`, {
+    throw new EngineError('refused', `The format of ${name} is not supported.`, {
       hint: 'Choose a Markdown, wiki or HTML page, a shell script or a Rundeck job.',
     });
   return looksLikeCommands(text) && !text.includes('```') ? readScript(text) : readMarkdown(text);

@@ -2,7 +2,7 @@
 import { findSecrets, isSecretName, REMOVED_SECRET } from './find-secrets.ts';
 import { lineAt, type Source } from './source.ts';
 
-export const SECRET_NOTE = 'A password or key was left out. The original still has it, so consider changing it.';
+export const SECRET_NOTE = 'A password or key was removed. It is still in the original, so consider rotating it.';
 
 /** A password such as "postgres" is also a user name, so it must not be replaced everywhere. */
 const isDistinctive = (value: string): boolean =>

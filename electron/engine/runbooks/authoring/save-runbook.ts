@@ -27,16 +27,16 @@ export function saveRunbook(
 ): string {
   const exists = existsSync(path);
   if (!path.endsWith(exists ? '.md' : RUNBOOK_SUFFIX))
-    throw new EngineError('usage', `The name of a runbook must end in ${RUNBOOK_SUFFIX}.`, {
+    throw new EngineError('usage', `A runbook file name must end in ${RUNBOOK_SUFFIX}.`, {
       hint: `Choose a name such as wiki${RUNBOOK_SUFFIX}.`,
     });
   if (exists && replaces === null)
     throw new EngineError('refused', `The file ${path} already exists.`, {
-      hint: 'Choose another name, or move that file away.',
+      hint: 'Choose a different name, or move the existing file.',
     });
   if (exists && hash('sha256', readRunbookBytes(path)) !== replaces)
     throw new EngineError('refused', `The file ${path} has changed since you opened it.`, {
-      hint: 'Open it again, or save under another name.',
+      hint: 'Reopen the file, or save under a different name.',
     });
   withDiskErrors('saving the runbook', () => {
     createFolderDurably(dirname(path));
@@ -67,7 +67,7 @@ export function markReviewed(text: string, step: string): { text: string; sectio
           section: lines.slice(line - 1, endLine).join('\n'),
         };
     }
-  throw new EngineError('not-found', `The mark of the step ${step} was not found in this file.`, {
+  throw new EngineError('not-found', `The "unreviewed" flag of step ${step} was not found in this file.`, {
     hint: 'Delete "unreviewed: true" in your editor.',
   });
 }

@@ -53,6 +53,6 @@ export const wordSet = (words: string): ReadonlySet<string> => new Set(words.tri
 /** Returns the error that all import formats use for excessive nesting. */
 export function tooDeepToImport(why = 'It is nested too deeply.'): EngineError {
   return new EngineError('refused', `This file cannot be imported. ${why}`, {
-    hint: 'Make it simpler: use fewer levels. Or copy its text into a new file, and import that.',
+    hint: 'Reduce the nesting, or copy the text into a new file and import that.',
   });
 }

@@ -96,7 +96,7 @@ export class Assembly {
     for (const section of this.outline.sections) this.readSection(section, front?.value.title ?? '');
     const draft = front === null ? null : this.draft(front.value, front.locate);
     for (const { locate } of this.former.slice(1))
-      this.refuse(locate([]).line, 'former-ids', 'The runbook has more than one former-ids block.', 'Join them.');
+      this.refuse(locate([]).line, 'former-ids', 'The runbook has more than one former-ids block.', 'Merge them into one block.');
     return { draft, findings: this.findings, id: this.id, parts: this.parts, lookup, ownParams };
   }
 
@@ -153,8 +153,8 @@ export class Assembly {
       this.refuse(
         1,
         'front-matter',
-        opened ? 'The front matter has no closing --- line.' : 'The file does not begin with front matter.',
-        'At the top, write a line ---, then the fields of the runbook, then a line ---.',
+        opened ? 'The front matter has no closing --- line.' : 'The file does not start with front matter.',
+        'Start the file with a --- line, the runbook fields, and a closing --- line.',
       );
       return null;
     }
@@ -214,7 +214,7 @@ export class Assembly {
         fence.line,
         'step-heading',
         'This step has no ### heading.',
-        'Above it write ###, a space, and the title of the step.',
+        'Add a line above it with ###, a space and the step title.',
       );
     const heading =
       section.level === 3 || section.level === 1 ? `${'#'.repeat(section.level)} ${section.title}\n\n` : '';
@@ -251,15 +251,15 @@ export class Assembly {
         this.refuse(
           fence.line,
           'block-word',
-          `"${fence.info}" says more than "yaml ${word}".`,
-          `Write \`\`\`yaml ${word}.`,
+          `"${fence.info}" has unexpected text after "yaml ${word}".`,
+          `Use \`\`\`yaml ${word}.`,
         );
       if (!fence.closed)
         this.refuse(
           fence.line,
           'fence-open',
-          `The ${word} block has no closing line.`,
-          'Add a line ``` below the block.',
+          `The ${word} block is not closed.`,
+          'Add a closing ``` line below the block.',
         );
       return rest.length === 0;
     }
@@ -269,15 +269,15 @@ export class Assembly {
       this.refuse(
         fence.line,
         'block-word',
-        `This block looks like a ${lost}, but it is marked as "${fence.info}", so it would not run.`,
-        `Write \`\`\`yaml ${lost} above it. If it is only an example, write \`\`\`text.`,
+        `This block looks like a ${lost}, but it is marked as "${fence.info}" and would not run.`,
+        `Open it with \`\`\`yaml ${lost}. If it is only an example, use \`\`\`text.`,
       );
     else if (meant !== null)
       this.findings.push(
         (/^id:/mu.test(fence.text) ? errorAt : warningAt)(
           at,
           'block-word',
-          `"${fence.info}" is not a block that Blackstart knows.`,
+          `"${fence.info}" is not a known block type.`,
           `Did you mean yaml ${meant}?`,
         ),
       );
@@ -288,7 +288,7 @@ export class Assembly {
     const [language, word = ''] = info.split(/\s+/u);
     if (language === 'yaml' && BLOCK_WORDS.includes(word))
       this.findings.push(
-        errorAt(at, 'block-nested', `A ${word} block is inside a list or a quote.`, 'Move it to the left margin.'),
+        errorAt(at, 'block-nested', `A ${word} block is nested in a list or block quote.`, 'Move it to the left margin.'),
       );
   }
 
@@ -337,13 +337,13 @@ export class Assembly {
       this.refuse(
         fence.line,
         'phase-block',
-        'A phase block must be directly below a ## heading.',
+        'A "yaml phase" block must be directly below a ## heading.',
         'Move it under its ## heading, before the first step.',
       );
       return;
     }
     if (section.fences.some((other) => other.info === 'yaml phase' && other.line < fence.line))
-      this.refuse(fence.line, 'phase-block', `"${phase.title}" has more than one phase block.`, 'Keep one.');
+      this.refuse(fence.line, 'phase-block', `"${phase.title}" has more than one "yaml phase" block.`, 'Remove all but one.');
     const [read] = this.readBlock(fence, BLOCKS.phase);
     if (read?.value.budget !== undefined) phase.budget = read.value.budget;
   }
@@ -355,7 +355,7 @@ export class Assembly {
     if (block === null) return this.noteBroken(read.value, fence.text);
     if (this.phases.length === 0) this.phases.push({ id: 'steps', title, prose: '', line: section.line, steps: [] });
     const phase = this.phases.at(-1);
-    if (phase === undefined) throw new Error('a phase was just opened');
+    if (phase === undefined) throw new Error('expected an open stage');
     const step: Step = {
       id: block.id,
       title: section.title,
@@ -367,7 +367,7 @@ export class Assembly {
       block,
     };
     if (section.title === '')
-      this.refuse(section.line, 'step-heading', 'The heading of this step is empty.', 'Give the step a title.');
+      this.refuse(section.line, 'step-heading', 'The step heading is empty.', 'Add a step title.');
     phase.steps.push(step.id);
     this.steps.set(step, read.locate);
     if (block.needs !== undefined) this.statesNeeds.add(step);
@@ -389,7 +389,7 @@ export class Assembly {
   private validated<S extends z.ZodType>(block: ParsedBlock, schema: S): Located<S>[] {
     if (block.data === null) {
       this.findings.push(
-        errorAt(block.locate([]), 'missing-field', 'The block is empty.', 'Fill in the block, or remove it.'),
+        errorAt(block.locate([]), 'missing-field', 'The block is empty.', 'Add its fields, or remove the block.'),
       );
       return [];
     }

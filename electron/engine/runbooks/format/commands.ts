@@ -337,7 +337,7 @@ export function destructiveEffect(command: StartedProgram): string | null {
       args.filter((arg, at) => !arg.startsWith('-') && !/^-[hpaunsi]$/u.test(args[at - 1] ?? '')).join(' '),
     )
   )
-    return 'redis-cli failover cannot be taken back';
+    return 'redis-cli failover cannot be undone';
   if (SQL_CLIENTS.includes(program))
     return [...args, input].some((sql = '') => SQL_DESTRUCTIVE.test(withoutStrings(sql)))
       ? 'it drops or deletes data'
@@ -348,7 +348,7 @@ export function destructiveEffect(command: StartedProgram): string | null {
       (arg, at) => !arg.startsWith('-') && !AWS_VALUED.test(args[at - 1] ?? ''),
     );
     return AWS_DESTRUCTIVE.test(operation) || (service === 's3' && /^(?:rm|rb)$/u.test(operation))
-      ? `aws ${service} ${operation} cannot be taken back`
+      ? `aws ${service} ${operation} cannot be undone`
       : null;
   }
   if (program === 'terraform' || program === 'tofu') return terraformDestroys(args);
@@ -366,26 +366,26 @@ export function destructiveEffect(command: StartedProgram): string | null {
       ? 'it removes containers, images or volumes'
       : null;
   const verb = words.slice(0, 3).find((word) => DESTRUCTIVE_WORDS.has(word) || READING_WORDS.has(word));
-  return verb === undefined || READING_WORDS.has(verb) ? null : `"${program} … ${verb}" cannot be taken back`;
+  return verb === undefined || READING_WORDS.has(verb) ? null : `"${program} … ${verb}" cannot be undone`;
 }
 
 /** Handles programs that are destructive by name or by a single option. Returns undefined for any other program. */
 function fileToolDestroys(program: string, args: readonly string[]): string | null | undefined {
   if (/^(?:dropdb|dropuser|mkfs(?:\..*)?|wipefs|shred|nsupdate|knsupdate|blkdiscard|fdisk|sgdisk)$/u.test(program))
-    return /nsupdate$/u.test(program) ? 'it changes DNS' : `${program} destroys what was there`;
+    return /nsupdate$/u.test(program) ? 'it changes DNS' : `${program} destroys existing data`;
   if (program === 'rm')
     return args.some((arg) => /^-[a-zA-Z]*[rR]/u.test(arg) || arg === '--recursive') ? 'it deletes a folder' : null;
   if (program === 'dd') return args.some((arg) => /^of=\/dev\//u.test(arg)) ? 'it overwrites a disk' : null;
   if (program === 'pg_restore')
     return args.some((arg) => arg === '--clean' || arg === '-c') &&
       !args.some((arg) => /^(?:-l|--list|-f|--file)(?:=|$)/u.test(arg))
-      ? '--clean drops what is there'
+      ? '--clean drops existing objects'
       : null;
   if (program === 'curl')
     return args.some(
       (arg, at) => arg === '-XDELETE' || (arg === 'DELETE' && /^(?:-X|--request)$/u.test(args[at - 1] ?? '')),
     )
-      ? 'it sends DELETE'
+      ? 'it sends a DELETE request'
       : null;
   return undefined;
 }
@@ -422,7 +422,7 @@ function kubectlDestroys(args: readonly string[]): string | null {
   const own = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
   const verb = kubectlVerb(own);
   return verb === 'delete' || verb === 'drain' || (verb === 'replace' && own.includes('--force'))
-    ? `kubectl ${verb} cannot be taken back`
+    ? `kubectl ${verb} cannot be undone`
     : null;
 }
 
@@ -455,7 +455,7 @@ export function kubectlVerb(args: readonly string[]): string {
 
 /** Returns the destructive effect implied by a step's kind, regardless of its commands, or null. */
 export function destructiveEffectOfKind(block: StepBlock): string | null {
-  return stageOrderOf(block) === undefined ? null : 'it replaces what is there';
+  return stageOrderOf(block) === undefined ? null : 'it overwrites existing data';
 }
 
 /** Returns the destructive effect of a command line or any nested command, or null if it has no known one. */

@@ -49,7 +49,7 @@ export function checkExpression(text: string, types: ValueTypes): CheckedExpress
     return {
       ok: false,
       offset: 0,
-      message: `the condition must be true or false, and this is ${result.type ?? 'unknown'}`,
+      message: `the condition must be of type bool, but is of type ${result.type ?? 'unknown'}`,
     };
   return { ok: true };
 }
@@ -70,7 +70,7 @@ export function evaluateExpression(
     const value = Object.hasOwn(values, name) ? values[name] : undefined;
     if (value === undefined) continue;
     const read = celValue(value, type);
-    if (read === null) unread.set(name, `${name} holds "${value}", which is not of type ${type}`);
+    if (read === null) unread.set(name, `${name} is "${value}", which is not a valid ${type}`);
     else context.set(name, read);
   }
   try {
@@ -78,11 +78,11 @@ export function evaluateExpression(
       (): unknown => environment(types).evaluate(text, Object.fromEntries(context)),
       limitMs,
     );
-    if (!evaluated.done) return { kind: 'fault', message: 'the condition did not come to an end within a second' };
+    if (!evaluated.done) return { kind: 'fault', message: 'the condition timed out after 1 second' };
     const { value } = evaluated;
     return typeof value === 'boolean'
       ? { kind: 'value', value }
-      : { kind: 'fault', message: 'the condition gave no truth value' };
+      : { kind: 'fault', message: 'the condition did not evaluate to true or false' };
   } catch (error) {
     if (error instanceof EvaluationError && error.code === 'unknown_variable')
       return withoutValue(/variable:? '?([a-z][a-z0-9_]*)/u.exec(error.message)?.[1] ?? '', unread);
@@ -100,8 +100,8 @@ function summary(error: unknown): string {
   const limit = /^Exceeded (max\w+)/u.exec(first)?.[1];
   if (limit === undefined) return first;
   return limit === 'maxDepth'
-    ? `The condition is nested more than ${LIMITS.maxDepth} levels deep. Use fewer brackets`
-    : 'The condition has too many parts. Make it shorter';
+    ? `The condition is nested more than ${LIMITS.maxDepth} levels deep. Use fewer parentheses`
+    : 'The condition is too complex. Simplify it';
 }
 
 /** Converts a string to a CEL value: BigInt for integers, Date for datetimes, and a CEL duration for durations. */

@@ -59,8 +59,8 @@ export function insertIncludes(own: Outline, readBeside: ReadBeside): WholeText 
   if (fences.length === 0) return { ...whole, outline: own };
   const excess = fences[MOST_INCLUDES];
   if (excess !== undefined) {
-    const message = `A runbook includes at most ${MOST_INCLUDES} files.`;
-    return { ...whole, findings: [refusal(excess, message, 'Join some of the files.')] };
+    const message = `A runbook can include at most ${MOST_INCLUDES} files.`;
+    return { ...whole, findings: [refusal(excess, message, 'Merge some of the files.')] };
   }
   const lines = own.lines.flatMap((text, index) => {
     const line = index + 1;
@@ -92,7 +92,7 @@ function includedLines(fence: Fence, readBeside: ReadBeside, whole: WholeText): 
   whole.included[file] = digestOf(bytes);
   if (bytes === null)
     return refuse(
-      refusal(fence, `${file} cannot be read.`, 'Put it into the folder of the runbook, or correct the name.'),
+      refusal(fence, `Cannot read ${file}.`, 'Put the file in the runbook\'s folder, or correct the name.'),
     );
   const decoded = decodeRunbook(bytes);
   if ('finding' in decoded) {
@@ -103,7 +103,7 @@ function includedLines(fence: Fence, readBeside: ReadBeside, whole: WholeText): 
   if (outline.frontMatter !== null)
     return refuse(refusal(fence, `${file} has front matter.`, 'To run another runbook, use a step of kind call.'));
   if (includesIn(outline).length > 0)
-    return refuse(refusal(fence, `${file} includes another file.`, 'Include both files from the runbook itself.'));
+    return refuse(refusal(fence, `${file} includes another file. Nested includes are not supported.`, 'Include both files directly from the runbook.'));
   return outline.lines.map((text, index) => ({ text, line: fence.line, within: { file, line: index + 1 } }));
 }
 

@@ -183,7 +183,7 @@ function entriesOf(folder: string): Dirent[] {
 export function runbookPaths(folder: string, depth = MAX_DEPTH): string[] {
   if (!isFolder(folder))
     throw new EngineError('not-found', `${folder} is not a folder.`, {
-      hint: 'Name the folder that contains the runbooks.',
+      hint: 'Specify the folder that contains the runbooks.',
     });
   return search(folder, '', depth).sort();
 }
@@ -230,7 +230,7 @@ export function misnamedRunbooks(folder: string, look = false): { path: string; 
         finding: errorAt(
           { line: 1, column: 1 },
           'file-name',
-          `${name} is ignored: the name of a runbook must end with ${RUNBOOK_SUFFIX}, in lower case.`,
+          `${name} is ignored: a runbook file name must end in ${RUNBOOK_SUFFIX} (lower case).`,
           `Rename it to ${right}.`,
         ),
       };
@@ -260,7 +260,7 @@ export function findRunbook(
     ? entryAt(wanted, folders, options)
     : entryById(wanted, folders, options);
   if (entry.runbook === null)
-    throw entry.error ?? new EngineError('internal', `${entry.path} was refused without a reason.`);
+    throw entry.error ?? new EngineError('internal', `${entry.path} was rejected without an error.`);
   return { ...entry, runbook: entry.runbook };
 }
 
@@ -294,8 +294,8 @@ function entryById(id: string, folders: readonly string[], options: LibraryOptio
     id,
     entries.flatMap((entry) => (entry.id === null ? [] : [entry.id])),
   );
-  throw new EngineError('not-found', `There is no runbook ${id}.`, {
-    hint: meant === null ? 'To see all runbooks, run: blackstart runbook list' : `Did you mean ${meant}?`,
+  throw new EngineError('not-found', `Runbook ${id} was not found.`, {
+    hint: meant === null ? 'To list all runbooks, run: blackstart runbook list' : `Did you mean ${meant}?`,
   });
 }
 

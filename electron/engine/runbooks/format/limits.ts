@@ -23,8 +23,8 @@ export function decodeRunbook(bytes: Uint8Array): DecodedRunbook {
       finding: errorAt(
         AT_START,
         'limit-file',
-        `The file has ${bytes.length} bytes; a runbook has at most ${SIZE_LIMITS.runbook}.`,
-        'Split it into several runbooks and connect them with steps of kind call.',
+        `The file is ${bytes.length} bytes. The limit for a runbook is ${SIZE_LIMITS.runbook} bytes.`,
+        'Split it into several runbooks and link them with steps of kind call.',
       ),
     };
   }
@@ -52,15 +52,15 @@ function checkText(text: string): LintFinding | null {
     return errorAt(
       positionAt(text, excess.index),
       'limit-steps',
-      `The file has ${steps.length} steps; a runbook has at most ${COUNT_LIMITS.steps}.`,
-      'Split it into several runbooks and connect them with steps of kind call.',
+      `The file has ${steps.length} steps. The limit for a runbook is ${COUNT_LIMITS.steps}.`,
+      'Split it into several runbooks and link them with steps of kind call.',
     );
   const long = findLongText(text);
   if (long !== null) return long;
   const nested = findDeepMarkdown(text);
   return nested === null
     ? null
-    : errorAt(positionAt(text, nested.offset), 'limit-depth', nested.message, 'Make it simpler: use fewer levels.');
+    : errorAt(positionAt(text, nested.offset), 'limit-depth', nested.message, 'Reduce the nesting.');
 }
 
 function findLongText(text: string): LintFinding | null {
@@ -69,7 +69,7 @@ function findLongText(text: string): LintFinding | null {
     return errorAt(
       AT_START,
       'limit-lines',
-      `The file has ${lines.length} lines; a runbook has at most ${COUNT_LIMITS.lines}.`,
+      `The file has ${lines.length} lines. The limit for a runbook is ${COUNT_LIMITS.lines}.`,
       'Split it into several runbooks.',
     );
   let length = 0;
@@ -79,8 +79,8 @@ function findLongText(text: string): LintFinding | null {
       return errorAt(
         { line: index + 1, column: 1 },
         'limit-lines',
-        `More than ${COUNT_LIMITS.paragraphLines} lines follow each other without an empty one.`,
-        'Add empty lines between paragraphs, or move the text into a separate file.',
+        `The file has more than ${COUNT_LIMITS.paragraphLines} consecutive lines without a blank line.`,
+        'Add blank lines between paragraphs, or move the text to a separate file.',
       );
   }
   return null;

@@ -40,7 +40,7 @@ function filesOf(path: string): string[] {
   const state = statSync(path, { throwIfNoEntry: false });
   if (state === undefined)
     throw new EngineError('not-found', `${path} does not exist.`, {
-      hint: 'Name a .runbook.md file or a folder of runbooks.',
+      hint: 'Specify a .runbook.md file or a folder of runbooks.',
     });
   return state.isDirectory() ? runbookPaths(path).map((relative) => join(path, relative)) : [path];
 }
@@ -89,10 +89,10 @@ export function lintRunbook(bytes: Uint8Array, path: string, options: LintOption
 /** Finds headings that Blackstart accepts but other Markdown renderers do not. */
 function findOddHeadings(bytes: Uint8Array): LintFinding[] {
   const decoded = decodeText(bytes);
-  const message = 'This heading has a no-break space after its marks, so other programs show it as plain text.';
+  const message = 'This heading has a non-breaking space after the # marks, so other programs render it as plain text.';
   return (decoded.ok ? decoded.text.split('\n') : []).flatMap((text, index) =>
     /^#{2,3}[\u00a0\u202f]/u.test(text)
-      ? [warningAt({ line: index + 1, column: 1 }, 'step-heading', message, 'Type a plain space there.')]
+      ? [warningAt({ line: index + 1, column: 1 }, 'step-heading', message, 'Replace it with a regular space.')]
       : [],
   );
 }

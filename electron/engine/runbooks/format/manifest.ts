@@ -50,7 +50,7 @@ export type RunbookSignatures = { signature: SignatureState; files: VerifiedRunb
 
 export const NOT_SIGNED: RunbookSignatures = { signature: { state: 'unsigned', signers: [] }, files: null };
 
-function refuse(message: string, hint = 'Correct the folder, then sign it again.'): never {
+function refuse(message: string, hint = 'Fix the folder contents, then sign it again.'): never {
   throw new EngineError('refused', message, { hint });
 }
 
@@ -64,13 +64,13 @@ export function signRunbooks(
   signers: readonly Signer[],
   version: number,
 ): { path: string; files: number } {
-  if (!Number.isSafeInteger(version) || version < 1) refuse('The version must be a whole number from 1.');
+  if (!Number.isSafeInteger(version) || version < 1) refuse('The version must be a positive integer.');
   const present = existingManifestVersion(dir);
   if (present !== null && version <= present)
-    refuse(`Version ${version} is not higher than the present one, ${present}.`, `Sign it as version ${present + 1}.`);
+    refuse(`Version ${version} is not higher than the current version (${present}).`, `Sign it as version ${present + 1}.`);
   const lines = [...readTree(dir)].map(([path, bytes]) => `${hash('sha256', bytes)} ${bytes.length} ${path}\n`);
   if (lines.length === 0)
-    refuse(`There are no files to sign in ${dir}.`, 'Put the runbooks into it, or name another folder.');
+    refuse(`There are no files to sign in ${dir}.`, 'Add runbooks to the folder, or specify a different folder.');
   const path = join(dir, MANIFEST_FILE);
   writeFileDurably(path, signNote(`${HEADER}\nversion ${version}\n${lines.join('')}`, signers), 0o644);
   return { path, files: lines.length };
@@ -89,7 +89,7 @@ export function verifyRunbooks(
   options: VerifyRunbooksOptions = {},
 ): VerifiedRunbooks {
   if (!isFolder(dir))
-    throw new EngineError('not-found', `${dir} is not a folder.`, { hint: 'Name the folder of the runbooks.' });
+    throw new EngineError('not-found', `${dir} is not a folder.`, { hint: 'Specify the folder that contains the runbooks.' });
   const note = readManifestNote(dir);
   if (note === null)
     throw new EngineError('not-found', `${dir} is not signed: it has no ${MANIFEST_FILE}.`, {
@@ -107,9 +107,9 @@ class OutdatedRunbooks extends EngineError {
   constructor(version: number, minimum: number) {
     super(
       'refused',
-      `These runbooks are too old: they have version ${version}, and version ${minimum} was accepted before.`,
+      `These runbooks are too old. They are version ${version}, but version ${minimum} has already been accepted.`,
       {
-        hint: 'Get the newest version.',
+        hint: 'Get the latest version.',
       },
     );
   }
@@ -164,7 +164,7 @@ export function parseManifest(text: string): { version: number; lines: ManifestL
   const [header, versionLine = '', ...rest] = text.split('\n');
   const version = /^version ([1-9]\d{0,14})$/u.exec(versionLine)?.[1];
   if (header !== HEADER || version === undefined)
-    refuse(`The manifest does not begin with "${HEADER}" and its version.`);
+    refuse(`The manifest does not start with "${HEADER}" and a version.`);
   return { version: Number(version), lines: parseFileLines(rest, MAX_FILES, parseLine) };
 }
 
@@ -183,7 +183,7 @@ export function parseFileLines<T extends ManifestLine>(rest: string[], most: num
 function parseLine(line: string): ManifestLine {
   const match = /^([0-9a-f]{64}) (0|[1-9]\d{0,14}) (.+)$/u.exec(line);
   const [, sha256 = '', size = '', path = ''] = match ?? [];
-  if (match === null) refuse(`The manifest line "${line.slice(0, 80)}" is not "sha256 size path".`);
+  if (match === null) refuse(`The manifest line "${line.slice(0, 80)}" is invalid. Expected "sha256 size path".`);
   requireSafePath(path);
   return { sha256, size: Number(size), path };
 }
@@ -193,7 +193,7 @@ export function requireSafePath(path: string): void {
   const parts = path.split('/');
   const shown = JSON.stringify(path);
   if (path.startsWith('/') || /^[A-Za-z]:/u.test(path)) refuse(`The path ${shown} is absolute.`);
-  if (parts.includes('..')) refuse(`The path ${shown} leads out of its folder.`);
+  if (parts.includes('..')) refuse(`The path ${shown} points outside its folder.`);
   if (
     parts.some((part) => part === '' || part === '.') ||
     /[\\\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\ufffd]/u.test(path) ||
@@ -215,7 +215,7 @@ export function refusePathCollisions(paths: readonly string[]): void {
       const other = seen.get(key);
       if (other === path && prefix === path) refuse(`The manifest lists ${path} twice.`);
       if (other !== undefined && other !== prefix)
-        refuse(`${other} and ${prefix} differ only in upper and lower case, which some systems ignore.`);
+        refuse(`${other} and ${prefix} differ only in case, so they would collide on some file systems.`);
       seen.set(key, prefix);
     }
   }
@@ -238,8 +238,8 @@ function compare(lines: readonly ManifestLine[], files: ReadonlyMap<string, Uint
     if (bytes === undefined) refuse(`${path} is missing.`, 'Restore the file, or sign the folder again.');
     if (bytes.length !== size || hash('sha256', bytes) !== sha256)
       refuse(
-        `${path} was changed after it was signed.`,
-        'Restore the signed file. Or check the change and sign the folder again.',
+        `${path} was modified after signing.`,
+        'Restore the signed file, or review the change and sign the folder again.',
       );
   }
 }
@@ -254,7 +254,7 @@ function readTree(dir: string): Map<string, Uint8Array> {
     const bytes = readRegularFile(join(dir, path), path);
     total += bytes.length;
     if (total > MAX_TOTAL_BYTES || files.size >= MAX_FILES)
-      refuse(`${dir} holds more than ${MAX_FILES} files or ${MAX_TOTAL_BYTES} bytes.`);
+      refuse(`${dir} exceeds the limit of ${MAX_FILES} files or ${MAX_TOTAL_BYTES} bytes.`);
     files.set(path, bytes);
   }
   refusePathCollisions([...files.keys()]);
@@ -262,7 +262,7 @@ function readTree(dir: string): Map<string, Uint8Array> {
 }
 
 export function listFilesBelow(dir: string, prefix: string, depth: number): string[] {
-  if (depth > 16) refuse(`${prefix} is nested too deep.`);
+  if (depth > 16) refuse(`${prefix} is nested too deeply.`);
   return readdirSync(join(dir, prefix), { withFileTypes: true }).flatMap((entry) => {
     const path = prefix === '' ? entry.name : `${prefix}/${entry.name}`;
     if (entry.isSymbolicLink()) refuse(`${path} is a symbolic link.`, 'Replace the link with the file itself.');
@@ -283,11 +283,11 @@ export function readRegularFile(path: string, shown: string): Buffer {
     if (!state.isFile()) refuse(`${shown} is not a regular file.`, 'Remove it.');
     if (state.nlink > 1)
       refuse(
-        `${shown} has ${state.nlink} hard links, so it could be changed through another name.`,
+        `${shown} has ${state.nlink} hard links, so it could be modified through another path.`,
         'Replace it with a copy of the file.',
       );
     if (state.size > MAX_FILE_BYTES)
-      refuse(`${shown} has ${state.size} bytes; a file beside runbooks has at most ${MAX_FILE_BYTES}.`);
+      refuse(`${shown} is ${state.size} bytes. The limit for a file in a runbook folder is ${MAX_FILE_BYTES} bytes.`);
     return readFileSync(handle);
   });
 }
@@ -299,7 +299,7 @@ export function openRegularFile(path: string, shown: string): number {
     const link = errorCode(cause) === 'ELOOP';
     throw new EngineError(
       'refused',
-      link ? `${shown} is a symbolic link.` : `${shown} cannot be read: ${errorMessage(cause)}.`,
+      link ? `${shown} is a symbolic link.` : `Cannot read ${shown}: ${errorMessage(cause)}.`,
       { hint: 'Replace it with a readable file.', cause },
     );
   }

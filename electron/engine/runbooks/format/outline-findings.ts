@@ -12,14 +12,14 @@ export function judgeLost({ word, line, column, inside }: Outline['lost'][number
     return errorAt(
       { line: inside, column: 1 },
       'fence-open',
-      `This block is not closed before the next one begins in line ${line}.`,
-      'Write a line of ``` below its last field.',
+      `This block is not closed before the next one starts on line ${line}.`,
+      'Add a closing ``` line after its last field.',
     );
   return errorAt(
     { line, column },
     'block-lost',
-    `This line should open a ${word} block, and is plain text: its marks were rewritten, or it is indented.`,
-    `Write \`\`\`yaml ${word} at the left margin, and \`\`\` below the block. Around an example, write \`\`\`\`text.`,
+    `This line looks like the start of a ${word} block, but is plain text because it is indented or its backticks were replaced.`,
+    `Put \`\`\`yaml ${word} at the left margin and \`\`\` below the block. For an example, wrap it in \`\`\`\`text.`,
   );
 }
 
@@ -30,7 +30,7 @@ export function noSteps({ sections }: Outline): LintFinding {
     { line: heading?.line ?? 1, column: 1 },
     'no-steps',
     'The runbook has no steps.',
-    'Under the ### heading of each step, write a block that begins with ```yaml step.',
+    'Add a ```yaml step block under the ### heading of each step.',
   );
 }
 
@@ -51,8 +51,8 @@ export function crowdedAssertions(block: ParsedBlock): LintFinding[] {
         errorAt(
           block.locate(path),
           'assertion-subject',
-          `Each item of verify checks one thing, and this one checks ${subjects.join(' and ')}.`,
-          'Write a separate item for each.',
+          `A verify item can only check one thing, but this one checks ${subjects.join(' and ')}.`,
+          'Use a separate item for each.',
         ),
       );
     for (const [key, item] of Object.entries(value)) search(item, [...path, key]);
@@ -78,8 +78,8 @@ export function judgeLostHeading(lines: readonly string[], section: Section, ste
       return errorAt(
         { line, column: 1 },
         'step-heading',
-        `This line is not the heading of a step, so the step in line ${step.line} has none.`,
-        'At the left margin write ###, one plain space, and the title.',
+        `This line is not a valid step heading, so the step on line ${step.line} has no heading.`,
+        'Start the line at the left margin with ###, one regular space and the title.',
       );
   return null;
 }

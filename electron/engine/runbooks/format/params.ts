@@ -102,7 +102,7 @@ function unknownParam(name: string, runbook: Pick<Runbook, 'front' | 'system'>):
   const names = shownParams(runbook).map(([shown]) => shown);
   const meant = closestWord(name, [...names, ...(runbook.system?.values ?? [])]);
   return new EngineError('usage', `The runbook has no parameter ${name}.`, {
-    hint: meant === null ? `Its parameters are: ${names.join(', ') || 'none'}.` : `Did you mean ${meant}?`,
+    hint: meant === null ? `Available parameters: ${names.join(', ') || 'none'}.` : `Did you mean ${meant}?`,
   });
 }
 
@@ -151,11 +151,11 @@ function missing(param: Param, candidates: readonly string[], mode: Mode): Check
       ok: false,
       problem:
         candidates.length === 0
-          ? `nothing matches ${param.glob}`
-          : `${candidates.length} match ${param.glob}; choose one`,
+          ? `no matches for ${param.glob}`
+          : `${candidates.length} matches for ${param.glob}; select one`,
     };
   }
-  return param.required === true ? { ok: false, problem: 'a value is needed' } : null;
+  return param.required === true ? { ok: false, problem: 'a value is required' } : null;
 }
 
 /** Returns the files that match the glob, latest first. */
@@ -211,8 +211,8 @@ function isLeftEmpty({ type, default: usual }: Param, text: string): boolean {
 function patternProblem(pattern: string, value: string): string | null {
   const expression = new RegExp(pattern, 'mu');
   const matched = runWithTimeLimit(() => expression.test(value));
-  if (!matched.done) return `the pattern ${pattern} in the runbook takes too long; make it simpler`;
-  return matched.value ? null : `it must match the pattern ${pattern}`;
+  if (!matched.done) return `the runbook's pattern ${pattern} timed out; simplify it`;
+  return matched.value ? null : `must match the pattern ${pattern}`;
 }
 
 /**
@@ -235,11 +235,11 @@ function isPattern(source: string): boolean {
 }
 
 function refusal(param: Param, text: string): string | null {
-  if (text.includes('\0')) return 'it must not contain a NUL character';
-  if (/[\n\r\u2028\u2029]/u.test(text)) return 'it must not contain a line break';
+  if (text.includes('\0')) return 'must not contain a NUL character';
+  if (/[\n\r\u2028\u2029]/u.test(text)) return 'must not contain a line break';
   const negative = param.type === 'int' && /^-\d+$/u.test(text);
   if (text.startsWith('-') && param.leading_dash !== true && !negative)
-    return 'it must not begin with "-", because tools would read it as an option (the runbook can allow it with leading_dash: true)';
+    return 'must not start with "-", because tools would treat it as an option (set leading_dash: true in the runbook to allow this)';
   return null;
 }
 
@@ -255,11 +255,11 @@ function checkType(param: Param, text: string, mode: Mode, { base, now }: Pick<C
     case 'string':
       return good(text);
     case 'enum':
-      return param.values.includes(text) ? good(text) : bad(`it must be one of ${param.values.join(', ')}`);
+      return param.values.includes(text) ? good(text) : bad(`must be one of ${param.values.join(', ')}`);
     case 'int':
       return checkInt(param, text);
     case 'bool':
-      return text === 'true' || text === 'false' ? good(text) : bad('it must be true or false');
+      return text === 'true' || text === 'false' ? good(text) : bad('must be true or false');
     case 'datetime':
       return checkDatetime(param.format, text, now);
     case 'duration':
@@ -270,13 +270,13 @@ function checkType(param: Param, text: string, mode: Mode, { base, now }: Pick<C
     case 'host':
       return isHost(text)
         ? good(text)
-        : bad('it must be a host name, an IP address or the absolute path of a socket folder');
+        : bad('must be a host name, an IP address or the absolute path of a socket directory');
     case 'url':
       return checkUrl(text);
   }
 }
 
-const DURATION_FORM = 'write a duration as 90s, 15m, 4h, 1h30m or 30d';
+const DURATION_FORM = 'expected a duration such as 90s, 15m, 4h, 1h30m or 30d';
 
 function readDuration(text: string): Checked {
   const duration = parseTypedDuration(text);
@@ -285,10 +285,10 @@ function readDuration(text: string): Checked {
 
 function checkInt(param: Extract<Param, { type: 'int' }>, text: string): Checked {
   if (!/^-?(?:0|[1-9]\d{0,15})$/u.test(text) || !Number.isSafeInteger(Number(text)))
-    return bad('it must be a whole number');
+    return bad('must be an integer');
   const value = Number(text);
-  if (param.min !== undefined && value < param.min) return bad(`it must be at least ${param.min}`);
-  return param.max !== undefined && value > param.max ? bad(`it must be at most ${param.max}`) : good(text);
+  if (param.min !== undefined && value < param.min) return bad(`must be at least ${param.min}`);
+  return param.max !== undefined && value > param.max ? bad(`must be at most ${param.max}`) : good(text);
 }
 
 /** Parses a time as users type it, and converts it to UTC in the parameter's format. */
@@ -314,8 +314,8 @@ export function formatInstant(instant: Date, format: 'rfc3339' | 'postgres' | 'e
 
 /** Resolves to an absolute path. `..` is rejected to prevent path traversal. */
 function checkPath(type: 'file' | 'directory', text: string, mode: Mode, base: string): Checked {
-  if (text === '') return bad('a path is needed');
-  if (text.split(/[/\\]/u).includes('..')) return bad('it must not contain ".."; give the full path');
+  if (text === '') return bad('a path is required');
+  if (text.split(/[/\\]/u).includes('..')) return bad('must not contain ".."; use the absolute path');
   const path = normalize(resolve(base, text));
   if (mode === 'tabletop') return good(path);
   if (!existsSync(path)) return bad(`${path} does not exist`);
@@ -361,10 +361,10 @@ const URL_SCHEMES: ReadonlySet<string> = new Set([
 ]);
 
 function checkUrl(text: string): Checked {
-  if (!URL.canParse(text) || /\s/u.test(text)) return bad('it must be a URL, such as https://example.org/health');
+  if (!URL.canParse(text) || /\s/u.test(text)) return bad('must be a URL, such as https://example.org/health');
   const url = new URL(text);
-  if (!URL_SCHEMES.has(url.protocol)) return bad(`${url.protocol} addresses are not allowed`);
+  if (!URL_SCHEMES.has(url.protocol)) return bad(`${url.protocol} URLs are not allowed`);
   return url.password === ''
     ? good(text)
-    : bad('it must not contain a password, because the record would show it; use a secret');
+    : bad('must not contain a password, because it would appear in the audit log; use a secret instead');
 }

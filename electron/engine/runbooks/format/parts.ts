@@ -32,7 +32,7 @@ export function readPart(
     symptoms: placesOf('symptoms'),
   };
   const findings = STRUCTURE_RULES.flatMap((rule) => [...rule(draft)]);
-  return { runbook, findings: findings.map((one) => ({ ...one, message: `In the part ${part.id}: ${one.message}` })) };
+  return { runbook, findings: findings.map((one) => ({ ...one, message: `In part ${part.id}: ${one.message}` })) };
 }
 
 function* unknownNames({ steps, checks, front }: Runbook, part: Part, locate: FieldLocator): Iterable<LintFinding> {
@@ -45,8 +45,8 @@ function* unknownNames({ steps, checks, front }: Runbook, part: Part, locate: Fi
   ] as const)
     for (const name of named.filter((one) => !known.includes(one))) {
       const meant = closestWord(name, known);
-      const fix = meant === null ? `Name a ${what} of this file.` : `Did you mean ${meant}?`;
-      yield errorAt(locate([field]), 'part', `There is no ${what} ${name}.`, fix);
+      const fix = meant === null ? `Specify a ${what} defined in this file.` : `Did you mean ${meant}?`;
+      yield errorAt(locate([field]), 'part', `Unknown ${what}: ${name}.`, fix);
     }
 }
 
@@ -70,7 +70,7 @@ function cutOut(whole: Runbook, part: Part): Runbook {
   return {
     ...shared,
     front: frontOf(whole.front, part, JSON.stringify([blocks, audiences, whole.front.secrets])),
-    introduction: `These steps are a part of "${whole.front.title}".`,
+    introduction: `These steps are part of "${whole.front.title}".`,
     phases: whole.phases.flatMap((phase) => {
       const left = phase.steps.filter((id) => kept.has(id));
       return left.length === 0 && phase.steps.length > 0 ? [] : [{ ...phase, steps: left }];

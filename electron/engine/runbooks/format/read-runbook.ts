@@ -9,7 +9,7 @@ import { errorMessage } from '../../base/platform/attempt.ts';
 export function toRunbookError(findings: readonly LintFinding[], path: string): EngineError {
   const errors = findings.filter((finding) => finding.severity === 'error');
   const first = errors[0];
-  if (first === undefined) return new EngineError('internal', `${path} was refused without a reason.`);
+  if (first === undefined) return new EngineError('internal', `${path} was rejected without an error.`);
   const more = errors.length > 1 ? ` (and ${errors.length - 1} more)` : '';
   return new EngineError('refused', `${first.message}${more} [${first.rule}]`, {
     hint: first.fix,
@@ -33,15 +33,15 @@ export function readRunbookBytes(path: string): Uint8Array {
     const state = fstatSync(file);
     if (!state.isFile())
       throw new EngineError('refused', `${path} is not a regular file.`, {
-        hint: 'Name a .runbook.md file.',
+        hint: 'Specify a .runbook.md file.',
         at: { file: path },
       });
     if (state.size > LARGEST_READ)
       throw new EngineError(
         'refused',
-        `${path} has ${state.size} bytes; a runbook has at most ${SIZE_LIMITS.runbook}.`,
+        `${path} is ${state.size} bytes. The limit for a runbook is ${SIZE_LIMITS.runbook} bytes.`,
         {
-          hint: 'Name a .runbook.md file.',
+          hint: 'Specify a .runbook.md file.',
           at: { file: path },
         },
       );
@@ -51,8 +51,8 @@ export function readRunbookBytes(path: string): Uint8Array {
     const missing = error instanceof Error && 'code' in error && (error.code === 'ENOENT' || error.code === 'ENOTDIR');
     throw new EngineError(
       missing ? 'not-found' : 'refused',
-      missing ? `The file ${path} does not exist.` : `${path} cannot be read: ${errorMessage(error)}.`,
-      { hint: 'Name a .runbook.md file.', at: { file: path }, cause: error },
+      missing ? `The file ${path} does not exist.` : `Cannot read ${path}: ${errorMessage(error)}.`,
+      { hint: 'Specify a .runbook.md file.', at: { file: path }, cause: error },
     );
   } finally {
     if (file !== undefined) closeSync(file);

@@ -90,7 +90,7 @@ export function parseTemplate(text: string): ParsedTemplate {
 
 function faultMessage(text: string, open: number, close: number): string {
   const shown = close < 0 ? text.slice(open, open + 20) : text.slice(open, close + 2);
-  return `"${shown}" is not a template: it reads {{name}}, without spaces`;
+  return `"${shown}" is not a valid template: expected {{name}}, without spaces`;
 }
 
 /** Returns the distinct variables in a template, or an empty array if it is invalid. */
@@ -114,7 +114,7 @@ export function fillTemplate(text: string, values: Readonly<Record<string, strin
   const parsed = parseTemplate(text);
   if (!parsed.ok)
     throw new EngineError('refused', `${parsed.fault.message}.`, {
-      hint: 'If you mean the characters {{ themselves, write {{{{.',
+      hint: 'For a literal {{, write {{{{.',
     });
   const filled = parsed.parts
     .map((part, index, parts) =>
@@ -124,8 +124,8 @@ export function fillTemplate(text: string, values: Readonly<Record<string, strin
     )
     .join('');
   if (options.in !== 'text' && options.in !== 'stdin' && options.in !== 'expected' && filled.includes('\0')) {
-    throw new EngineError('refused', `A NUL character cannot be part of ${WORDING[options.in]}.`, {
-      hint: `It is in one of the values that are filled into "${text}".`,
+    throw new EngineError('refused', `A NUL character is not allowed in ${WORDING[options.in]}.`, {
+      hint: `Check the values used in "${text}".`,
     });
   }
   return filled;
@@ -159,23 +159,23 @@ const WORDING: Readonly<Record<TemplatePlace, string>> = {
   argv: 'an argument',
   env: 'an environment variable',
   cwd: 'a folder',
-  stdin: 'the standard input',
+  stdin: 'standard input',
   path: 'a path',
-  url: 'an address',
+  url: 'a URL',
   expected: 'an expected value',
   text: 'a text',
 };
 
 function valueOf(name: string, first: boolean, values: Readonly<Record<string, string>>, options: FillOptions): string {
   if (secretNameIn(name) !== null && options.in !== 'argv' && options.in !== 'env') {
-    throw new EngineError('refused', `{{${name}}} cannot be part of ${WORDING[options.in]}.`, {
+    throw new EngineError('refused', `{{${name}}} is not allowed in ${WORDING[options.in]}.`, {
       hint: 'Use it only in arguments (run) or in env.',
     });
   }
   const value = Object.hasOwn(values, name) ? values[name] : undefined;
   if (value === undefined)
-    throw new EngineError('refused', `{{${name}}} has no value yet.`, {
-      hint: 'Run the step that captures it, or give the parameter.',
+    throw new EngineError('refused', `{{${name}}} is not set yet.`, {
+      hint: 'Run the step that captures it, or set the parameter.',
     });
   if (
     options.in === 'argv' &&
@@ -186,7 +186,7 @@ function valueOf(name: string, first: boolean, values: Readonly<Record<string, s
   ) {
     throw new EngineError(
       'refused',
-      `The captured {{${name}}} begins with "-", so the tool would read it as an option.`,
+      `The captured value of {{${name}}} starts with "-", so the tool would treat it as an option.`,
       { hint: 'Check the output of the step that captured it.' },
     );
   }

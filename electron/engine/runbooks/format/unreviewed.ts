@@ -12,9 +12,9 @@ export function refuseUnreviewed(runbook: Runbook): void {
   if (length > 0)
     throw new EngineError(
       'refused',
-      `The runbook ${runbook.front.id} has ${pluralize(length, 'imported step', 'imported steps')} that nobody has reviewed.`,
+      `Runbook ${runbook.front.id} has ${pluralize(length, 'unreviewed imported step', 'unreviewed imported steps')}.`,
       {
-        hint: 'Press Edit on its page in the window, or run "blackstart runbook review" with its file.',
+        hint: 'Select Edit on the runbook\'s page in the window, or run "blackstart runbook review" on its file.',
         at: { file: runbook.path },
       },
     );

@@ -59,14 +59,14 @@ export async function importKit(place: KitImportHost, request: KitImportRequest)
   const { folder, verifiers, older } = request;
   const by = request.by.trim();
   if (by === '')
-    throw new EngineError('usage', 'Your name is missing.', {
-      hint: 'Give your name. The record keeps it.',
+    throw new EngineError('usage', 'Your name is required.', {
+      hint: 'Provide your name. It is recorded in the audit log.',
     });
   const kit = openKitManifest(readKitManifestNote(folder), verifiers);
   const { inPlace } = readKitState(journal);
   const tooOld = olderKitReason(kit, inPlace);
   if (tooOld !== null && (older ?? '').trim() === '')
-    refuseKit(tooOld, 'Get the newest kit. To import this one anyway, add --allow-older REASON --by NAME.');
+    refuseKit(tooOld, 'Get the latest kit. To import this one anyway, add --allow-older REASON --by NAME.');
   await requireFilesMatchList(folder, kit.files);
   requireRoom(dataDir, kit);
   const name = newKitName(kit);
@@ -100,8 +100,8 @@ export function olderKitReason(
   if (inPlace === null || number > inPlace.number || root === inPlace.root) return null;
   const since = `kit ${inPlace.number} was imported on ${inPlace.at.slice(0, 10)}`;
   return number < inPlace.number
-    ? `This kit is too old: it is kit ${number}, and ${since}.`
-    : `This kit has the same number as the present one, ${number}, but other content: ${since}.`;
+    ? `Kit ${number} is older than the installed kit: ${since}.`
+    : `This kit has the same number (${number}) as the installed kit, but different contents: ${since}.`;
 }
 
 export function freeSpaceFor({ files }: Pick<KitManifest, 'files'>, dataDir: string): { needed: number; free: number } {
@@ -113,9 +113,9 @@ function requireRoom(dataDir: string, kit: KitManifest): void {
   if (free < needed)
     throw new EngineError(
       'disk',
-      `The kit needs ${formatBytes(needed)} on this laptop's disk, and ${formatBytes(free)} are free.`,
+      `The kit requires ${formatBytes(needed)} of disk space on this laptop, but only ${formatBytes(free)} is available.`,
       {
-        hint: `Free some space on the disk of ${dataDir}. The old and the new kit must both fit until the import has finished.`,
+        hint: `Free up space on the disk that contains ${dataDir}. Both the old and the new kit must fit until the import has finished.`,
       },
     );
 }
@@ -129,13 +129,13 @@ async function putInPlace(
 ): Promise<void> {
   const root = join(kitsFolder(dataDir), name);
   try {
-    withDiskErrors('making the folder of the kit', () => {
+    withDiskErrors('creating the kit folder', () => {
       createPrivateFolder(kitsFolder(dataDir));
       mkdirSync(root, { mode: 0o755 });
     });
     await copyFiles(request, kit, root, createProgressReporter(clock, kit, request.onProgress));
     await requireFilesMatchList(request.folder, kit.files);
-    withDiskErrors('putting the kit in place', () => {
+    withDiskErrors('activating the kit', () => {
       writeFileDurably(join(root, MANIFEST_FILE), kit.note, 0o644);
       syncFolders(root, kit.files);
       activateKit(dataDir, name);
@@ -166,8 +166,8 @@ async function copyFiles(
       const read = await readKitFile(folder, file.path, { signal, onBytes, take: (chunk) => writeAll(target, chunk) });
       if (read.size !== file.size || read.sha256 !== file.sha256)
         refuseKit(
-          `${file.path} was changed after it was signed.`,
-          'Put the signed file back, or sign the folder again.',
+          `${file.path} was modified after signing.`,
+          'Restore the signed file, or sign the folder again.',
         );
       await target.utimes(file.modified, file.modified);
       await target.sync();

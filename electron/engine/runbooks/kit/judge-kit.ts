@@ -25,13 +25,13 @@ export function openInstalledKit(dataDir: string, entry: KitImport, verifiers: r
   const linked = activeKitName(dataDir);
   if (linked === null)
     throw new EngineError('not-found', `Kit ${entry.number} is missing from the data folder.`, {
-      hint: 'Import it again.',
+      hint: 'Import the kit again.',
     });
   const kit = openKitManifest(readKitManifestNote(kitRoot(dataDir)), allKeys(verifiers, entry));
   if (kit.root !== entry.root)
     refuseKit(
-      `The kit in the data folder was replaced: it is number ${kit.number}, and number ${entry.number} was imported.`,
-      'Import the newest kit again.',
+      `The kit in the data folder was replaced. Expected kit ${entry.number}, but found kit ${kit.number}.`,
+      'Import the latest kit again.',
     );
   return kit;
 }
@@ -81,10 +81,10 @@ function readRunbookFiles(folder: string, kit: SignedKit): Map<string, Uint8Arra
   const files = new Map<string, Uint8Array>();
   for (const path of listFilesBelow(folder, '', 0)) {
     const file = listed.get(path);
-    if (file === undefined) refuseKit(`${RUNBOOKS}/${path} is not in the kit's list.`, 'Import the kit again.');
+    if (file === undefined) refuseKit(`${RUNBOOKS}/${path} is not in the kit's manifest.`, 'Import the kit again.');
     const bytes = readRegularFile(join(folder, path), `${RUNBOOKS}/${path}`);
     if (hash('sha256', bytes) !== file.sha256)
-      refuseKit(`${RUNBOOKS}/${path} was changed after it was signed.`, 'Import the kit again from an unchanged copy.');
+      refuseKit(`${RUNBOOKS}/${path} was modified after signing.`, 'Import the kit again from an unmodified copy.');
     files.set(path, bytes);
   }
   const gone = [...listed.keys()].find((path) => !files.has(path));
@@ -99,8 +99,8 @@ function readRunbookFiles(folder: string, kit: SignedKit): Map<string, Uint8Arra
 export function kitProblem(dataDir: string, kit: SignedKit): string | null {
   for (const { path, size } of kit.files) {
     const state = lstatSync(join(kitRoot(dataDir), path), { throwIfNoEntry: false });
-    if (state === undefined) return `${path} is missing from the kit in place.`;
-    if (!state.isFile() || state.size !== size) return `${path} was changed after the kit was imported.`;
+    if (state === undefined) return `${path} is missing from the installed kit.`;
+    if (!state.isFile() || state.size !== size) return `${path} was modified after the kit was imported.`;
   }
   return null;
 }

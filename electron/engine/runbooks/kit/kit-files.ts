@@ -36,14 +36,14 @@ export async function requireFilesMatchList(folder: string, files: readonly KitF
   const listed = new Set(files.map(({ path }) => path));
   const there = new Set(listKitPaths(folder));
   for (const path of there)
-    if (!listed.has(path)) refuseKit(`${path} is not in the kit's list.`, 'Remove it, or sign the folder again.');
+    if (!listed.has(path)) refuseKit(`${path} is not in the kit's manifest.`, 'Remove it, or sign the folder again.');
   for (const { path, size } of files) {
     if (!there.has(path)) missing(path);
     const state = await lstat(join(folder, path));
     if (state.size !== size)
       refuseKit(
-        `${path} has the wrong size: ${state.size} bytes, and ${size} were signed.`,
-        'The copy is incomplete, or the file was changed after it was signed. Copy the kit again.',
+        `${path} has the wrong size: expected ${size} bytes, but found ${state.size}.`,
+        'The copy is incomplete, or the file was modified after signing. Copy the kit again.',
       );
   }
 }
@@ -68,15 +68,15 @@ export async function readKitFile(
     if (!first.isFile()) refuseKit(`${path} is not a regular file (it is a pipe, socket or device).`, 'Remove it.');
     if (first.nlink > 1n)
       refuseKit(
-        `${path} has ${first.nlink} hard links, so it could be changed through another name.`,
+        `${path} has ${first.nlink} hard links, so it could be modified through another path.`,
         'Replace it with a copy of the file.',
       );
     const read = await readToEnd(handle, path, reading);
     const last = await handle.stat({ bigint: true });
     if (last.size !== first.size || last.mtimeNs !== first.mtimeNs || read.size !== Number(first.size))
       refuseKit(
-        `${path} changed while it was read.`,
-        'Make sure that no program writes to the folder, then try again.',
+        `${path} changed while it was being read.`,
+        'Make sure that no program is writing to the folder, then try again.',
       );
     return read;
   } finally {
@@ -93,7 +93,7 @@ async function readToEnd(
   const buffer = Buffer.allocUnsafeSlow(CHUNK_BYTES);
   for (let size = 0; ;) {
     if (signal?.aborted === true)
-      throw new EngineError('bad', 'Stopped. Nothing was changed.', { hint: 'Start again when you are ready.' });
+      throw new EngineError('bad', 'Cancelled. No changes were made.', { hint: 'Start again when you are ready.' });
     const { bytesRead } = await handle
       .read(buffer, 0, CHUNK_BYTES, null)
       .catch((thrown: unknown) => unreadable(path, thrown));
@@ -118,8 +118,8 @@ async function openKitFile(folder: string, path: string): Promise<FileHandle> {
 }
 
 function unreadable(path: string, cause: unknown): never {
-  throw new EngineError('disk', `${path} cannot be read from the kit: ${errorMessage(cause)}.`, {
-    hint: 'Check the stick, or copy the kit to another one.',
+  throw new EngineError('disk', `Cannot read ${path} from the kit: ${errorMessage(cause)}.`, {
+    hint: 'Check the USB drive, or copy the kit to a different drive.',
     cause,
   });
 }

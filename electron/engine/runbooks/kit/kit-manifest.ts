@@ -16,7 +16,7 @@ import { openNote, splitNote, type Verifier } from '../../base/signed-note/note.
 import { MANIFEST_FILE, requireSafePath, parseFileLines, readManifestNote } from '../format/manifest.ts';
 
 const HEADER = 'blackstart/kit/v1';
-const NOT_A_KIT = 'Check the path. If you made this folder yourself, run: blackstart kit sign FOLDER';
+const NOT_A_KIT = 'Check the path. If you created this folder yourself, run: blackstart kit sign FOLDER';
 export const MAX_KIT_FILES = 50_000;
 const DATE = /^date (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)$/u;
 
@@ -37,7 +37,7 @@ export interface SignedKit extends KitManifest {
   note: string;
 }
 
-export function refuseKit(message: string, hint = 'Correct the folder, then sign it again.'): never {
+export function refuseKit(message: string, hint = 'Fix the folder contents, then sign it again.'): never {
   throw new EngineError('refused', message, { hint });
 }
 
@@ -60,7 +60,7 @@ export function parseKitManifest(text: string): KitManifest {
       reason: 'not-a-kit',
       hint: NOT_A_KIT,
     });
-  if (header !== HEADER) refuseKit(`The manifest does not begin with "${HEADER}".`, NOT_A_KIT);
+  if (header !== HEADER) refuseKit(`The manifest does not start with "${HEADER}".`, NOT_A_KIT);
   if (
     number === undefined ||
     made_at === undefined ||
@@ -68,7 +68,7 @@ export function parseKitManifest(text: string): KitManifest {
     made_with === undefined ||
     runbooks === undefined
   )
-    refuseKit('The manifest does not begin with its number, date and versions.');
+    refuseKit('The manifest header has a missing or invalid number, date or version.');
   const files = parseFileLines(rest, MAX_KIT_FILES, parseLine);
   return { number: Number(number), made_at, made_with, runbooks: runbooks === '-' ? null : Number(runbooks), files };
 }
@@ -77,7 +77,7 @@ function parseLine(line: string): KitFile {
   const [, sha256 = '', size = '', modified = '', word = '', path = ''] =
     /^([0-9a-f]{64}) (0|[1-9]\d{0,14}) (0|[1-9]\d{0,11}) ([a-z]+) (.+)$/u.exec(line) ?? [];
   const kind = KitKind.safeParse(word);
-  if (!kind.success) refuseKit(`The manifest line "${line.slice(0, 80)}" is not "sha256 size modified kind path".`);
+  if (!kind.success) refuseKit(`The manifest line "${line.slice(0, 80)}" is invalid. Expected "sha256 size modified kind path".`);
   requireSafePath(path);
   return { sha256, size: Number(size), modified: Number(modified), kind: kind.data, path };
 }
@@ -88,7 +88,7 @@ function parseLine(line: string): KitFile {
 export function readKitManifestNote(folder: string): string {
   if (!isFolder(folder))
     throw new EngineError('not-found', `${folder} is not a folder.`, {
-      hint: 'Name the folder of the kit, and check that its disk is mounted.',
+      hint: 'Specify the kit folder, and check that its disk is mounted.',
     });
   const note = readManifestNote(folder);
   if (note !== null) return note;

@@ -90,12 +90,12 @@ function importedRow(imported: InstalledKit | null): KitRow[] {
   if (imported === null) return [];
   const { sheet, problem, lacks, imported_at } = imported;
   const vital = lacks.filter(({ severity }) => severity === 'blocker').length;
-  const what = `kit ${sheet.number}, made on ${sheet.made_at.slice(0, 10)}, signed by ${sheet.signers.join(' and ')}, ${pluralize(sheet.files, 'file', 'files')}`;
+  const what = `kit ${sheet.number}, created ${sheet.made_at.slice(0, 10)}, signed by ${sheet.signers.join(' and ')}, ${pluralize(sheet.files, 'file', 'files')}`;
   const found =
     problem ??
     (lacks.length === 0
       ? `${what}; nothing is missing`
-      : `${what}; ${pluralize(lacks.length, 'item is missing', 'items are missing')}${vital === 0 ? '' : `, ${vital} of them ${vital === 1 ? 'blocks' : 'block'} a recovery`}. To see which, run the readiness checks`);
+      : `${what}; ${pluralize(lacks.length, 'item is missing', 'items are missing')}${vital === 0 ? '' : `, of which ${vital} ${vital === 1 ? 'blocks' : 'block'} a recovery`}. Run the readiness checks for details`);
   return [
     {
       what: 'Imported kit',
@@ -122,7 +122,7 @@ function bundleRow(runbooks: KitOverviewSources['runbooks']): KitRow[] {
   const reviewed = runbooks.map(({ runbook }) => runbook.front.reviewed).sort()[0];
   const trust =
     altered > 0
-      ? `${altered} altered`
+      ? `${altered} modified`
       : signed === runbooks.length
         ? 'all signed'
         : signed === 0
@@ -132,7 +132,7 @@ function bundleRow(runbooks: KitOverviewSources['runbooks']): KitRow[] {
     {
       what: 'Runbooks',
       state: altered > 0 ? 'failed' : signed === runbooks.length ? 'measured' : 'unknown',
-      found: `${pluralize(runbooks.length, 'runbook', 'runbooks')}, ${trust}; oldest review: ${reviewed ?? 'no day'}`,
+      found: `${pluralize(runbooks.length, 'runbook', 'runbooks')}, ${trust}; oldest review: ${reviewed ?? 'unknown'}`,
       verified_at: null,
       good_until: earliest(reviews.filter((time) => time !== null)),
     },

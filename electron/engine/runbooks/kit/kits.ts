@@ -149,8 +149,8 @@ export function createKitManager(deps: KitsDeps): KitManager {
     },
     import: async ({ trust, ...request }) => {
       if (busy)
-        throw new EngineError('refused', 'Another kit import is running.', {
-          hint: 'Wait until it has finished, or stop it first.',
+        throw new EngineError('refused', 'Another kit import is in progress.', {
+          hint: 'Wait for it to finish, or cancel it.',
         });
       busy = true;
       try {

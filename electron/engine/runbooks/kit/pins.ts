@@ -39,13 +39,13 @@ export async function pinTools(
   const found = await Promise.all(
     tools.map(async (tool) => {
       if (!ToolName.safeParse(tool).success)
-        throw new EngineError('usage', `"${tool}" is not the name of a program.`, {
-          hint: 'Give the name of the program without a path, for example pg_restore.',
+        throw new EngineError('usage', `"${tool}" is not a valid program name.`, {
+          hint: 'Specify the program name without a path, for example pg_restore.',
         });
       const path = findProgramPath(tool, env);
       if (path === null)
         throw new EngineError('not-found', `${tool} was not found in the kit's toolbox or on the PATH.`, {
-          hint: 'Install it, copy it into the toolbox folder of the data folder, or import a kit that has it.',
+          hint: 'Install it, copy it to the toolbox folder in the data folder, or import a kit that contains it.',
         });
       return { tool, path, sha256: (await hashFile(path)).sha256 };
     }),

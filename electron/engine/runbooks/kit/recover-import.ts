@@ -12,7 +12,7 @@ import { kitsFolder, leftoverKits, activeKitName, activateKit, removeKit } from 
  */
 export function recoverImport(journal: Journal, dataDir: string): void {
   const { open, inPlace } = readKitState(journal);
-  withDiskErrors('clearing up after an import', () => {
+  withDiskErrors('cleaning up after an import', () => {
     if (activeKitName(dataDir) === null && inPlace !== null && existsSync(join(kitsFolder(dataDir), inPlace.name)))
       activateKit(dataDir, inPlace.name);
     if (open !== null) {
@@ -20,7 +20,7 @@ export function recoverImport(journal: Journal, dataDir: string): void {
       const end: Pick<NewEvent, 'type' | 'data'> =
         activeKitName(dataDir) === name
           ? { type: KIT_IMPORTED, data: { name, root, after_crash: true } }
-          : { type: KIT_IMPORT_FAILED, data: { name, root, reason: 'It was cut off before the kit was in place.' } };
+          : { type: KIT_IMPORT_FAILED, data: { name, root, reason: 'The import was interrupted before the kit was installed.' } };
       journal.append({ ...end, run: null, actor: 'engine' });
     }
     for (const name of leftoverKits(dataDir)) removeKit(dataDir, name);

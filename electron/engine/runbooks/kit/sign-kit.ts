@@ -34,15 +34,15 @@ export async function signKit(folder: string, request: SignKitRequest): Promise<
   const { signer, number, now, onBytes, signal } = request;
   const present = existingKitNumber(folder);
   if (!Number.isSafeInteger(number) || number < 1 || number > 999_999_999)
-    refuseKit('The number of a kit must be a whole number from 1.');
+    refuseKit('The kit number must be a positive integer.');
   if (present !== null && number <= present)
     refuseKit(
-      `The number ${number} is not higher than the present one, ${present}.`,
+      `Kit number ${number} is not higher than the current number (${present}).`,
       `Sign it as number ${present + 1}.`,
     );
   const paths = listKitPaths(folder).sort((a, b) => (isBefore(a, b) ? -1 : 1));
   if (paths.length === 0)
-    refuseKit(`There are no files to sign in ${folder}.`, 'Put the files of the kit into it, or name another folder.');
+    refuseKit(`There are no files to sign in ${folder}.`, 'Add the kit\'s files to the folder, or specify a different folder.');
   if (paths.length > MAX_KIT_FILES)
     refuseKit(`${folder} contains ${paths.length} files. A kit can have at most ${MAX_KIT_FILES}.`);
   refusePathCollisions(paths);

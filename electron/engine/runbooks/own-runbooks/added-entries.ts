@@ -40,7 +40,7 @@ export function entriesOfAddition(addition: Addition, sources: AddedSources): Li
   // An unavailable disk must not prevent other runbooks from being listed.
   const entries = attempt(() => (existsSync(path) ? readEntries(place) : [])) ?? [];
   if (entries.length === 0) {
-    const error = new EngineError('not-found', `There is no runbook at ${path} any more.`, {
+    const error = new EngineError('not-found', `The runbook at ${path} no longer exists.`, {
       hint: 'Connect its disk, or add the runbook again.',
     });
     return [{ ...entryOf(path, NOT_SIGNED), error }];

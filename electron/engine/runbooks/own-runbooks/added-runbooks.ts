@@ -118,7 +118,7 @@ export class AddedRunbookManager {
     const found = readAdditions(this.#deps.journal).find((one) => one.from === from);
     if (found !== undefined) return found;
     throw new EngineError('not-found', `No runbook was added from ${from}.`, {
-      hint: 'Name the id of an added runbook, or the file or folder that was added.',
+      hint: 'Specify the id of an added runbook, or the file or folder that was added.',
     });
   }
 
@@ -136,9 +136,9 @@ export class AddedRunbookManager {
 
   /** @returns The name to record in the audit log. */
   #requireReady(by: string): string {
-    if (this.#isCopying) refuse('Another runbook is being copied.', 'Wait until it has finished.');
+    if (this.#isCopying) refuse('Another runbook is being copied.', 'Wait for the copy to finish.');
     if (by.trim() !== '') return by.trim();
-    throw new EngineError('usage', 'Your name is missing.', { hint: 'Give your name. The record keeps it.' });
+    throw new EngineError('usage', 'Your name is required.', { hint: 'Provide your name. It is recorded in the audit log.' });
   }
 
   /** An open run may still need the runbook's supporting files. */
@@ -159,8 +159,8 @@ function requireAddable(plan: AddPlan, { digest, link }: AddRequest): void {
   if (plan.errors > 0)
     refuse(
       `Nothing was added: the linter found ${pluralize(plan.errors, 'error', 'errors')}.`,
-      'Correct the runbook, then add it again.',
+      'Fix the runbook, then add it again.',
     );
   if (!link && plan.link_only !== null) refuse(plan.link_only, 'Link the runbook instead (--link).');
-  if (link && plan.only_copy) refuse(`The original ${plan.from} is not there.`, 'Connect its disk, or keep the copy.');
+  if (link && plan.only_copy) refuse(`The original ${plan.from} was not found.`, 'Connect its disk, or keep the copy.');
 }

@@ -46,7 +46,7 @@ export function planAddition(
     at: new Date(clock.now()),
   }).files;
   if (linted.length === 0)
-    throw new EngineError('not-found', `There is no runbook in ${from}.`, {
+    throw new EngineError('not-found', `No runbook was found in ${from}.`, {
       hint: `Choose a file whose name ends in ${RUNBOOK_SUFFIX}, or its folder.`,
     });
   const { again, superseded } = findAddedAgain(from, entries, sources);
@@ -111,8 +111,8 @@ function findAddedAgain(from: string, entries: readonly LibraryEntry[], sources:
 function placeOf(from: string, dataDir: string): RunbookPlace {
   if (!isFolder(from)) return { folder: dirname(from), file: basename(from) };
   if (`${dataDir}${sep}`.startsWith(from.endsWith(sep) ? from : `${from}${sep}`))
-    throw new EngineError('refused', `The folder ${from} holds the data folder of Blackstart.`, {
-      hint: 'Add the runbook file, or a folder that holds only runbooks and their files.',
+    throw new EngineError('refused', `The folder ${from} contains the Blackstart data folder.`, {
+      hint: 'Add the runbook file, or a folder that contains only runbooks and their files.',
     });
   return { folder: from, file: null };
 }
@@ -126,7 +126,7 @@ function takenIds(entry: LibraryEntry, others: readonly LibraryEntry[], lines: r
         0,
         lines.findIndex((text) => text.startsWith('id:') && text.includes(id)),
       ) + 1;
-    const fix = 'Give this runbook another id, or remove the other runbook first.';
+    const fix = 'Change the id of this runbook, or remove the other runbook first.';
     return [errorAt({ line, column: 1 }, 'duplicate-id', `The id ${id} is already used by ${owner.path}.`, fix)];
   });
 }

@@ -25,7 +25,7 @@ const MAX_DEPTH = 16;
 const MAX_SIGNED_BYTES = 256 * 1024 * 1024;
 /** Files created by version control, package managers, editors and file managers. */
 const IGNORED = /^(?:\.git|node_modules|\.DS_Store|Thumbs\.db|\..+\.sw[a-p]|.+~|\.#.+)$/u;
-const TOO_MUCH = 'Add only the runbook file, or move the runbooks into a folder of their own.';
+const TOO_MUCH = 'Add only the runbook file, or move the runbooks to a separate folder.';
 
 export interface RunbookPlace {
   folder: string;
@@ -105,7 +105,7 @@ export function surveyFiles({ folder, file }: RunbookPlace, entries: readonly Li
       if (data.has(absolute)) return { path, size, sha256: null };
       total += size;
       if (total > MAX_SIGNED_BYTES)
-        throw new EngineError('refused', `With ${path}, the files have more than ${formatBytes(MAX_SIGNED_BYTES)}.`, {
+        throw new EngineError('refused', `Adding ${path} exceeds the total size limit of ${formatBytes(MAX_SIGNED_BYTES)}.`, {
           hint: `Large files belong in a kit. ${TOO_MUCH}`,
         });
       const content = readBytesWithLimit(absolute, { largest: MAX_SIGNED_BYTES });
@@ -123,16 +123,16 @@ function whyLinkOnly(
   [live]: readonly string[],
 ): string | null {
   if (secret !== undefined)
-    return `The file ${relativePath(folder, secret)} holds a secret, and secrets are not copied.`;
+    return `The file ${relativePath(folder, secret)} contains a secret, and secrets are not copied.`;
   if (live !== undefined)
-    return `${relativePath(folder, live)} is a place of the system, so steps must act on it and not on a copy.`;
+    return `${relativePath(folder, live)} is one of the system's targets, so steps must use the original rather than a copy.`;
   const outside = files.find(({ path }) => path.startsWith('../'));
-  return outside === undefined ? null : `The file ${outside.path} is outside the folder, so a copy would miss it.`;
+  return outside === undefined ? null : `The file ${outside.path} is outside the folder and would not be copied.`;
 }
 
 function namesIn(folder: string): string[] {
   const names = attempt(() => readdirSync(folder));
-  if (names == null) throw new EngineError('refused', `The folder ${folder} cannot be read.`, { hint: TOO_MUCH });
+  if (names == null) throw new EngineError('refused', `Cannot read the folder ${folder}.`, { hint: TOO_MUCH });
   return names.filter((name) => !IGNORED.test(name) && !isTemporaryName(name));
 }
 
@@ -141,7 +141,7 @@ function filesBelow(paths: readonly string[], except: ReadonlySet<string> = new 
   const files = new Set<string>();
   const visit = (path: string, top: string, depth: number): void => {
     if (files.size > most || depth > MAX_DEPTH)
-      throw new EngineError('refused', `The folder ${top} has too many files, or is nested too deep.`, {
+      throw new EngineError('refused', `The folder ${top} has too many files or is nested too deeply.`, {
         hint: TOO_MUCH,
       });
     if (except.has(path)) return;

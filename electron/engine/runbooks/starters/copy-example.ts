@@ -48,8 +48,8 @@ export function listExamples(): { name: string; title: string }[] {
 /** @throws EngineError `usage` if the system name is invalid. */
 export function copyExample(example: string, system: string, author: Author): ExampleCopy {
   if (!Id.safeParse(system).success || system.length > LONGEST_NAME || system === example)
-    throw new EngineError('usage', `"${system}" cannot be the name of the copy.`, {
-      hint: `Choose a new name of at most ${LONGEST_NAME} small letters, digits and "-", such as shop.`,
+    throw new EngineError('usage', `"${system}" is not a valid name for the copy.`, {
+      hint: `Choose a new name with at most ${LONGEST_NAME} lowercase letters, digits and hyphens, such as shop.`,
     });
   const folder = join(findInstallation().runbooks, example);
   const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
@@ -147,13 +147,13 @@ function writeValue({ files, system }: ExampleCopy, name: string, value: string)
       name,
       Object.keys(values).filter((one) => one !== name),
     );
-    throw new EngineError('usage', `The example has no value ${name} that is set beforehand.`, {
-      hint: meant === null ? `Its values stand in ${SYSTEM_FILE}.` : `Did you mean ${meant}?`,
+    throw new EngineError('usage', `The example has no parameter ${name} with a default value.`, {
+      hint: meant === null ? `Its parameters are listed in ${SYSTEM_FILE}.` : `Did you mean ${meant}?`,
     });
   }
   const problem = paramValueProblem(param, value);
   if (problem !== null)
-    throw new EngineError('usage', `The value ${name} is invalid: ${problem}.`, { hint: 'Give another one.' });
+    throw new EngineError('usage', `The value of ${name} is invalid: ${problem}.`, { hint: 'Specify a different value.' });
   const isPlain = param.type === 'int' || param.type === 'bool';
   const [start, end] = node.range;
   files.set(
@@ -186,7 +186,7 @@ export function saveCopy({ files }: ExampleCopy, folder: string): string[] {
 /** @throws EngineError `refused` */
 export function requireFreeFolder(folder: string): void {
   if (existsSync(folder) && (!statSync(folder).isDirectory() || readdirSync(folder).length > 0))
-    throw new EngineError('refused', `${folder} exists already, and is not an empty folder.`, {
-      hint: 'Name another one with --out. Nothing was overwritten.',
+    throw new EngineError('refused', `${folder} already exists and is not an empty folder.`, {
+      hint: 'Specify a different folder with --out. Nothing was overwritten.',
     });
 }

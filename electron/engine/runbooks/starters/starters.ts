@@ -50,7 +50,7 @@ export function listStarters(): Starter[] {
 export function readStarter(typed: string): StarterText {
   const name = ALIASES.get(typed.toLowerCase()) ?? typed.toLowerCase();
   if (!starterNames().includes(name))
-    throw new EngineError('not-found', `There is no ready-made runbook "${typed}".`, {
+    throw new EngineError('not-found', `Template "${typed}" was not found.`, {
       hint: `Choose one of ${starterNames().join(', ')}.`,
     });
   const text = readText(`${name}${SUFFIX}`).replace(/^```yaml include\nfile: (.+)\n```\n/gmu, (_block, file: string) =>

@@ -124,13 +124,13 @@ export function readHtml(text: string): Source {
     .map(({ tagName, position }) => ({
       kind: 'left-out',
       line: position?.start.line ?? null,
-      message: `Embedded content (${tagName}) was not copied.`,
+      message: `Embedded content (${tagName}) was not imported.`,
     }));
   if (content.tagName !== 'body')
     notes.push({
       kind: 'left-out',
       line: null,
-      message: 'Only the main part of the page was read: no header, footer, menus, comments or attachments.',
+      message: 'Only the main content was imported. The header, footer, menus, comments and attachments were skipped.',
     });
   markCode(
     content,

@@ -110,7 +110,7 @@ class PageReader {
     const isOutput = !looksLikeCommands(text) && /\b(?:output|should see|looks? like|prints)\b[^.]*$/iu.test(before);
     if (text.trim() === '') return;
     if (isOutput || !(isShell || OTHER_LANGUAGES.has(named) || UNNAMED_LANGUAGE.test(named))) {
-      this.#quote(node, 'A block of output or settings');
+      this.#quote(node, 'An output or configuration block');
       return;
     }
     const { start, end } = node.position ?? {};
@@ -121,12 +121,12 @@ class PageReader {
     const piece: CommandPiece = { kind: 'commands', text, line, language: 'sh', runsIn: 'terminal' };
     if (this.source.format === RUNME) Object.assign(piece, readCell(node.meta ?? '', this.#front));
     else if (text.startsWith('#!'))
-      piece.byHand = 'This is a whole script, and the page may mean you to save it as a file.';
+      piece.byHand = 'This is a complete script, which may need to be saved as a file.';
     if (!isShell) {
       piece.language = named || 'text';
       piece.byHand = OTHER_LANGUAGES.has(named)
         ? `This is ${named}, not a shell command.`
-        : 'The page does not say whether this block is a command.';
+        : 'It is unclear whether this block is a command.';
     }
     this.source.pieces.push(piece);
   }
@@ -136,7 +136,7 @@ class PageReader {
     const line = lineOf(node);
     this.source.pieces.push({ kind: 'prose', text: formatFence('text', node.value), line });
     if (listedAs !== undefined)
-      this.source.notes.push({ kind: 'left-out', line, message: `${listedAs} is kept as text, not as a step.` });
+      this.source.notes.push({ kind: 'left-out', line, message: `${listedAs} was imported as text, not as a step.` });
   }
 }
 
@@ -148,9 +148,9 @@ export function readPage(root: Root, format: string): Source {
     reader.source.notes.push({
       kind: 'left-out',
       line: lineOf(node),
-      message: `A picture was not copied: ${name || 'it has no name'}.`,
+      message: `An image was not imported: ${name || 'unnamed'}.`,
     });
-    Object.assign(node, { type: 'text', value: `(Picture: ${name})` });
+    Object.assign(node, { type: 'text', value: `(Image: ${name})` });
   }
   for (const node of root.children) reader.read(node);
   return reader.source;

@@ -53,7 +53,7 @@ function toData(node: XmlRoot | XmlElement): unknown {
 function keepAsText(source: Source, owner: string, fields: Fields): void {
   const entries = Object.entries(fields).filter(([, value]) => value !== undefined && value !== '');
   if (entries.length === 0) return;
-  const message = `These settings of ${owner} have no effect here: ${entries.map(([name]) => name).join(', ')}.`;
+  const message = `These settings of ${owner} are ignored: ${entries.map(([name]) => name).join(', ')}.`;
   source.notes.push({ kind: 'left-out', line: null, message });
   const text = `${escapeMarkdown(message)}\n\n${formatFence('text', formatFields(Object.fromEntries(entries)))}`;
   source.pieces.push({ kind: 'prose', line: null, text });
@@ -80,7 +80,7 @@ function readOption(source: Source, option: Fields): void {
   });
   keepAsText(
     source,
-    `the option ${name}`,
+    `option ${name}`,
     Object.fromEntries(
       // A secret's prompt shows only its name, so keep the description as text.
       Object.entries(option).filter(([key]) => !READ_OPTION_FIELDS.has(key) || (isSecret && key === 'description')),
@@ -89,21 +89,21 @@ function readOption(source: Source, option: Fields): void {
 }
 
 function whyByHand(code: string | undefined, rest: Fields, { inputs }: Source): string | undefined {
-  if (code === undefined) return 'This step uses another job, a plugin or a file of the Rundeck server.';
+  if (code === undefined) return 'This step uses another job, a plugin or a file on the Rundeck server.';
   if (rest['enabled'] === 'false') return 'This step is disabled in Rundeck.';
   if (['args', 'scriptargs', 'scriptInterpreter', 'scriptinterpreter'].some((name) => textOf(rest[name]) !== undefined))
-    return 'Rundeck starts this script with arguments or with an interpreter.';
-  if (/(?:\$\{|@)(?:node|job|data|globals|file|export)\./u.test(code)) return 'It uses values that only Rundeck has.';
+    return 'Rundeck runs this script with arguments or a custom interpreter.';
+  if (/(?:\$\{|@)(?:node|job|data|globals|file|export)\./u.test(code)) return 'This step uses variables that are only available in Rundeck.';
   if (
     [...code.matchAll(OPTION)].some(([, one, other]) =>
       /[\s"'$*]/u.test(inputs?.get(variableOf(one ?? other ?? ''))?.value ?? ''),
     )
   )
-    return 'Rundeck pastes an option with quotes or blanks into this text.';
-  if (/\\(?:\$\{(?:unquoted)?|@)option\./u.test(code)) return 'Rundeck fills an option in after a backslash here.';
+    return 'Rundeck substitutes an option that contains quotes or spaces into this command.';
+  if (/\\(?:\$\{(?:unquoted)?|@)option\./u.test(code)) return 'Rundeck substitutes an option after a backslash in this command.';
   const literals = code.match(/<<-? *["'\\][^]*|"[^"]*"|'[^']*'/gu) ?? [];
   return literals.some((text) => !text.startsWith('"') && text.search(OPTION) >= 0)
-    ? 'Rundeck fills an option into quoted text here.'
+    ? 'Rundeck substitutes an option inside a quoted string in this command.'
     : undefined;
 }
 
@@ -124,7 +124,7 @@ function readJob(source: Source, { name, description, options, context, sequence
     const byHand =
       nodes === undefined || code === undefined
         ? whyByHand(code, rest, source)
-        : `Rundeck runs this on other machines (${nodes}).`;
+        : `Rundeck runs this step on remote nodes (${nodes}).`;
     const text = code ?? formatFields(rest);
     source.pieces.push({
       kind: 'commands',
@@ -151,8 +151,8 @@ function parseJobs(text: string): unknown {
     if (isStackOverflow(cause)) throw tooDeepToImport();
     // Use only the first line. The rest quotes the file, which may contain a password.
     const [why = ''] = errorMessage(cause).split(/:?\n/u);
-    throw new EngineError('refused', `This file cannot be read as a Rundeck job: ${why}.`, {
-      hint: 'Correct it, or export the job again.',
+    throw new EngineError('refused', `Cannot parse this file as a Rundeck job: ${why}.`, {
+      hint: 'Fix the file, or export the job again.',
     });
   }
 }
@@ -167,7 +167,7 @@ export function readRundeck(text: string): Source {
   const jobs = listOf(parseJobs(text)).filter(isRecord);
   if (!jobs.some((job) => 'sequence' in job))
     throw new EngineError('refused', 'This file is not a valid Rundeck job.', {
-      hint: 'Export the job again. Other files that can be imported are Markdown, wiki and HTML pages, and shell scripts.',
+      hint: 'Export the job again. You can also import Markdown, wiki and HTML pages, and shell scripts.',
     });
   const source: Source = {
     format: 'Rundeck job',
@@ -180,13 +180,13 @@ export function readRundeck(text: string): Source {
     source.notes.push({
       kind: 'changed',
       line: null,
-      message: `The ${jobs.length} jobs now run one after the other, and share options of the same name.`,
+      message: `The ${jobs.length} jobs now run in sequence and share options that have the same name.`,
     });
   if (hasComments(text))
     source.notes.push({
       kind: 'left-out',
       line: null,
-      message: 'The comments of the file were not copied. Read them in the original.',
+      message: 'Comments in the file were not imported. Review them in the original.',
     });
   for (const job of jobs) readJob(source, job);
   return source;

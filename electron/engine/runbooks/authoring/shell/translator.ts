@@ -119,14 +119,14 @@ export class ShellTranslator {
     const quits = /(?:^|\s)(?:\\q|quit;?)\s*$/u.test(text);
     const mayLogOut = this.sessions.login !== null && /\b(?:exit|logout)\b/u.test(text);
     if (quits && this.sessions.innermost?.by === 'command') this.sessions.closeInnermost();
-    else if (mayLogOut) this.sessions.moveTo('The page may have logged out. Type this where it means it.', false);
+    else if (mayLogOut) this.sessions.moveTo('The SSH session may have ended here. Check the page for the correct host, and run this command there.', false);
     else if (typed.host !== undefined)
       this.sessions.moveTo(
-        `The last prompt was that of ${typed.host.trim()}. Type this where the page means it.`,
+        `The last prompt shown was ${typed.host.trim()}. Check the page for the correct host, and run this command there.`,
         false,
       );
     else if (carriesOver(piece, script, quits))
-      this.sessions.leaveToPerson('It depends on commands that were typed by hand. Use the same terminal.');
+      this.sessions.leaveToPerson('This command depends on earlier manual commands. Use the same terminal.');
     return [result];
   }
 
@@ -228,14 +228,14 @@ export class ShellTranslator {
     const opens = hasSession(node);
     // In a script, later lines are not sent to the session. They run after it ends.
     if (opens && runsIn !== 'terminal')
-      return this.#byHand('This opens a session. Close it before the next step.', text);
+      return this.#byHand('This command opens an interactive session. Close it before the next step.', text);
     const host = sessions.login?.place.ssh.replace(/^.*@/u, '');
     if (host !== undefined && /^(?:scp|rsync|sftp|ssh) /u.test(text) && text.includes(host))
       sessions.moveTo(
-        `This command names ${host}, so it may not belong there. Type it where the page means it.`,
+        `This command refers to ${host}, so it may be meant for a different host. Check the page for the correct host, and run it there.`,
         false,
       );
-    if (opens) sessions.open(`Type this in the session that "${shorten(unmarkBlanks(text), 80)}" opens.`);
+    if (opens) sessions.open(`Run this command in the session opened by "${shorten(unmarkBlanks(text), 80)}".`);
     const session = sessions.innermost;
     if (session === undefined) return null;
     if (/^(?:exit|logout|\.?quit|\\q)$/u.test(text)) sessions.closeInnermost();
@@ -256,10 +256,10 @@ export class ShellTranslator {
       );
       for (const name of this.#functions.keys()) whole.functions.add(name);
       for (const name of this.variables.assigned.keys()) whole.reads.set(name, false);
-      return this.#throughShell(text, whole, `${reason} The rest of the script is one step.`);
+      return this.#throughShell(text, whole, `${reason} The rest of the script runs as a single step.`);
     }
-    const outcome = this.#byHand(`${reason} Type them all in one terminal.`, null);
-    this.sessions.leaveToPerson(`${reason} Type them all in one terminal.`);
+    const outcome = this.#byHand(`${reason} Run them all in the same terminal.`, null);
+    this.sessions.leaveToPerson(`${reason} Run them all in the same terminal.`);
     this.#cwd = undefined;
     this.variables.assigned.clear();
     return outcome;
@@ -289,7 +289,7 @@ export class ShellTranslator {
     const cause = (isLastExit ? null : effects.changesShell) ?? (kept === undefined ? null : `$${kept}`);
     if (cause !== null) return inseparable(cause);
     if (effects.needsPerson !== null)
-      return this.#byHand(`"${effects.needsPerson}" needs a terminal or the original file.`, text);
+      return this.#byHand(`"${effects.needsPerson}" requires a terminal or the original file.`, text);
     // A false test must not fail the step.
     if (
       node.type === 'AndOr' &&
@@ -383,7 +383,7 @@ export class ShellTranslator {
 
   /** Values are passed to the shell as variables and arguments, never interpolated into the script. */
   #throughShell(text: string, effects: Effects, change?: string): Outcome {
-    if (text.includes('‹')) return this.#byHand('Fill in the parts between < and >.', text);
+    if (text.includes('‹')) return this.#byHand('Replace the placeholders between < and >.', text);
     const env: Record<string, Value> = {};
     const unexported: string[] = [];
     let argumentCount = 0;
@@ -404,7 +404,7 @@ export class ShellTranslator {
         this.variables.read(String(at + 1), effects.reads.get(String(at + 1)) === false ? undefined : '').value,
     );
     if (!values.every((value) => typeof value === 'string'))
-      return this.#byHand('It takes a password as an argument.', text);
+      return this.#byHand('This command takes a password as an argument.', text);
     const functions = [...this.#functions].flatMap(([name, one]) => (effects.functions.has(name) ? one.text : []));
     const script = [...this.#options, ...unexported.map((name) => `export -n ${name}`), ...functions, text.trim()].join(
       '\n',
@@ -416,14 +416,14 @@ export class ShellTranslator {
       text,
       effects,
       change ??
-        (showsSecret ? 'The shell may put a secret into arguments, where other programs can see it.' : undefined),
+        (showsSecret ? 'The shell may pass a secret as an argument, where it is visible to other processes.' : undefined),
     );
   }
 
   #program({ env: own, ...fields }: ProgramFields, text: string, effects: Effects, change?: string): Outcome {
     const env = { ...this.variables.exported(), ...own };
     if (JSON.stringify([fields, env]).includes(REMOVED_SECRET))
-      return this.#byHand(`Type the password in place of ${REMOVED_SECRET}.`, text);
+      return this.#byHand(`Replace ${REMOVED_SECRET} with the password.`, text);
     const on = this.sessions.login?.name;
     const cwd = effects.usesRelativePath && on === undefined ? this.#folder() : this.#cwd;
     return {
@@ -448,7 +448,7 @@ export class ShellTranslator {
       /^\w+$/u.test(name),
     );
     return [
-      ...(this.#cwd === undefined ? [] : [`I am in the folder ${this.#cwd}`]),
+      ...(this.#cwd === undefined ? [] : [`The working directory is ${this.#cwd}`]),
       ...all
         .filter(
           ([name, { isExported }]) => text === null || (isExported && !name.startsWith('RD_')) || mentions(text, name),
@@ -468,7 +468,7 @@ export class ShellTranslator {
       this.#cwd ??
       (this.startFolder ??= this.variables.addParam(
         'start folder',
-        'Full path of the folder in which the commands start',
+        'Absolute path of the initial working directory',
       ))
     );
   }
@@ -504,11 +504,11 @@ function isPlainAssignment(node: SyntaxNode): node is Assignment {
 }
 
 function findDoubt(text: string, { errors = [], shebang = 'sh' }: ParsedScript): string | null {
-  if (!/\b(?:ba|da|a|k|z)?sh\b/u.test(shebang)) return 'This script is not for a shell.';
-  if (errors.length > 0) return 'This is not valid for a shell as it stands.';
+  if (!/\b(?:ba|da|a|k|z)?sh\b/u.test(shebang)) return 'This is not a shell script.';
+  if (errors.length > 0) return 'This is not valid shell syntax.';
   const code = text.replace(/(?:^|\s)#.*|"[^"\n]*"|'[^'\n]*'/gu, '');
-  if (/[“”‘’„]|\s[–—−]/u.test(code)) return 'A word processor has changed quotes or dashes in it. Type plain ones.';
+  if (/[“”‘’„]|\s[–—−]/u.test(code)) return 'This command contains typographic quotes or dashes. Replace them with ASCII characters.';
   if (/\\[ \t]+$|\\\n\n/mu.test(code))
-    return 'A blank after a backslash would cut the command in two. Leave the blank out.';
+    return 'Whitespace after a backslash would split this command in two. Remove the whitespace.';
   return null;
 }

@@ -34,15 +34,15 @@ export function removePrompts(block: string): {
       lines.every((line) => /^(?:#|\s|$)/u.test(line) || !startsWithProgram(line)) &&
       lines.some((line) => line.startsWith('# ') && startsWithProgram(line.slice(2)));
     const doubt = isRoot
-      ? 'The "#" may be the prompt of root or a comment.'
+      ? 'The "#" could be a root prompt or a comment.'
       : /^(?:[\w[\]() ]*>|\w+=[#>]) /u.test(block)
-        ? 'The block shows the prompt of another program.'
+        ? 'This block contains a prompt from another program.'
         : null;
     const isCrontab = CRONTAB_LINE.test(block) && !block.includes('<<');
     return {
       text: block,
       hasOutput: false,
-      doubt: isCrontab ? 'It has a line for a crontab, which must not run now.' : doubt,
+      doubt: isCrontab ? 'This block contains a crontab entry, which must not be run directly.' : doubt,
     };
   }
   let continues = false;
@@ -57,9 +57,9 @@ export function removePrompts(block: string): {
   const isMixed = text.includes('<<') || output.some((line) => startsWithProgram(line.replace(/^# /u, '')));
   const doubt =
     host !== undefined
-      ? `The prompt shows that this was typed at ${host.trim()}.`
+      ? `The prompt shows that this command was run on ${host.trim()}.`
       : isMixed
-        ? 'Commands and output cannot be told apart here.'
+        ? 'Cannot distinguish commands from output in this block.'
         : null;
   return { text, hasOutput: output.length > 0, doubt, host };
 }

@@ -8,8 +8,8 @@ export const s3Glob: Judge = ({ command }) => {
   return url === undefined
     ? null
     : {
-        message: `S3 knows no patterns, so ${url} is not found.`,
-        fix: 'List the objects, sort them by LastModified, capture the newest key, then copy that.',
+        message: `S3 does not expand wildcards, so ${url} will not be found.`,
+        fix: 'List the objects, sort them by LastModified, capture the latest key, then copy that object.',
       };
 };
 
@@ -19,8 +19,8 @@ export const rdsEngine: Judge = ({ command }) =>
   !command.args.includes('help') &&
   !hasOption(command.args, '--engine', '--cli-input-json', '--cli-input-yaml', '--generate-cli-skeleton')
     ? {
-        message: 'restore-db-cluster-from-snapshot needs --engine.',
-        fix: 'Add --engine, for example --engine aurora-postgresql; the cluster also needs an instance before it serves anybody.',
+        message: 'restore-db-cluster-from-snapshot requires --engine.',
+        fix: 'Add --engine, for example --engine aurora-postgresql. The cluster also needs an instance before it can accept connections.',
       }
     : null;
 
@@ -34,7 +34,7 @@ export const terraformPlan: Judge = ({ command }) => {
   if (positionalArguments(command.args).length > 1) return null;
   return {
     message:
-      'terraform apply without a plan file applies changes that nobody has reviewed, or fails because it cannot ask.',
+      'terraform apply without a plan file either applies unreviewed changes or fails because it cannot prompt.',
     fix: 'Run terraform plan -out=FILE, have the plan approved, then run terraform apply FILE.',
   };
 };
@@ -46,7 +46,7 @@ export const awsUnsorted: Judge = ({ command }) => {
     !command.args.some((arg) => /^(?:describe|list)-.*(?:snapshots|backups|versions|events)$/u.test(arg));
   return query !== undefined && !one && /\[-1\]|\[0\]/u.test(query) && !query.includes('sort_by')
     ? {
-        message: 'The service promises no order, so the last is not the newest.',
+        message: 'AWS does not guarantee the order of results, so the last item may not be the latest.',
         fix: 'Sort in the query: sort_by(…, &Time)[-1].…',
       }
     : null;
@@ -80,7 +80,7 @@ export const awsNone: Judge = ({ subject, command, used }) => {
   return guarded
     ? null
     : {
-        message: 'When nothing matches, aws prints None and exits 0, and None is captured.',
+        message: 'If nothing matches, aws prints None and exits with 0, so None is captured as the value.',
         fix: "Add verify: [{stdout: {not_matches: '^None$'}}].",
       };
 };
@@ -124,7 +124,7 @@ export const listingUnasserted: Judge = (found) => {
   return lists
     ? {
         message: 'This command exits with 0 even if the list is empty or shows failures.',
-        fix: 'Add verify with what must stand in the output, or capture what a later step needs.',
+        fix: 'Add verify with the expected output, or capture the value that a later step needs.',
       }
     : null;
 };
@@ -147,7 +147,7 @@ export const objectLockUnasserted: Judge = ({ subject, command, used }) => {
     ? null
     : {
         message: 'This command exits with 0 even if there is no default retention.',
-        fix: 'Assert the mode and the days, or use a check of kind s3-object with lock.',
+        fix: 'Assert the retention mode and days, or use a check of kind s3-object with lock.',
       };
 };
 
@@ -155,8 +155,8 @@ export const rdsStatusInfos: Judge = ({ command }) =>
   command.program === 'aws' && (optionValue(command.args, '--query') ?? '').includes('StatusInfos')
     ? {
         message:
-          'StatusInfos says whether a replica replicates, not how far it is behind, and of most instances it is null.',
-        fix: 'Ask the database (pg_stat_replication, aurora_replica_status) or the metric of the replica lag.',
+          'StatusInfos shows the replication state, not the lag, and is null for most instances.',
+        fix: 'Query the database (pg_stat_replication, aurora_replica_status) or the replica lag metric.',
       }
     : null;
 
@@ -174,7 +174,7 @@ export const route53Region: Judge = ({ subject, command: { program, args } }) =>
   return valueOf('--endpoint-url') === '' || ROUTE53_REGIONS.has(valueOf('--region'))
     ? null
     : {
-        message: 'With --endpoint-url, aws signs for your region, and Route 53 refuses every region but us-east-1.',
-        fix: 'Write --region=us-east-1, or put the step on an aws place.',
+        message: 'With --endpoint-url, aws signs requests for your default region, but Route 53 only accepts us-east-1.',
+        fix: 'Add --region=us-east-1, or run the step on an aws target.',
       };
 };

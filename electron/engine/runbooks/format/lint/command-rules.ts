@@ -56,8 +56,8 @@ const kitProgram: Judge = ({ subject, used, command }) => {
   const path = isRelative && block?.kind === 'run' ? `${filled(block.cwd ?? '.')}/${program}` : program;
   if (!/^\/media\/kit\/(?!toolbox\/)/u.test(path)) return null;
   return {
-    message: `${written} cannot be started from an imported kit: only the files in its toolbox are executable.`,
-    fix: `Start it with its interpreter, such as [bash, '${written}'], or put it into toolbox/.`,
+    message: `${written} cannot be executed from an imported kit. Only the files in the kit's toolbox are executable.`,
+    fix: `Run it through its interpreter, such as [bash, '${written}'], or move it to toolbox/.`,
   };
 };
 
@@ -68,8 +68,8 @@ const gitPull: Judge = ({ command: { program, args } }) =>
   !args.includes('--help') &&
   !args.some((arg, at) => /^(?:\/|\{\{)/u.test(arg) && args[at - 1] !== '-C')
     ? {
-        message: 'git pull gets the newest commit, which may contain the fault.',
-        fix: 'Use git fetch, then check out a named commit. Keep a git bundle in case the remote is down.',
+        message: 'git pull gets the latest commit, which may contain the fault.',
+        fix: 'Use git fetch, then check out a specific commit. Keep a git bundle in case the remote is down.',
       }
     : null;
 
@@ -77,7 +77,7 @@ const gitPull: Judge = ({ command: { program, args } }) =>
 const logsAgo: Judge = (found) =>
   isInnermost(found) && /_time:\s*\[[^\]]*\bago\b/u.test(found.used.argv.join(' '))
     ? {
-        message: 'The query language of the logs knows no "ago" in a span of time.',
+        message: 'The log query language does not support "ago" in a time range.',
         fix: 'Write _time:72h, or _time:[now-72h, now].',
       }
     : null;

@@ -17,8 +17,8 @@ export const ttyFlag: Judge = ({ subject, command, used }) => {
   return flag === undefined
     ? null
     : {
-        message: `${flag} asks for a terminal, and this step has none.`,
-        fix: 'Write -i alone (only where stdin is read), or give the step tty: true.',
+        message: `${flag} requires a terminal, but this step does not have one.`,
+        fix: 'Use only -i (if the command reads stdin), or set tty: true on the step.',
       };
 };
 
@@ -35,8 +35,8 @@ export const veleroWait: Judge = ({ subject, command }) => {
     hasWait(subject)
     ? null
     : {
-        message: 'velero restore create returns before anything is restored.',
-        fix: 'Add --wait, or a wait_until that looks at the phase of the restore.',
+        message: 'velero restore create returns before the restore has finished.',
+        fix: 'Add --wait, or a wait_until that polls the restore\'s status.phase.',
       };
 };
 
@@ -50,7 +50,7 @@ export const veleroFromBackup: Judge = ({ command }) => {
   return !isRule
     ? null
     : {
-        message: `"${name}" is a rule, not the name of a backup: scheduled ones are called SCHEDULE-TIMESTAMP.`,
+        message: `"${name}" is a pattern or placeholder, not a backup name. Scheduled backups are named SCHEDULE-TIMESTAMP.`,
         fix: 'Use --from-schedule, or list the backups and capture the name.',
       };
 };
@@ -63,8 +63,8 @@ export const kubectlRunOverrides: Judge = ({ command }) => {
   const lost = own.some((arg) => /^(?:--env(?:=|$)|-(?:i|t|it|ti)$|--stdin|--tty)/u.test(arg));
   return value !== undefined && value.includes('containers') && lost
     ? {
-        message: '--overrides that names containers replaces the whole container: --env, -i and -t are lost.',
-        fix: 'Put environment, stdin and tty into the override, or apply a manifest.',
+        message: '--overrides with containers replaces the entire container spec, so --env, -i and -t are ignored.',
+        fix: 'Set the environment, stdin and tty in the override, or apply a manifest.',
       }
     : null;
 };
@@ -81,15 +81,15 @@ export const movingTag: Judge = ({ command }) => {
     (sets ? args.find((arg) => /^(?!-)[\w.*-]+=[^@:]+$/u.test(arg)) : undefined);
   if (tag !== undefined)
     return {
-      message: `The tag ${tag} can point to another image every day, and applying the same tag again changes nothing.`,
-      fix: 'Name the image by its digest: …@sha256:….',
+      message: `The tag ${tag} can point to a different image at any time, and reapplying the same tag has no effect.`,
+      fix: 'Pin the image by digest: …@sha256:….',
     };
   const pushed = args.includes('push') ? positionalArguments(args).at(-1) : undefined;
   return pushed === undefined || /^[^/]+[.:][^/]*\/|^localhost\/|\{\{/u.test(pushed)
     ? null
     : {
-        message: `${pushed} names no registry, so it goes to the public default.`,
-        fix: 'Write the registry in front of the name.',
+        message: `${pushed} does not specify a registry, so it is pushed to the default public registry.`,
+        fix: 'Prefix the image name with the registry.',
       };
 };
 
@@ -104,8 +104,8 @@ export const followWithoutTimeout: Judge = ({ subject, command }) => {
     (!isContainer || command.args.includes('logs'));
   return follows && flag && subject.step?.block.timeout === undefined
     ? {
-        message: 'This command follows a log and never ends.',
-        fix: 'Use --since or --tail without following, or give the step a timeout.',
+        message: 'This command follows a log and never exits.',
+        fix: 'Use --since or --tail instead of following the log, or set a timeout on the step.',
       }
     : null;
 };
@@ -116,8 +116,8 @@ export const rolloutUndoRevision: Judge = ({ command }) =>
   !hasOption(command.args, '--to-revision') &&
   !command.args.some((arg) => /^(?:--dry-run(?:=(?:client|server))?|--help|-h)$/u.test(arg))
     ? {
-        message: 'rollout undo goes back to the previous version, which may be bad too.',
-        fix: 'Find the revision that worked and add --to-revision.',
+        message: 'rollout undo reverts to the previous revision, which may also be faulty.',
+        fix: 'Find the last known good revision and add --to-revision.',
       }
     : null;
 
@@ -138,8 +138,8 @@ export const rolloutRestartSelector: Judge = ({ subject, command }) =>
   kubectlWords(command.args).slice(0, 2).join(' ') === 'rollout restart' &&
   hasOption(command.args, '--selector', '-l')
     ? {
-        message: 'rollout restart --selector is refused by kubectl 1.20.',
-        fix: 'Name the deployments, or pin the version of kubectl with a tool check.',
+        message: 'rollout restart --selector is not supported by kubectl 1.20.',
+        fix: 'List the deployments by name, or pin the kubectl version with a tool check.',
       }
     : null;
 
@@ -186,7 +186,7 @@ export const kubectlNamespace: Judge = ({ command }) => {
   if (operands.some((word) => CLUSTER_WIDE.test(word))) return null;
   if (verb === 'cp' && operands.some((word) => /^[^/:]+\/[^:]+:/u.test(word))) return null; // NAMESPACE/POD:PATH
   return {
-    message: `kubectl ${verb} uses the namespace of the current context, which may be the wrong one.`,
-    fix: 'Add -n with the namespace.',
+    message: `kubectl ${verb} uses the namespace of the current context, which may not be the intended one.`,
+    fix: 'Specify the namespace with -n.',
   };
 };

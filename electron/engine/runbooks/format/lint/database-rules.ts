@@ -29,8 +29,8 @@ export const psqlSeveralStatements: Judge = ({ command }) => {
     ? null
     : {
         message:
-          'Several statements in one -c run in one transaction, in which databases cannot be dropped or created.',
-        fix: 'Give each statement a -c of its own.',
+          'Multiple statements in one -c run in a single transaction, where databases cannot be created or dropped.',
+        fix: 'Use a separate -c for each statement.',
       };
 };
 
@@ -58,14 +58,14 @@ export const psqlOnErrorStop: Judge = (found) => {
     ? null
     : {
         message: 'psql continues after errors and exits with 0, even if the dump is incomplete.',
-        fix: 'Add -v ON_ERROR_STOP=1 (and -1 for one transaction).',
+        fix: 'Add -v ON_ERROR_STOP=1 (and -1 for a single transaction).',
       };
 };
 
 export const pgRestoreRecoveryTarget: Judge = ({ command }) =>
   command.program === 'pg_restore' && command.args.some((arg) => arg.startsWith('--recovery-target'))
     ? {
-        message: 'pg_restore knows no recovery target: a dump has no points in time.',
+        message: 'pg_restore has no recovery target option. A dump does not support point-in-time recovery.',
         fix: 'Restore a base backup and replay the WAL, for example with pgbackrest --type=time --target=….',
       }
     : null;
@@ -74,15 +74,15 @@ export const pgbackrestTarget: Judge = ({ subject, command }) => {
   if (command.program !== 'pgbackrest') return null;
   if (hasOption(command.args, '--target-time'))
     return {
-      message: 'pgbackrest has no --target-time; restore then lacks its target.',
+      message: 'pgbackrest has no --target-time option, so the restore has no recovery target.',
       fix: 'Write --type=time --target="2026-04-25 14:30:00+00".',
     };
   const target = optionValue(command.args, '--target');
   if (target === undefined || !['time', undefined].includes(optionValue(command.args, '--type'))) return null;
   if (/\s?(?:UTC|GMT)$/iu.test(target))
     return {
-      message: 'pgbackrest cannot choose a backup for a target that ends with UTC.',
-      fix: 'Write the zone as +00: --target="2026-04-25 14:30:00+00".',
+      message: 'pgbackrest cannot select a backup for a recovery target that ends in UTC.',
+      fix: 'Write the time zone as +00: --target="2026-04-25 14:30:00+00".',
     };
   const plain = variablesIn(target)
     .map((name) => subject.draft.runbook.front.params?.[name])
@@ -90,8 +90,8 @@ export const pgbackrestTarget: Judge = ({ subject, command }) => {
   return plain === undefined
     ? null
     : {
-        message: 'This target is a datetime in a format that pgbackrest does not read.',
-        fix: 'Give the parameter format: postgres.',
+        message: 'This recovery target uses a datetime format that pgbackrest does not accept.',
+        fix: 'Set format: postgres on the parameter.',
       };
 };
 
@@ -107,8 +107,8 @@ export const psqlInPod: Judge = ({ command, used }) => {
       .some((word) => /^(?:--env=)?PG(?:USER|DATABASE|SERVICE)=|^(?:-u|--user)(?:=|$)/u.test(word));
   return inPod && !says
     ? {
-        message: 'psql in a pod connects with whatever account and database the pod has.',
-        fix: 'Name the account and the database: -U … -d ….',
+        message: 'psql in a pod connects with the pod\'s default user and database.',
+        fix: 'Specify the user and database: -U … -d ….',
       }
     : null;
 };
@@ -122,7 +122,7 @@ export const selectUnasserted: Judge = ({ subject, command, used }) => {
   return command.program === 'psql' &&
     sqlOf(command.args).some((sql) => /^\s*(?:select|with|show|table)\b/iu.test(sql) && !ACTING_QUERY.test(sql))
     ? {
-        message: 'This query exits with 0 whatever it finds.',
+        message: 'This query exits with 0 regardless of its result.',
         fix: 'Add verify, for example [{number: {min: 1}}] with psql -At.',
       }
     : null;

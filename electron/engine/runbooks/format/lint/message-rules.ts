@@ -42,10 +42,10 @@ export function* backTooEarly({ runbook, steps }: RunbookDraft): Iterable<LintFi
     yield warningAt(
       locate(['id']),
       'back-too-early',
-      'This message says that the service is back, but it can be sent without the step that proves it.',
+      'This message announces the recovery, but it can be sent without the step that verifies it.',
       proofs.length === 0
-        ? 'Put it after the step with restores_service, or name that step in needs.'
-        : 'A decision or a condition skips that step. Give the message a matching when.',
+        ? 'Move it after the step with restores_service, or add that step to needs.'
+        : 'A decision or condition can skip that step. Add a matching when to the message.',
     );
   }
 }

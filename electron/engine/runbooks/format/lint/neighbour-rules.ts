@@ -71,8 +71,8 @@ function* judgeCalls(draft: RunbookDraft, neighbours: OtherRunbooks): Iterable<L
     const called = neighbours.get(block.runbook);
     if (called === undefined) {
       const meant = closestWord(block.runbook, neighbours.keys());
-      const fix = meant === null ? 'Put its file into the same folder.' : `Did you mean ${meant}?`;
-      yield errorAt(at, 'unknown-runbook', `There is no runbook ${block.runbook} in the folder of this runbook.`, fix);
+      const fix = meant === null ? 'Put its file in the same folder.' : `Did you mean ${meant}?`;
+      yield errorAt(at, 'unknown-runbook', `Runbook ${block.runbook} was not found in this runbook's folder.`, fix);
       continue;
     }
     const trail = callsBack(called, draft.runbook.front.id, neighbours);
@@ -81,13 +81,13 @@ function* judgeCalls(draft: RunbookDraft, neighbours: OtherRunbooks): Iterable<L
       yield errorAt(
         at,
         'call-cycle',
-        `These runbooks call each other in a circle: ${circle}.`,
+        `Circular runbook call: ${circle}.`,
         'Remove one of the calls.',
       );
       continue;
     }
     const params = called.front.params ?? {};
-    const known = `It has ${Object.keys(params).join(', ') || 'none'}.`;
+    const known = `Available parameters: ${Object.keys(params).join(', ') || 'none'}.`;
     for (const name of Object.keys(block.params ?? {}))
       if (!Object.hasOwn(params, name))
         yield errorAt(
@@ -102,7 +102,7 @@ function* judgeCalls(draft: RunbookDraft, neighbours: OtherRunbooks): Iterable<L
         yield errorAt(
           at,
           'missing-field',
-          `${block.runbook} needs the parameter ${name}.`,
+          `${block.runbook} requires the parameter ${name}.`,
           `Add params: {${name}: …}.`,
         );
     }
@@ -110,20 +110,20 @@ function* judgeCalls(draft: RunbookDraft, neighbours: OtherRunbooks): Iterable<L
       yield errorAt(
         locate(['params', name]),
         'rehearsal-hits-production',
-        `In a rehearsal this takes the place of the value that ${block.runbook} has for rehearsals.`,
-        'Give it from a parameter with a rehearsal value, or leave it out.',
+        `In a rehearsal, this overrides the rehearsal value defined in ${block.runbook}.`,
+        'Pass a parameter that has a rehearsal value, or omit it.',
       );
     for (const { step, name } of needsOfCall(called, new Set(draft.runbook.front.lost), neighbours)) {
-      const message = `The step ${step} needs ${name}, which is down in this scenario, so it would wait forever.`;
-      yield warningAt(at, 'lost-dependency', message, 'Give that step an alternate, or remove needs_alive.');
+      const message = `Step ${step} depends on ${name}, which is down in this scenario, so it would wait forever.`;
+      yield warningAt(at, 'lost-dependency', message, 'Add an alternate to that step, or remove needs_alive.');
     }
     const early = findEarlyMessage(draft.runbook, step, called);
     if (early !== undefined)
       yield warningAt(
         at,
         'back-too-early',
-        `The step ${early.id} of ${block.runbook} says that the service is back, while this runbook is not done.`,
-        'Call a part without that step, or give the step a condition that this call switches off.',
+        `Step ${early.id} of ${block.runbook} announces the recovery before this runbook has finished.`,
+        'Call a part that excludes that step, or add a condition to the step and disable it in this call.',
       );
     for (const { path, message, fix } of findUnrehearsedSteps(draft.runbook, step, called, (id) => neighbours.get(id)))
       yield warningAt(locate(path), 'call-not-rehearsed', message, fix);
@@ -194,13 +194,13 @@ function judgePeople(draft: RunbookDraft): LintFinding[] {
           at,
           'unknown-file',
           contacts,
-          `Correct ${file}. Write it like this: GROUP: [{ name: Ann Smith, phone: '+49 711 2345' }].`,
+          `Fix ${file}. Expected format: GROUP: [{ name: Ann Smith, phone: '+49 711 2345' }].`,
         ),
       ];
     const groups = Object.keys(contacts);
     return group === undefined || groups.includes(group)
       ? []
-      : [errorAt(at, 'unknown-group', `${file} has no group ${group}.`, `It has ${groups.join(', ') || 'none'}.`)];
+      : [errorAt(at, 'unknown-group', `${file} has no group ${group}.`, `Available groups: ${groups.join(', ') || 'none'}.`)];
   });
 }
 
@@ -220,6 +220,6 @@ function judgeTemplateFiles(draft: RunbookDraft): LintFinding[] {
 }
 
 function missingFile(at: TextPosition, file: string): LintFinding {
-  const message = `${file} does not exist in the folder of the runbook.`;
+  const message = `${file} was not found in the runbook's folder.`;
   return errorAt(at, 'unknown-file', message, 'Create the file, or correct the path.');
 }

@@ -60,8 +60,8 @@ function* overRto(draft: RunbookDraft): Iterable<LintFinding> {
   yield warningAt(
     draft.front(['targets', 'rto']),
     'budget-over-rto',
-    `The budgets on the longest way add up to ${formatRunbookDuration(seconds)}, and the RTO is ${rto}.`,
-    'Shorten budgets that were measured shorter, let steps run side by side, mark the step that restores service, or change the target.',
+    `The step budgets on the critical path add up to ${formatRunbookDuration(seconds)}, which exceeds the RTO of ${rto}.`,
+    'Reduce budgets that exceed measured times, run steps in parallel, mark the step that restores service, or change the RTO.',
   );
 }
 
@@ -79,8 +79,8 @@ function* phaseBudgets(draft: RunbookDraft): Iterable<LintFinding> {
     yield warningAt(
       { line: phase.line, column: 1 },
       'phase-over-budget',
-      `The steps of "${phase.title}" add up to ${formatRunbookDuration(seconds)}, and the phase has ${phase.budget}.`,
-      'Change the budgets of the steps or of the phase.',
+      `The step budgets in "${phase.title}" add up to ${formatRunbookDuration(seconds)}, which exceeds the stage budget of ${phase.budget}.`,
+      'Adjust the step budgets or the stage budget.',
     );
   }
 }
@@ -121,7 +121,7 @@ function* staleReview(draft: RunbookDraft, at: Date): Iterable<LintFinding> {
     draft.front(['reviewed']),
     'review-stale',
     `The review was due on ${due.toISOString().slice(0, 10)}.`,
-    'Read the runbook against the system, then set reviewed to the day.',
+    'Review the runbook against the current system, then update the reviewed date.',
   );
 }
 
@@ -135,7 +135,7 @@ function* lostSources(draft: RunbookDraft): Iterable<LintFinding> {
     yield warningAt(
       draft.front(['secrets', name]),
       'lost-dependency',
-      `The secret ${name} would not be available: every source needs something that is down in this scenario.`,
+      `The secret ${name} would be unavailable, because all of its sources depend on something that is down in this scenario.`,
       'Add a source that is always available: escrow, a file on the kit, or prompt.',
     );
   }
@@ -149,7 +149,7 @@ function* uncovered(draft: RunbookDraft): Iterable<LintFinding> {
       draft.front(['components', index]),
       'component-uncovered',
       `No check covers ${component.id}.`,
-      'Add covered_by with a check, or covers on the check.',
+      'Add covered_by to the component, or covers to a check.',
     );
   }
 }
@@ -175,8 +175,8 @@ function* captureOrder(draft: RunbookDraft): Iterable<LintFinding> {
           yield warningAt(
             locate([...path, index]),
             'capture-order',
-            `${name} comes from ${[...from].join(' or ')}, which may not have finished before this step.`,
-            'Add it to needs.',
+            `${name} is set by ${[...from].join(' or ')}, which may not finish before this step starts.`,
+            'Add that step to needs.',
           );
         }
   }
@@ -187,13 +187,13 @@ function* placeholderDefaults(draft: RunbookDraft): Iterable<LintFinding> {
     const text = param.default === undefined ? '' : String(param.default);
     const found = findPlaceholder(text);
     if (found === null && (param.type !== 'datetime' || text === '')) continue;
-    const fault = found === null ? 'is a date, which is wrong on every other day' : `contains a placeholder: ${found}`;
+    const fault = found === null ? 'is a fixed date, which will be wrong on any other day' : `contains a placeholder: ${found}`;
     const at = draft.front(['params', name, 'default']);
     yield warningAt(
       at,
       'placeholder',
-      `The default of ${name} ${fault}.`,
-      'Remove the default and write required: true.',
+      `The default value of ${name} ${fault}.`,
+      'Remove the default and set required: true.',
     );
   }
 }
@@ -204,8 +204,8 @@ function* fingerprints(draft: RunbookDraft): Iterable<LintFinding> {
     yield warningAt(
       draft.front(['secrets', name, 'fingerprint']),
       'placeholder',
-      `The fingerprint of ${name} is not sha256: and 64 hex digits.`,
-      'Write the SHA-256 of the right value.',
+      `The fingerprint of ${name} is invalid. Expected sha256: followed by 64 hex digits.`,
+      'Use the SHA-256 hash of the correct value.',
     );
   }
 }
@@ -222,8 +222,8 @@ function* unreadSchedules(draft: RunbookDraft): Iterable<LintFinding> {
     yield warningAt(
       locate(['schedule']),
       'schedule',
-      `The schedule "${block.schedule}" cannot be read, so late backups would not be noticed.`,
-      'Write 4h, daily, weekdays, "every 2 days", or the five fields of cron: 0 2 * * *.',
+      `The schedule "${block.schedule}" is invalid, so late backups would not be detected.`,
+      'Use 4h, daily, weekdays, "every 2 days", or a five-field cron expression such as 0 2 * * *.',
     );
   }
 }
@@ -238,8 +238,8 @@ function* suggestLines({ runbook, front }: RunbookDraft): Iterable<LintFinding> 
   yield warningAt(
     front(['id']),
     'pace',
-    `The operator has to start each of the ${commands} commands with Enter.`,
-    'Write pace: lines in the front matter: Enter then starts a whole phase. To keep it as it is, write pace: steps.',
+    `The operator has to press Enter for each of the ${commands} commands.`,
+    'Set pace: lines in the front matter to start an entire stage with Enter. To keep the current behaviour, set pace: steps.',
   );
 }
 

@@ -33,8 +33,8 @@ function* findMissingValues(caller: Runbook, { params = {} }: Call): Iterable<Un
       if (from.length === 0 || from.some(({ block }) => yieldsInRehearsal(block))) continue;
       yield {
         path: ['params', param],
-        message: `In a rehearsal {{${name}}} has no value: ${from.map(({ id }) => id).join(' and ')} is not run then.`,
-        fix: 'Let rehearsals run that step, or add modes: {rehearsal: simulate} here too.',
+        message: `{{${name}}} is not set in a rehearsal, because rehearsals do not run ${from.map(({ id }) => id).join(' and ')}.`,
+        fix: 'Enable that step in rehearsals, or add modes: {rehearsal: simulate} here too.',
       };
     }
 }
@@ -61,8 +61,8 @@ function* refusedBelow(called: Runbook, find: Find): Iterable<Unrehearsed> {
       if (misaimed.length !== 0)
         yield {
           path: ['runbook'],
-          message: `A rehearsal stops at ${front.id}/${id}: ${misaimed.join(', ')} would make ${next?.front.id ?? ''} use the production system.`,
-          fix: 'Correct that call, or add modes: {rehearsal: simulate} (or skip) to this step.',
+          message: `A rehearsal would stop at ${front.id}/${id}: ${misaimed.join(', ')} would make ${next?.front.id ?? ''} use the production system.`,
+          fix: 'Fix that call, or add modes: {rehearsal: simulate} (or skip) to this step.',
         };
     }
 }
@@ -76,8 +76,8 @@ function* scratchThatClashes(caller: Runbook, called: Runbook, find: Find): Iter
       if (mine === undefined || mine === kind) continue;
       yield {
         path: ['runbook'],
-        message: `In a rehearsal scratch.${name} is the ${mine} of this runbook, and ${front.id} wants a ${kind}.`,
-        fix: 'Give one of the two another name.',
+        message: `In a rehearsal, scratch.${name} is of kind ${mine} as defined in this runbook, but ${front.id} expects kind ${kind}.`,
+        fix: 'Rename one of them.',
       };
     }
 }

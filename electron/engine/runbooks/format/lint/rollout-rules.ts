@@ -17,7 +17,7 @@ export function* rolloutCheck(subject: LintSubject): SubjectAdvice {
   );
   if (later.some(({ block }) => followsRollout(block, changed.name, commands))) return;
   yield {
-    message: `kubectl ${changed.verb} returns while the pods are still changing, and nothing looks at them afterwards.`,
+    message: `kubectl ${changed.verb} returns while the pods are still updating, and no later step checks them.`,
     fix: changed.down
       ? 'Add a wait_until or a step with kubectl wait --for=delete.'
       : 'Add a step with kubectl rollout status and --timeout.',

@@ -40,8 +40,8 @@ export const printsSecret: Judge = ({ subject, command, used }) => {
   const prints = kube || PRINTERS.some(([program, pattern]) => program === command.program && pattern.test(line));
   return prints
     ? {
-        message: `${command.program} prints the secret, and the record keeps the output of steps.`,
-        fix: 'Use a step of kind secret: its output is kept only in memory.',
+        message: `${command.program} prints the secret, and step output is stored in the audit log.`,
+        fix: 'Use a step of kind secret, whose output is only kept in memory.',
       }
     : null;
 };
@@ -71,7 +71,7 @@ export const plainSecret: Judge = (found) => {
   return arg === undefined
     ? null
     : {
-        message: `${arg.slice(0, arg.indexOf('=', arg.startsWith('--env=') ? 6 : 0))} puts a secret on the command line, where other programs and the record can see it.`,
+        message: `${arg.slice(0, arg.indexOf('=', arg.startsWith('--env=') ? 6 : 0))} puts a secret on the command line, where it is visible to other processes and in the audit log.`,
         fix: 'Use env: {NAME: {secret: …}}, stdin: {secret: …}, or {{secret_file:NAME}}.',
       };
 };
@@ -88,8 +88,8 @@ export const passwordByPattern: Judge = ({ command }) => {
   return isCut
     ? {
         message:
-          'A password that is cut out of a connection string comes out empty or encoded when the string is spelt otherwise.',
-        fix: 'Hand the whole string to the tool (psql and pg_restore read it), or keep the password as a secret of its own.',
+          'A password extracted from a connection string may be empty or still encoded if the format of the string changes.',
+        fix: 'Pass the full connection string to the tool (psql and pg_restore accept it), or store the password as a separate secret.',
       }
     : null;
 };

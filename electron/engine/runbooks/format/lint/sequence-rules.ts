@@ -58,8 +58,8 @@ function* restoreWithoutCopy(step: Placed, earlier: Placed[], later: Placed[]): 
   yield warningAt(
     step.subject.locate(['id']),
     'restore-without-copy',
-    'This replaces a database, and no step before it keeps a copy. Everything newer than the backup would be lost for good.',
-    'Before it, dump or rename what is there, under a name that a second run cannot overwrite.',
+    'This step overwrites a database, and no earlier step saves a copy. Any data newer than the backup would be permanently lost.',
+    'Dump or rename the existing database first, using a name that a second run cannot overwrite.',
   );
 }
 
@@ -99,7 +99,7 @@ function* waitForLater(step: Placed, earlier: Placed[], later: Placed[]): Iterab
     yield warningAt(
       step.subject.locate(['id']),
       'wait-for-later',
-      `This waits for ${name ?? kind}, which only the later step ${maker.subject.id} creates. It would run out of time.`,
+      `This step would time out waiting for ${name ?? kind}, which is not created until step ${maker.subject.id}.`,
       `Move the wait after ${maker.subject.id}.`,
     );
   }
@@ -131,8 +131,8 @@ function* parameterTooEarly(draft: RunbookDraft, steps: Placed[]): Iterable<Lint
       yield warningAt(
         draft.front(['params', name], 'key'),
         'parameter-too-early',
-        `${name} is asked for at the start, but this address exists only after the step ${maker.subject.id}.`,
-        'Read the address in a step after it, and keep it with capture.',
+        `${name} is requested at the start of the run, but this address does not exist until step ${maker.subject.id} has run.`,
+        'Look up the address in a later step, and save it with capture.',
       );
   }
 }

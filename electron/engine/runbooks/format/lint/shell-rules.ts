@@ -81,8 +81,8 @@ export const globInArgv: Judge = ({ command }) => {
   return found === undefined
     ? null
     : {
-        message: `"${found}" is not expanded, because no shell runs this command.`,
-        fix: 'Name the file, or use a parameter of type file with a glob.',
+        message: `"${found}" is not expanded, because this command does not run in a shell.`,
+        fix: 'Specify the file name, or use a parameter of type file with a glob.',
       };
 };
 
@@ -115,15 +115,15 @@ export const substitutionInArgv: Judge = (found) => {
   );
   if (arg !== undefined)
     return {
-      message: `"${arg}" is not expanded, because no shell runs this command.`,
-      fix: 'Make it a parameter or a capture of an earlier step, and write {{name}}.',
+      message: `"${arg}" is not expanded, because this command does not run in a shell.`,
+      fix: 'Use a parameter or a capture from an earlier step, and refer to it as {{name}}.',
     };
   const home = found.used.argv.find((word) => /^~(?:\/|$)/u.test(word));
   return home === undefined
     ? null
     : {
-        message: `"${home}" is not expanded, because no shell runs this command.`,
-        fix: 'Write the full path, or make it a parameter.',
+        message: `"${home}" is not expanded, because this command does not run in a shell.`,
+        fix: 'Use an absolute path or a parameter.',
       };
 };
 
@@ -143,8 +143,8 @@ export const shellSyntaxInArgv: Judge = (found) => {
   return word === undefined
     ? null
     : {
-        message: `"${word}" has no effect here, because no shell runs this command.`,
-        fix: 'Use pipe, stdin, or several steps.',
+        message: `"${word}" has no effect, because this command does not run in a shell.`,
+        fix: 'Use pipe, stdin or separate steps.',
       };
 };
 
@@ -160,8 +160,8 @@ export const shell: Judge = ({ command }) =>
         !command.args.some((arg) => /^--(?:version|help)$/u.test(arg))))) ||
   (command.program === 'su' && inlineShellScript('su', command.args) !== null)
     ? {
-        message: `${command.program} runs its commands as text: values can be misread, and the record does not show the commands.`,
-        fix: 'Write each program in run, and connect them with pipe or stdin.',
+        message: `${command.program} runs an inline script. Values can be misinterpreted, and the audit log does not show the individual commands.`,
+        fix: 'Specify each program with run, and connect them with pipe or stdin.',
       }
     : null;
 
@@ -218,8 +218,8 @@ export const opaqueScript: Judge = ({ subject, command, used }) => {
   return file === undefined || PACKAGED.test(file) || command.inside.some(isShell) || isPinned(subject.draft, file)
     ? null
     : {
-        message: `The commands in ${file} cannot be seen in the runbook, in approvals or in the record.`,
-        fix: 'Write the commands as steps. If you need the script, check its SHA-256 first.',
+        message: `The commands in ${file} are not visible in the runbook, in approvals or in the audit log.`,
+        fix: 'Convert the commands to steps. If you need the script, verify its SHA-256 hash first.',
       };
 };
 
@@ -233,7 +233,7 @@ export const shellWord: Judge = ({ used, command }) => {
         : null;
   return word === null
     ? null
-    : { message: `${word} is a shell command, not a program.`, fix: 'Use cwd or env in the step.' };
+    : { message: `${word} is a shell builtin, not a program.`, fix: 'Use cwd or env in the step.' };
 };
 
 /** Returns the program, or the script passed to an interpreter, if its path is relative. */
@@ -296,8 +296,8 @@ export const relativePath: Judge = (found) => {
   return path === undefined
     ? null
     : {
-        message: `${path} is searched in the working folder of the step ({{run_dir}}, or cwd).`,
-        fix: 'Write {{runbook_dir}}/… or an absolute path.',
+        message: `${path} is resolved relative to the step's working directory ({{run_dir}} or cwd).`,
+        fix: 'Use {{runbook_dir}}/… or an absolute path.',
       };
 };
 
@@ -318,5 +318,5 @@ export const placeholder: Judge = (found) => {
   );
   return word === undefined || ['mktemp'].includes(found.command.program)
     ? null
-    : { message: `"${word}" contains a placeholder: ${findPlaceholder(word) ?? ''}.`, fix: 'Make it a parameter.' };
+    : { message: `"${word}" contains a placeholder: ${findPlaceholder(word) ?? ''}.`, fix: 'Replace it with a parameter.' };
 };

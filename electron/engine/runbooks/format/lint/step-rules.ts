@@ -30,8 +30,8 @@ import { stageOrderOf } from '../../../../contract/step.ts';
 function* unreviewed({ step }: LintSubject): SubjectAdvice {
   if (step?.block.unreviewed !== true) return;
   yield {
-    message: 'Nobody has reviewed this imported step, so the runbook cannot run.',
-    fix: 'Read the step, then delete this line.',
+    message: 'This imported step has not been reviewed, so the runbook cannot run.',
+    fix: 'Review the step, then delete this line.',
     path: ['unreviewed'],
   };
 }
@@ -39,8 +39,8 @@ function* unreviewed({ step }: LintSubject): SubjectAdvice {
 function* noBudget({ step }: LintSubject): SubjectAdvice {
   if (step === null || step.block.budget !== undefined || step.block.teardown === true) return;
   yield {
-    message: `The step ${step.id} has no budget, so nobody sees when it is late.`,
-    fix: 'Add budget: the time that it took in the last drill.',
+    message: `Step ${step.id} has no budget, so an overrun cannot be detected.`,
+    fix: 'Set budget to the time that the step took in the last exercise.',
   };
 }
 
@@ -97,8 +97,8 @@ function* restoreWithoutVerify(subject: LintSubject): SubjectAdvice {
     .find((program) => program !== null);
   if (what !== undefined)
     yield {
-      message: `${what} can exit with 0 without restoring the data, and nothing checks the data.`,
-      fix: 'Add "verify:" to this step, and check the row count and the date of the newest row.',
+      message: `${what} can exit with 0 without restoring the data, and the result is not verified.`,
+      fix: 'Add "verify:" to this step, and check the row count and the date of the latest row.',
     };
 }
 
@@ -131,8 +131,8 @@ function* ungated({ step, argvs, draft }: LintSubject): SubjectAdvice {
     const why = destructiveEffectOfKind(block) ?? used.commands.map(destructiveEffect).find((found) => found !== null);
     if (why !== undefined && why !== null) {
       yield {
-        message: `This step starts without a confirmation, although ${why}.`,
-        fix: 'Add point_of_no_return: true, or approve with the roles that must approve it.',
+        message: `This step runs without confirmation, although ${why}.`,
+        fix: 'Add point_of_no_return: true, or add approve with the required roles.',
         path: used.path,
       };
       return;
@@ -150,7 +150,7 @@ function* pipeHidesExit(subject: LintSubject): SubjectAdvice {
   if (last === 'grep' && end.some((word) => /^(?:-[a-zA-Z]*q[a-zA-Z]*|--quiet|--silent)$/u.test(word))) return;
   if (['head', 'tail', 'grep', 'cut', 'less', 'more', 'sort', 'uniq', 'wc'].includes(last))
     yield {
-      message: `The result of ${last} at the end of a pipe does not show whether the other programs worked.`,
+      message: `The exit code of ${last} at the end of a pipeline does not show whether the other commands succeeded.`,
       fix: 'Add verify with the expected output.',
       path: ['pipe'],
     };
@@ -177,8 +177,8 @@ function* awsAsync(subject: LintSubject): SubjectAdvice {
   );
   if (!waits)
     yield {
-      message: `aws … ${action} returns before it has finished.`,
-      fix: 'Add a wait_until that looks at the state, or a step with aws … wait.',
+      message: `aws … ${action} returns before the operation has finished.`,
+      fix: 'Add a wait_until that polls the status, or a step with aws … wait.',
     };
 }
 
@@ -205,7 +205,7 @@ function* rdsNoInstance(subject: LintSubject): SubjectAdvice {
     .some(({ block }) => commandLinesOf(block).some(({ argv }) => argv.includes('create-db-instance')));
   if (!made)
     yield {
-      message: 'The restored cluster has no instance, so nobody can use it.',
+      message: 'The restored cluster has no instance, so it cannot accept connections.',
       fix: 'Add a step with aws rds create-db-instance --db-cluster-identifier …, and wait until it is available.',
     };
 }
@@ -218,8 +218,8 @@ function* copyUnverified(subject: LintSubject): SubjectAdvice {
   );
   if (copies)
     yield {
-      message: 'kubectl cp may stop in the middle of a file and end with exit 0.',
-      fix: 'Add verify: compare size or checksum on both sides.',
+      message: 'kubectl cp can truncate a file and still exit with 0.',
+      fix: 'Add verify to compare the size or checksum of the source and destination.',
     };
 }
 
@@ -238,7 +238,7 @@ function* terraformInit({ step, argvs, draft }: LintSubject): SubjectAdvice {
     .flatMap(({ block }) => (block.kind === 'run' && block.run !== undefined ? [block.run] : []));
   if (!runs('init', earlier))
     yield {
-      message: 'terraform needs init first, and no earlier step does it.',
+      message: 'No earlier step runs terraform init, which is required first.',
       fix: 'Add a step with terraform init.',
     };
 }
@@ -254,7 +254,7 @@ function* silentVerify({ step }: LintSubject): SubjectAdvice {
   if (first < 0) return;
   yield {
     message: `A ${kind === 'run' ? 'background' : kind} step has no output, so this check can never pass.`,
-    fix: 'Let the item ask for itself: {run: [argv…], expect: …} or {file: path, …}.',
+    fix: 'Give the assertion its own source: {run: [argv…], expect: …} or {file: path, …}.',
     path: ['verify', first],
   };
 }
@@ -266,11 +266,11 @@ function* lostDependency({ step, check, draft }: LintSubject): SubjectAdvice {
   );
   if (down.length !== 0)
     yield {
-      message: `It needs ${down.join(' and ')}, which ${down.length === 1 ? 'is' : 'are'} down in this scenario.`,
+      message: `This depends on ${down.join(' and ')}, which ${down.length === 1 ? 'is' : 'are'} down in this scenario.`,
       fix:
         step === null
-          ? 'Keep a copy of what it checks on this laptop or outside the lost systems.'
-          : 'Add an alternate for the time when it is down.',
+          ? 'Keep a copy of the checked resource on this laptop or outside the lost systems.'
+          : 'Add an alternate to use when the dependency is down.',
       path: ['needs_alive'],
     };
 }
@@ -283,8 +283,8 @@ function* dangerousEnv({ step }: LintSubject): SubjectAdvice {
   yield* Object.keys(step.block.env ?? {})
     .filter((name) => DANGEROUS_ENV.test(name))
     .map((name) => ({
-      message: `${name} makes a program load other code.`,
-      fix: 'Remove it, and write the full path of the program instead.',
+      message: `${name} can cause a program to load different code.`,
+      fix: 'Remove it, and use the program\'s absolute path instead.',
       path: ['env', name],
     }));
 }
@@ -300,7 +300,7 @@ function* secretInEnvText({ step }: LintSubject): SubjectAdvice {
       !value.startsWith('/')
     )
       yield {
-        message: `${name} holds a secret in plain text, in a file that is copied and printed.`,
+        message: `${name} contains a plaintext secret, and runbooks are copied and printed.`,
         fix: 'Use {secret: NAME}.',
         path: ['env', name],
       };
@@ -316,7 +316,7 @@ function* emptyPlaceholder({ check }: LintSubject): SubjectAdvice {
     )
       yield {
         message: `"${value}" contains a placeholder: ${findPlaceholder(value) ?? ''}.`,
-        fix: 'Fill it in, or make it a parameter.',
+        fix: 'Replace it with a value or a parameter.',
         path: [key],
       };
 }

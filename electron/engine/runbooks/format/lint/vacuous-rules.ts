@@ -46,7 +46,7 @@ export function* vacuous(subject: LintSubject): SubjectAdvice {
     if (why !== null)
       yield {
         message: `This check always passes: ${why}.`,
-        fix: 'Check something that is only true for a good result.',
+        fix: 'Assert something that is only true on success.',
         path,
       };
   }
@@ -75,7 +75,7 @@ function holdsAlways(item: PlacedAssertion['item']): string | null {
       item.expect === undefined
       ? `${item.run.join(' ')} always succeeds`
       : null;
-  return 'query' in item && (item.capture ?? item.max_age) === undefined ? 'nothing is said about the answer' : null;
+  return 'query' in item && (item.capture ?? item.max_age) === undefined ? 'the query result is not checked' : null;
 }
 
 /** Counts are never negative, so a lower bound of zero always passes. */

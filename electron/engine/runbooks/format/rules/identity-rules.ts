@@ -26,9 +26,9 @@ export function* checkFormerIds({ runbook, former, broken }: RunbookDraft): Iter
   for (const [old, path] of Object.entries(runbook.former?.renamed ?? {})) {
     const [first = ''] = path.split('/');
     const at = former(['renamed', old]);
-    if (!known.has(first)) yield errorAt(at, 'unknown-step', `There is no step ${first}.`, 'Name a step of this file.');
+    if (!known.has(first)) yield errorAt(at, 'unknown-step', `Unknown step: ${first}.`, 'Specify a step defined in this file.');
     else if (old.endsWith('*') !== path.endsWith('*'))
-      yield errorAt(at, 'former-ids', `Only one of ${old} and ${path} ends with *.`, 'Write it in both, or in none.');
+      yield errorAt(at, 'former-ids', `Only one of ${old} and ${path} ends with *.`, 'Use * in both or in neither.');
   }
 }
 
@@ -49,8 +49,8 @@ export function repeated(all: readonly { id: string; at: TextPosition }[], what:
             errorAt(
               at,
               `duplicate-${what}`,
-              `The ${what} ${id} is already used in ${lineMark(earlier.line)}.`,
-              `Choose another ${what}. Every ${what} in a file must be different.`,
+              `The ${what} ${id} is already used on ${lineMark(earlier.line)}.`,
+              `Choose a different ${what}. Each ${what} must be unique within the file.`,
             ),
           ];
     });
@@ -71,7 +71,7 @@ export function checkUniqueNames(draft: RunbookDraft): LintFinding[] {
         errorAt(
           at,
           'duplicate-name',
-          `${name} is ${meaning} here and ${earlier.meaning} on ${lineMark(earlier.line)}.`,
+          `${name} is ${meaning} here, but ${earlier.meaning} on ${lineMark(earlier.line)}.`,
           'Choose another name.',
         ),
       );

@@ -12,12 +12,12 @@ export function checkNeedsExist(draft: RunbookDraft): LintFinding[] {
     (step.block.needs ?? []).flatMap((need, index) => {
       const at = locate(['needs', index]);
       if (need === step.id)
-        return [errorAt(at, 'needs-self', `The step ${step.id} needs itself.`, 'Remove it from needs.')];
+        return [errorAt(at, 'needs-self', `Step ${step.id} depends on itself.`, 'Remove it from needs.')];
       if (!ids.has(need) && !draft.broken.has(need))
-        return [errorAt(at, 'unknown-step', `There is no step ${need}.`, 'Name a step of this file.')];
+        return [errorAt(at, 'unknown-step', `Unknown step: ${need}.`, 'Specify a step defined in this file.')];
       return step.block.needs?.indexOf(need) === index
         ? []
-        : [errorAt(at, 'needs-twice', `${need} is named twice.`, 'Remove one.')];
+        : [errorAt(at, 'needs-twice', `${need} is listed twice.`, 'Remove the duplicate.')];
     }),
   );
 }
@@ -66,8 +66,8 @@ function cycle(draft: RunbookDraft, steps: readonly Step[]): LintFinding {
   return errorAt(
     at,
     'needs-cycle',
-    `These steps wait for each other: ${circle.join(' needs ')} needs ${steps[0]?.id ?? ''}.`,
-    'Remove one of the needs.',
+    `Circular dependency: ${circle.join(' needs ')} needs ${steps[0]?.id ?? ''}.`,
+    'Remove one of these dependencies from needs.',
   );
 }
 
@@ -79,15 +79,15 @@ export function checkJumpsForward(draft: RunbookDraft): LintFinding[] {
       if (there === undefined)
         return draft.broken.has(target)
           ? []
-          : [errorAt(locate(path), 'unknown-step', `There is no step ${target}.`, 'Name a step of this file.')];
+          : [errorAt(locate(path), 'unknown-step', `Unknown step: ${target}.`, 'Specify a step defined in this file.')];
       return there > index
         ? []
         : [
             errorAt(
               locate(path),
               'goto-back',
-              `goto leads back to ${target}, but it can only go forward.`,
-              'Name a later step, or use on_fail.retry to try again.',
+              `goto jumps back to ${target}, but only forward jumps are allowed.`,
+              'Specify a later step, or use on_fail.retry to retry.',
             ),
           ];
     }),
@@ -124,8 +124,8 @@ export function checkStepsReachable(draft: RunbookDraft): LintFinding[] {
         errorAt(
           at,
           'unreachable',
-          `The step ${skipped.id} never runs: every option of ${step.id} skips it.`,
-          'Let an option lead to it, or remove the step.',
+          `Step ${skipped.id} is unreachable, because every option of ${step.id} skips it.`,
+          'Add an option that leads to it, or remove the step.',
         ),
       );
     }

@@ -35,7 +35,7 @@ export function checkReferencesExist(draft: RunbookDraft): LintFinding[] {
     const meant = closestWord(name, known);
     const some = known.size === 0 ? '' : `: ${[...known].slice(0, 8).join(', ')}`;
     const fix = meant === null ? `Define it in this file, or use an existing one${some}.` : `Did you mean ${meant}?`;
-    findings.push(errorAt(locate(path), `unknown-${what.replaceAll(' ', '-')}`, `There is no ${what} ${name}.`, fix));
+    findings.push(errorAt(locate(path), `unknown-${what.replaceAll(' ', '-')}`, `Unknown ${what}: ${name}.`, fix));
   };
   const adder =
     (locate: FieldLocator): Add =>
@@ -116,12 +116,12 @@ export function checkRpoCapture(draft: RunbookDraft): LintFinding[] {
         at,
         'unknown-capture',
         `No step captures ${name}.`,
-        'Capture the time of the newest recovered row in a step, with type datetime.',
+        'Add a capture of type datetime for the timestamp of the latest recovered row.',
       ),
     ];
   return types.every((type) => type === 'datetime')
     ? []
-    : [errorAt(at, 'rpo-from', `${name} is not captured as a datetime.`, 'Give the capture type datetime.')];
+    : [errorAt(at, 'rpo-from', `${name} is not captured as a datetime.`, 'Set type: datetime on the capture.')];
 }
 
 export function comesFromEscrow(sources: readonly SecretSource[] | undefined): boolean {

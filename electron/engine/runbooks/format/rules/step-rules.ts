@@ -22,24 +22,24 @@ export function* checkChecks(draft: RunbookDraft): Iterable<LintFinding> {
 }
 
 function* kindFaults(block: StepBlock, locate: FieldLocator): Iterable<LintFinding> {
-  const keepOne = 'Keep one of the two.';
+  const keepOne = 'Specify exactly one of them.';
   if (block.kind === 'run') yield* runFaults(block, locate);
   if (block.kind === 'check' && typeof block.check !== 'string')
     yield* probeFaults(block.check, (path) => locate(['check', ...path]));
   if (block.kind === 'wait' && !exactlyOne([block.for, block.wait_until]))
-    yield errorAt(locate(['kind']), 'wait-for', 'A wait step needs either for or wait_until, not both.', keepOne);
+    yield errorAt(locate(['kind']), 'wait-for', 'A wait step requires either for or wait_until, but not both.', keepOne);
   if (block.kind === 'decide' && Object.keys(block.options).length === 0)
     yield errorAt(
       locate(['options']),
       'decide-options',
       'This decision has no options.',
-      'Give at least one option: {id: {label}}.',
+      'Add at least one option: {id: {label}}.',
     );
   if (block.kind === 'notify' && block.template !== undefined && block.template_file !== undefined)
     yield errorAt(
       locate(['template_file']),
       'notify-template',
-      'A notification needs either template or template_file, not both.',
+      'A notify step requires either template or template_file, but not both.',
       keepOne,
     );
 }
@@ -49,11 +49,11 @@ function* runFaults(block: StepOf<'run'>, locate: FieldLocator): Iterable<LintFi
     yield errorAt(
       locate(['kind']),
       'run-or-pipe',
-      'A run step needs either run or pipe, not both.',
-      'Give the argv in run, or several of them in pipe.',
+      'A run step requires either run or pipe, but not both.',
+      'Use run for a single command, or pipe for a pipeline.',
     );
   if (block.tty !== true) return;
-  const fix = 'Remove tty: a terminal changes the output of the tool.';
+  const fix = 'Remove tty, because a terminal changes the tool\'s output.';
   const clash = (path: FieldPath, what: string): LintFinding =>
     errorAt(locate(path), 'tty', `tty: true cannot be combined with ${what}.`, fix);
   if (block.pipe !== undefined) yield clash(['pipe'], 'pipe');
@@ -77,8 +77,8 @@ function* commonFaults(block: StepBlock, locate: FieldLocator): Iterable<LintFin
     yield errorAt(
       locate(['alternate']),
       'alternate',
-      'An alternate needs exactly one of run, manual and step.',
-      'Keep one of them.',
+      'An alternate requires exactly one of run, manual or step.',
+      'Specify exactly one of them.',
     );
   }
   const proves =
@@ -90,7 +90,7 @@ function* commonFaults(block: StepBlock, locate: FieldLocator): Iterable<LintFin
     yield errorAt(
       locate(['teardown']),
       'teardown-verify',
-      'A teardown step must check that nothing is left.',
+      'A teardown step must verify that the cleanup succeeded.',
       'Add verify, for example {file: path, exists: false}.',
     );
 }
@@ -106,7 +106,7 @@ function* secretFaults(block: StepBlock, locate: FieldLocator, draft: RunbookDra
     yield errorAt(
       locate(['env', name, 'secret']),
       'escrowed-in-env',
-      `The escrowed key ${value.secret} must not be passed in an environment variable.`,
+      `The recovery key ${value.secret} must not be passed in an environment variable.`,
       `Use {{secret_file:${value.secret}}} in argv, or stdin: {secret: ${value.secret}}.`,
     );
   }
@@ -121,8 +121,8 @@ function probeFaults(probe: Probe, locate: FieldLocator): LintFinding[] {
           errorAt(
             locate(['answer']),
             'answer-file',
-            'The answer has no sample.',
-            'Add file: the path of the stored sample.',
+            'The answer has no sample file.',
+            'Set file to the path of the stored sample.',
           ),
         ]
       : [];
@@ -130,14 +130,14 @@ function probeFaults(probe: Probe, locate: FieldLocator): LintFinding[] {
   if (probe.kind !== 'backup') return [];
   if ((probe.rows ?? probe.holds ?? probe.only) !== undefined && ['seen', 'listed', 'intact'].includes(probe.level))
     return [
-      errorAt(locate(['level']), 'backup-level', 'rows, holds and only need a restore.', 'Write level: restored.'),
+      errorAt(locate(['level']), 'backup-level', 'The fields "rows", "holds" and "only" require a restore.', 'Set level: restored.'),
     ];
   if (probe.level === 'asserted' && probe.assert === undefined)
     return [
       errorAt(
         locate(['level']),
         'asserted-without-assert',
-        'level: asserted needs an assertion.',
+        'level: asserted requires an assertion.',
         'Add assert with a query and the expected result.',
       ),
     ];
@@ -146,7 +146,7 @@ function probeFaults(probe: Probe, locate: FieldLocator): LintFinding[] {
       errorAt(
         locate(['level']),
         'key-proven-without-key',
-        'level: key-proven needs a key.',
+        'level: key-proven requires a key.',
         'Add key: {secret, query, answer}.',
       ),
     ];
@@ -156,7 +156,7 @@ function probeFaults(probe: Probe, locate: FieldLocator): LintFinding[] {
 export function* checkNoSelfCall(draft: RunbookDraft): Iterable<LintFinding> {
   for (const [{ block }, locate] of draft.steps)
     if (block.kind === 'call' && block.runbook === draft.runbook.front.id)
-      yield errorAt(locate(['runbook']), 'call-cycle', 'The runbook calls itself.', 'Call another runbook.');
+      yield errorAt(locate(['runbook']), 'call-cycle', 'The runbook calls itself.', 'Call a different runbook.');
 }
 
 /** Returns the reason that a step is unsafe to run in a rehearsal, or null if it is safe. Also checked at run time. */
@@ -168,7 +168,7 @@ export function rehearsalRefusalReason(step: Step, params: Params): string | nul
   const mode = block.modes?.rehearsal ?? 'run';
   if (mode === 'simulate' || mode === 'skip' || block.kind === 'decide' || block.kind === 'approve') return null;
   const replaced = typeof mode === 'object';
-  if (replaced && block.kind === 'call') return 'only simulate or skip can stand in for a call';
+  if (replaced && block.kind === 'call') return 'a call can only be replaced with simulate or skip';
   const used = commandLinesOf(block).filter(({ use }) =>
     replaced ? use === 'undo' || use === 'alternate' : use !== 'rehearsal' && use !== 'verify' && use !== 'poll',
   );
@@ -180,7 +180,7 @@ export function rehearsalRefusalReason(step: Step, params: Params): string | nul
   if (bare.length > 0) return `${bare.join(', ')} ${bare.length === 1 ? 'has' : 'have'} no rehearsal value`;
   return differsInRehearsal(names, params)
     ? null
-    : `${block.id} names its target outright, so a rehearsal would hit the real one`;
+    : `${block.id} has a hard-coded target`;
 }
 
 function programTexts(block: StepBlock): string[] {
@@ -239,8 +239,8 @@ export function* checkRehearsalsSafe(draft: RunbookDraft): Iterable<LintFinding>
     yield errorAt(
       locate(['id']),
       'rehearsal-hits-production',
-      `A rehearsal would do this for real: ${why}.`,
-      'Give the parameters rehearsal values, or say modes: {rehearsal: {run: [...]}}, simulate or skip.',
+      `This step could affect production in a rehearsal: ${why}.`,
+      'Add rehearsal values to the parameters, or set modes: {rehearsal: {run: [...]}}, simulate or skip.',
     );
   }
 }

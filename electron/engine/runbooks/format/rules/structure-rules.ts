@@ -22,7 +22,7 @@ export function* checkTables(draft: RunbookDraft): Iterable<LintFinding> {
         locate([field]),
         'for-each',
         `for_each cannot be combined with ${field}.`,
-        `Move ${field} into a step of its own.`,
+        `Move ${field} to a separate step.`,
       );
     const columns = Object.keys(block.for_each[0] ?? {}).join(', ');
     const names = block.for_each.map(rowName);
@@ -32,15 +32,15 @@ export function* checkTables(draft: RunbookDraft): Iterable<LintFinding> {
         yield errorAt(
           at,
           'for-each',
-          'This row has other columns than the first.',
-          `Give it ${columns}, in this order.`,
+          'The columns of this row do not match the first row.',
+          `Use these columns, in this order: ${columns}.`,
         );
       else if (names.indexOf(rowName(row)) < index || rowName(row) === '')
         yield errorAt(
           at,
           'for-each',
-          'The first column names the row, and here it is empty or repeated.',
-          'Begin with a column that is different in every row.',
+          'The first column identifies the row, but this value is empty or a duplicate.',
+          'Put a column with unique values first.',
         );
     }
   }
@@ -84,8 +84,8 @@ export function* checkFrontValues(draft: RunbookDraft): Iterable<LintFinding> {
         yield errorAt(
           draft.front(['params', name, field]),
           'param-value',
-          `The ${field} of the parameter ${name} is invalid: ${problem}.`,
-          'Correct the value, or the type of the parameter.',
+          `The ${field} value of parameter ${name} is invalid: ${problem}.`,
+          'Correct the value or the parameter type.',
         );
     }
 }
@@ -97,7 +97,7 @@ export function* checkEnvironment(draft: RunbookDraft): Iterable<LintFinding> {
       yield errorAt(
         draft.front(['env_pass', index]),
         'dangerous-env',
-        `The variable ${name} must not be passed to tools: it can make them run other code.`,
-        'Remove it from the field env_pass.',
+        `The variable ${name} must not be passed to tools, because it allows code injection.`,
+        'Remove it from env_pass.',
       );
 }

@@ -143,13 +143,13 @@ function judgeTemplate({ text, path, locate, extra }: Text, names: Names): LintF
       errorAt(
         at,
         'template-place',
-        `Templates do not work in ${field}.`,
-        'Write the value; templates work in argv, env, cwd, stdin.text, paths, URLs, expected values and texts.',
+        `Templates are not supported in ${field}.`,
+        'Use a literal value. Templates are supported in argv, env, cwd, stdin.text, paths, URLs, expected values and text.',
       ),
     ];
   const parsed = parseTemplate(text);
   if (!parsed.ok)
-    return [errorAt(at, 'template-form', `${parsed.fault.message}.`, 'Write {{name}}; a literal {{ is {{{{.')];
+    return [errorAt(at, 'template-form', `${parsed.fault.message}.`, 'Use {{name}}. For a literal {{, write {{{{.')];
   return parsed.parts.flatMap((part) => ('name' in part ? judgeName(part.name, path, at, names, extra) : []));
 }
 
@@ -164,15 +164,15 @@ function judgeName(
   const secret = secretNameIn(name);
   if (secret !== null) {
     if (!names.secrets.has(secret))
-      return [errorAt(at, 'unknown-secret', `There is no secret ${secret}.`, 'Define it in the front matter.')];
+      return [errorAt(at, 'unknown-secret', `Unknown secret: ${secret}.`, 'Define it in the front matter.')];
     return inArgv || path.includes('env')
       ? []
       : [
           errorAt(
             at,
             'template-place',
-            `{{${name}}} works in argv and env only.`,
-            'Give the file to a tool as an argument.',
+            `{{${name}}} is only supported in argv and env.`,
+            'Pass the file to a tool as an argument.',
           ),
         ];
   }
@@ -182,19 +182,19 @@ function judgeName(
       errorAt(
         at,
         inArgv ? 'secret-in-argv' : 'secret-in-text',
-        `The secret ${name} must not be in ${where}: every program on the machine could read it there.`,
+        `The secret ${name} must not be used in ${where}, where any process on the host could read it.`,
         `Use {{secret_file:${name}}}, env: {NAME: {secret: ${name}}} or stdin: {secret: ${name}}.`,
       ),
     ];
   }
   if (names.values.has(name) || names.broken.has(name) || extra.includes(name)) return [];
   const meant = closestWord(name, [...names.values, ...extra]);
-  const hint = `Define it as a parameter or capture it in an earlier step.${extra.length === 0 ? '' : ` ${extra === MESSAGE_VARIABLES ? 'A message' : 'This step'} can also say ${extra.join(', ')}.`}`;
+  const hint = `Define it as a parameter or capture it in an earlier step.${extra.length === 0 ? '' : ` ${extra === MESSAGE_VARIABLES ? 'A message' : 'This step'} can also use ${extra.join(', ')}.`}`;
   return [
     errorAt(
       at,
       'unknown-name',
-      `There is no value with the name ${name}.`,
+      `Unknown variable: ${name}.`,
       meant === null ? hint : `Did you mean {{${meant}}}?`,
     ),
   ];
@@ -214,8 +214,8 @@ function judgePattern({ text, path, locate }: Text): LintFinding[] {
       errorAt(
         locate(path),
         'json-pointer',
-        `${text} is not a JSON pointer.`,
-        'Write it like this: /a/0/b (with ~1 for / and ~0 for ~).',
+        `${text} is not a valid JSON pointer.`,
+        'Use the form /a/0/b, with ~1 for / and ~0 for ~.',
       ),
     ];
   if (!REGEXES.has(field) || text.includes('{{')) return [];
@@ -227,7 +227,7 @@ function judgePattern({ text, path, locate }: Text): LintFinding[] {
           locate(path),
           'regex',
           `The regular expression is invalid: ${fault}.`,
-          'Correct it. The syntax is that of JavaScript, with the flags m and u.',
+          'Use JavaScript regular expression syntax. The m and u flags are set.',
         ),
       ];
 }
@@ -267,8 +267,8 @@ function judgeCondition(
           errorAt(
             locate(['when']),
             'unreachable',
-            'This never runs: the condition is false.',
-            'Remove the step, or write the condition.',
+            'This step never runs, because its condition is always false.',
+            'Remove the step, or correct the condition.',
           ),
         ]
       : [];
@@ -283,7 +283,7 @@ function judgeCondition(
       'when',
       `${checked.message.replace(/\.$/u, '')}.`,
       meant === null
-        ? 'Write a CEL condition over params, decisions and captures; a decision is the text of its option.'
+        ? 'Use a CEL expression over parameters, decisions and captures. The value of a decision is its option id, as a string.'
         : `Did you mean ${meant}?`,
     ),
   ];

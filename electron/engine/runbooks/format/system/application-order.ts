@@ -52,7 +52,7 @@ function temporaryFor({ name }: ResolvedPlace, scene: Scene): ResolvedPlace {
   const place = scene.place(name);
   if (place.isTemporary) return place;
   throw new NothingToAsk(
-    `The field rehearsal.works in the system file. An application without a network cannot reach the sandbox of ${name}.`,
+    `The rehearsal.works field in the system file. The application runs without network access, so it cannot reach the sandbox for ${name}.`,
   );
 }
 

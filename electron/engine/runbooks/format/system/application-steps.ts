@@ -20,7 +20,7 @@ import { spellOutStep } from './spell-out.ts';
 import { NothingToAsk, PATIENCE, questionOf, WHAT_TO_ADD } from './works.ts';
 
 const SCRATCH = 'started_application';
-const TITLE = 'the application, started on this laptop without a network';
+const TITLE = 'the application, running on this laptop without network access';
 /** These fields only apply to the production service. A `timeout` would kill the application. */
 const LIVE_ONLY = /^(?:at|undo|alternate|needs_alive|timeout|quiet_alarm|attach|target)$/u;
 
@@ -76,7 +76,7 @@ function askingWords(works: Works, isCompose: boolean, live: Scene): string[] {
   if (isCompose && service !== undefined) return ['--service', service];
   if (!isCompose && ['laptop', 'ssh', 'pod', 'container'].includes(kindOf(definition))) return [];
   throw new NothingToAsk(
-    'An address in works, or a program that runs on the machine or in a container of the application.',
+    'A URL in the works field, or a command that runs on the application\'s host or in one of its containers.',
   );
 }
 

@@ -26,7 +26,7 @@ export function checkOfBackup(name: string, backup: Backup, system: SystemFile, 
     ...probeOfBackup(backup),
     id: checkIdOfBackup(name, backup),
     level: key === undefined ? (assert === undefined ? 'restored' : 'asserted') : 'key-proven',
-    title: `The backup ${name} restores`,
+    title: `Backup ${name} can be restored`,
     ...{ assert, key, max_age, schedule, keeps },
     rpo: max_age === undefined ? (system.targets?.rpo ?? front.targets?.rpo) : undefined,
     covers: covered.length === 0 ? undefined : covered,
@@ -34,7 +34,7 @@ export function checkOfBackup(name: string, backup: Backup, system: SystemFile, 
     severity: 'blocker',
     expires: '7d',
     remedy:
-      'Look at the backup job, and prove an older copy. If the data has changed on purpose, correct the system file.',
+      'Check the backup job, and test an older backup. If the change in the data is intended, update the system file.',
   };
   return CheckBlock.parse(JSON.parse(JSON.stringify(block)));
 }

@@ -92,11 +92,11 @@ function keyChecks(steps: readonly Step[], { secrets = {} }: SystemFile): Derive
     const block: CheckBlock = {
       kind: 'escrow',
       id: `key-${asPartOfId(name)}`,
-      title: `The custodians hold the key ${key}`,
+      title: `The custodians hold the shares of key ${key}`,
       key,
       severity: sources.length === 1 ? 'blocker' : 'warning',
       expires: '30d',
-      remedy: 'Enrol the key, and verify the shares of its custodians.',
+      remedy: 'Enroll the key, and verify the custodians\' key shares.',
     };
     return [{ block, steps: steps.filter((step) => named.test(JSON.stringify(step.block))) }];
   });
@@ -116,13 +116,13 @@ function placeChecks(steps: readonly Step[], system: SystemFile): Derived[] {
     const block: CheckBlock = {
       kind: 'command',
       id: `${PLACE_CHECK_PREFIX}${name}`,
-      title: `The place ${name} can be reached: ${describePlace(place)}`.slice(0, 200).replace(/\{\{?\w*\}?$/u, ''),
+      title: `Target ${name} is reachable: ${describePlace(place)}`.slice(0, 200).replace(/\{\{?\w*\}?$/u, ''),
       run: asWords(reach(place, { argv: run, env: {} })),
       verify,
       timeout: '30s',
       severity: 'warning',
       expires: '1d',
-      remedy: `Look at the address and the login of ${name} in the system file.`,
+      remedy: `Check the address and login of ${name} in the system file.`,
     };
     return { block, steps: steps.filter((step) => testedBy(step) === name) };
   });
@@ -155,11 +155,11 @@ function toolChecks(steps: readonly Step[], { checks }: Unfinished): Derived[] {
       block: {
         kind: 'tool',
         id: `tool-${asPartOfId(tool)}`,
-        title: `${tool} is on this laptop`,
+        title: `${tool} is available on this laptop`,
         tool,
         severity: 'blocker',
         expires: '30d',
-        remedy: `Install ${tool}, or put it into the toolbox of the kit.`,
+        remedy: `Install ${tool}, or add it to the kit's toolbox.`,
       },
     }));
 }

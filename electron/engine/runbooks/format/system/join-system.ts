@@ -44,7 +44,7 @@ export class SystemJoiner {
     this.#checks.push(written);
     if (written.id === WORKS && this.#live.system?.works !== undefined)
       this.#findings.push(
-        errorAt(locate(['id']), 'system', 'The id works is taken by the system file.', 'Choose another id.'),
+        errorAt(locate(['id']), 'system', 'The id "works" is reserved by the system file.', 'Choose another id.'),
       );
     return this.#trying(locate, () => spellOutCheck(written, new Scene(this.#live.system, 'check')));
   }

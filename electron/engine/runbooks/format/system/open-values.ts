@@ -91,7 +91,7 @@ class Opener {
       if (value.includes('{{') || !this.#isWanted(own)) return [];
       const pattern = PATTERNS[word] ?? '.';
       if (!new RegExp(pattern, 'u').test(value)) return [];
-      this.params[own] = { type: 'string', default: value, pattern, prompt: `The ${word} of ${name}` };
+      this.params[own] = { type: 'string', default: value, pattern, prompt: `Target ${name} (${word})` };
       this.opened[own] = { place: name, field };
       return [[field, around(`{{${own}}}`)] as const];
     });
@@ -103,7 +103,7 @@ class Opener {
     const defaults = defaultsOf({ params: { ...front.params, ...this.params } });
     const address = findAddress(system, defaults);
     if (system.works === undefined || address === undefined || !this.#isWanted(WORKS_ADDRESS)) return system;
-    const prompt = 'The address of the health check';
+    const prompt = 'Health check address';
     this.params[WORKS_ADDRESS] = { type: 'string', default: address, pattern: ADDRESS_PATTERN, prompt };
     this.opened[WORKS_ADDRESS] = { follows: findFollowedHosts(system, address, defaults) };
     return { ...system, works: withAddress(system.works, address, `{{${WORKS_ADDRESS}}}`) };
@@ -113,7 +113,7 @@ class Opener {
     if (written.kind !== 'restore' || written.copy !== undefined) return written;
     const own = copyValueOf(written.backup);
     if (!this.#isWanted(own)) return written;
-    this.params[own] = { type: 'string', default: '', prompt: `Copy of the backup “${written.backup}”` };
+    this.params[own] = { type: 'string', default: '', prompt: `Restore point for backup “${written.backup}”` };
     this.opened[own] = { backup: written.backup };
     return { ...written, copy: `{{${own}}}` };
   }

@@ -70,12 +70,12 @@ export function findSystem(name: unknown, readBeside: ReadBeside): SystemLookup 
 
 function explainIgnored(file: string, text: string, id: string): SystemLookup['ignored'] {
   const because = (reason: string, fix: string) => ({ message: `The system file ${file} ${reason}.`, fix });
-  if (isBlankYaml(text)) return because('is empty', 'Restore its content, or delete the file.');
+  if (isBlankYaml(text)) return because('is empty', 'Restore its contents, or delete the file.');
   const stated = STATED_SYSTEM.exec(text)?.[1];
   if (file === SYSTEM_FILE && stated?.toLowerCase() !== id) return undefined;
   return stated === undefined || stated === id
-    ? because('is not used, because it has no line "blackstart: 1"', 'Add this line at its top: blackstart: 1')
-    : because(`is not used, because it says "system: ${stated}"`, `Write this in it: system: ${id}`);
+    ? because('is ignored, because it has no "blackstart: 1" line', 'Add this line at the top: blackstart: 1')
+    : because(`is ignored, because it specifies "system: ${stated}"`, `Change that line to: system: ${id}`);
 }
 
 function textOf(bytes: Uint8Array): string {

@@ -27,7 +27,7 @@ export function rehearseStep(step: Step, written: WrittenStep, { scene, checks, 
   if (isLeftOut(step.block)) return;
   const block = inSandbox(step.block, written, { scene, checks, before, system });
   const missing = scene.system === null ? undefined : valueNeverTaken(block, before);
-  const rehearsed = missing === undefined ? block : notProven(step.block, `A rehearsal of the step ${missing}.`);
+  const rehearsed = missing === undefined ? block : notProven(step.block, `A rehearsal of step ${missing}.`);
   if (JSON.stringify(rehearsed) !== JSON.stringify(step.block)) step.rehearsed = rehearsed;
 }
 
@@ -47,7 +47,7 @@ function inSandbox(live: StepBlock, written: WrittenStep, { scene, checks, befor
     if (thrown instanceof NothingToAsk) return notProven(live, thrown.message);
     // Interactive steps still run, unless they have assertions that would query the live target.
     if (['decide', 'approve', 'notify'].includes(live.kind) && live.verify === undefined) return live;
-    return notProven(live, `A sandbox for the place ${thrown.message}, under rehearsal.places in the system file.`);
+    return notProven(live, `A sandbox for target ${thrown.message}, defined under rehearsal.places in the system file.`);
   }
 }
 

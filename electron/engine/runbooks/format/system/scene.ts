@@ -76,13 +76,13 @@ export class Scene {
   }
 
   #unknown(name: string): PlaceMistake {
-    const message = `There is no place ${name}.`;
+    const message = `Unknown target: ${name}.`;
     if (this.system === null)
-      return new PlaceMistake(message, 'Places stand in the file system.yaml, in the folder of the runbook.');
+      return new PlaceMistake(message, 'Define targets in system.yaml, in the runbook\'s folder.');
     const meant = closestWord(name, Object.keys(this.system.places ?? {}));
     return new PlaceMistake(
       message,
-      meant === null ? 'Add it to places in the system file.' : `Did you mean ${meant}?`,
+      meant === null ? 'Add it to the places field in the system file.' : `Did you mean ${meant}?`,
     );
   }
 
@@ -97,7 +97,7 @@ export class Scene {
         if (value !== undefined) return quoteTemplate(value, marks);
         if (kindOf(definition) === 'kubernetes' && PINNED_FIELDS.some((one) => one === field)) return whole;
         const known = Object.keys(behaviour.fields).filter((one) => behaviour.fields[one] !== undefined);
-        throw new PlaceMistake(`The place ${name} has no ${field}.`, `It has: ${known.join(', ') || 'nothing'}.`, [
+        throw new PlaceMistake(`Target ${name} has no field ${field}.`, `Available fields: ${known.join(', ') || 'none'}.`, [
           'id',
         ]);
       },
@@ -149,7 +149,7 @@ export function machineOf(place: ResolvedPlace | null): ResolvedPlace | null {
 
 /** Returns a description such as "the database shop, on root@shop.example.com". */
 export function describePlace(place: ResolvedPlace): string {
-  if (place.isTemporary) return `a temporary stand-in for ${place.name} on this laptop`;
+  if (place.isTemporary) return `a temporary sandbox for ${place.name} on this laptop`;
   const below = place.parent?.behaviour.fields['path'] === undefined ? place.parent : machineOf(place.parent);
   return below === null ? place.behaviour.title : `${place.behaviour.title}, on ${describePlace(below)}`;
 }

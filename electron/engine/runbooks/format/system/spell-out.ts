@@ -103,8 +103,8 @@ function withActions(
 ): Fields {
   if (step.capture !== undefined || typeof step.modes?.rehearsal === 'object')
     throw new PlaceMistake(
-      `A ${step.kind} step has no capture, and no other command for a rehearsal.`,
-      'Move that into a step of its own.',
+      `A ${step.kind} step does not support capture or a separate rehearsal command.`,
+      'Move it to a separate step.',
       [step.capture === undefined ? 'modes' : 'capture'],
     );
   const { verify = [], undo = ownUndo, ...rest } = spellResults(step, placer);
@@ -125,7 +125,7 @@ function spellProgram(step: WrittenStepOf<'run' | 'secret'>, placer: StepPlacer)
   const settings = { ...(travels ? { env } : {}), ...(movesCwd ? { cwd } : {}) };
   if (!travels) Object.assign(placer.env, env);
   if (travels && step.kind === 'run' && step.tty === true)
-    throw new PlaceMistake('A step on another machine has no terminal.', 'Remove tty.', ['tty']);
+    throw new PlaceMistake('A step on a remote host cannot use a terminal.', 'Remove tty.', ['tty']);
   const main = (argv: string[]): string[] =>
     on === undefined
       ? placer.beside(argv, on)

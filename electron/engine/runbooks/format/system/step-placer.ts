@@ -77,7 +77,7 @@ export class StepPlacer {
     const place = this.place(on);
     const argv = place.behaviour.ask?.([statements].flat());
     if (argv === undefined)
-      throw new PlaceMistake(`${place.name} is no database.`, 'Name a place with postgres, mysql or sqlite.');
+      throw new PlaceMistake(`Target ${place.name} is not a database.`, 'Specify a postgres, mysql or sqlite target.');
     return this.at(place, argv);
   }
 

@@ -34,14 +34,14 @@ export function spellSwitching(step: Switching, placer: StepPlacer): Spelled {
   const { definition } = place;
   const kind = kindOf(definition);
   if (kind !== 'kubernetes' && step.kind === 'start' && step.size !== undefined)
-    throw new PlaceMistake('Only a Kubernetes workload has a size.', 'Remove size.', ['size']);
+    throw new PlaceMistake('The size field only applies to Kubernetes workloads.', 'Remove size.', ['size']);
   if (kind === 'kubernetes') return step.kind === 'stop' ? stopWorkloads(order) : startWorkloads(order, step.size);
   if (typeof definition === 'object' && 'compose' in definition)
     return switchServices(order, composeProgram(definition));
   if (kind === 'ssh' || kind === 'laptop') return switchUnits(order);
   throw new PlaceMistake(
-    `Nothing can be stopped or started on ${place.name}.`,
-    'Name a cluster, a Compose project, or a machine with systemd.',
+    `Target ${place.name} does not support stop or start steps.`,
+    'Specify a cluster, a Compose project or a host with systemd.',
   );
 }
 
@@ -55,7 +55,7 @@ function readSize({ step, there }: Order, name: string, index: number): { action
     `--output=jsonpath={.spec.replicas} {.metadata.annotations.${SIZE_NOTE}} 1`,
   );
   const capture = { [size]: { regex: String.raw`\b([1-9]\d*)`, type: 'int' } } as const;
-  return { action: { title: `Read the size of ${name}`, run, capture }, size: `{{${size}}}` };
+  return { action: { title: `Read the replica count of ${name}`, run, capture }, size: `{{${size}}}` };
 }
 
 function stopWorkloads(order: Order): Spelled {
@@ -64,7 +64,7 @@ function stopWorkloads(order: Order): Spelled {
   const noted = read.flatMap(({ name, action, size }) => [
     action,
     {
-      title: `Note the size of ${name}`,
+      title: `Save the replica count of ${name}`,
       run: there('kubectl', 'annotate', '--overwrite', name, `${SIZE_NOTE}=${size}`),
     },
   ]);
@@ -73,7 +73,7 @@ function stopWorkloads(order: Order): Spelled {
     run: there('kubectl', 'scale', name, '--replicas=0'),
     wait_until: {
       run: there('kubectl', 'get', name, '--output=jsonpath={.spec.replicas}:{.status.replicas}'),
-      expect: { title: 'No pod is left', stdout: { matches: '^0:0?$' } },
+      expect: { title: 'No pods remain', stdout: { matches: '^0:0?$' } },
       ...patience,
     },
   }));
@@ -116,14 +116,14 @@ function switchServices({ step, names, there, patience }: Order, compose: string
           run: there(...compose, 'stop', name),
           wait_until: {
             run: running,
-            expect: { title: 'It does not run', stdout: { not_matches: '\\S' } },
+            expect: { title: 'The service is stopped', stdout: { not_matches: '\\S' } },
             ...patience,
           },
         }
       : {
           title: `Start ${name}`,
           run: there(...up, name),
-          wait_until: { run: running, expect: { title: 'It runs', stdout: { matches: '\\S' } }, ...patience },
+          wait_until: { run: running, expect: { title: 'The service is running', stdout: { matches: '\\S' } }, ...patience },
         };
   });
   return { actions, ...(step.kind === 'stop' ? { undo: { run: there(...up, ...names) } } : {}) };
@@ -138,8 +138,8 @@ function switchUnits({ step, names, there, patience }: Order): Spelled {
     wait_until: {
       run: there('systemctl', 'show', '--property=ActiveState', '--value', name),
       expect: isStop
-        ? { title: 'It does not run', stdout: { matches: '^(?:inactive|failed)$' } }
-        : { title: 'It runs', stdout: { equals: 'active' } },
+        ? { title: 'The unit is stopped', stdout: { matches: '^(?:inactive|failed)$' } }
+        : { title: 'The unit is active', stdout: { equals: 'active' } },
       ...patience,
     },
   }));

@@ -38,8 +38,8 @@ export function* checkSystem(system: SystemFile, values: Values): Iterable<Syste
 
 function unknown(path: string[], what: string, name: string, known: readonly string[]): SystemFault {
   const meant = closestWord(name, known);
-  const fix = meant === null ? `Add it to ${what}s, or correct the name.` : `Did you mean ${meant}?`;
-  return { path, message: `There is no ${what} ${name}.`, fix };
+  const fix = meant === null ? `Add it to the ${what}s field, or correct the name.` : `Did you mean ${meant}?`;
+  return { path, message: `Unknown ${what === 'place' ? 'target' : 'parameter'}: ${name}.`, fix };
 }
 
 function* checkValues({ rehearsal }: SystemFile, values: Values): Iterable<SystemFault> {
@@ -51,10 +51,10 @@ function* checkValues({ rehearsal }: SystemFile, values: Values): Iterable<Syste
       [param.rehearsal, ['rehearsal', 'values', name]],
     ] as const) {
       const problem = text === undefined ? null : paramValueProblem(param, String(text));
-      if (problem !== null) yield { path, message: `The value ${name} is invalid: ${problem}.`, fix: 'Correct it.' };
+      if (problem !== null) yield { path, message: `The value of ${name} is invalid: ${problem}.`, fix: 'Correct the value.' };
       const other = valuesFilledInto(text ?? '').find((one) => Object.hasOwn(values, one));
       if (other !== undefined)
-        yield { path, message: `A value cannot use the value ${other}.`, fix: 'Write it out in full.' };
+        yield { path, message: `A parameter cannot refer to the parameter ${other}.`, fix: 'Use a literal value.' };
     }
 }
 
@@ -69,7 +69,7 @@ function* checkTemplates(
   for (const [field, value] of Object.entries(fields))
     for (const text of isRecord(value) ? Object.entries(value).flat() : [value].flat()) {
       const parsed = parseTemplate(String(text));
-      if (!parsed.ok) yield { path: [...path, field], message: `${parsed.fault.message}.`, fix: 'Write {{name}}.' };
+      if (!parsed.ok) yield { path: [...path, field], message: `${parsed.fault.message}.`, fix: 'Use {{name}}.' };
       for (const part of parsed.ok && field !== captured ? parsed.parts : [])
         if ('name' in part && !known.includes(part.name)) yield unknown([...path, field], 'value', part.name, known);
     }
@@ -79,18 +79,18 @@ function* checkBackup(name: string, backup: Backup, system: SystemFile): Iterabl
   const path = ['backups', name];
   yield* checkTemplates(path, backup, system, null);
   if (!Id.safeParse(checkIdOfBackup(name, backup)).success)
-    yield { path, message: 'This name is too long for the id of its check.', fix: 'Shorten it.' };
+    yield { path, message: 'This name is too long to be used in a check id.', fix: 'Use a shorter name.' };
   if (backup.key !== undefined && system.secrets?.[backup.key] === undefined)
     yield {
       path: [...path, 'key'],
-      message: 'The field key must name a secret, and there is none of this name.',
-      fix: 'Add the secret to secrets, and write its name here. Never write a passphrase into this file.',
+      message: 'The key field must be the name of a secret, but no such secret is defined.',
+      fix: 'Define the secret under secrets, and use its name here. Never store a passphrase in this file.',
     };
 }
 
 function* checkPlace(path: string[], place: Place, all: Places, system: SystemFile): Iterable<SystemFault> {
   const name = path.at(-1) ?? '';
-  if (name === THIS_LAPTOP) yield { path, message: `The name ${name} is taken.`, fix: 'Choose another name.' };
+  if (name === THIS_LAPTOP) yield { path, message: `The name ${name} is reserved.`, fix: 'Choose another name.' };
   if (place === 'laptop') return;
   // The address of a server created during the run comes from a capture. The name is validated where a step uses the
   // target.
@@ -98,8 +98,8 @@ function* checkPlace(path: string[], place: Place, all: Places, system: SystemFi
   if ('password' in place && place.password !== undefined && system.secrets?.[place.password] === undefined)
     yield {
       path: [...path, 'password'],
-      message: 'The field password must name a secret, and there is none of this name.',
-      fix: 'Add the secret to secrets, and write its name here. Never write a password into this file.',
+      message: 'The password field must be the name of a secret, but no such secret is defined.',
+      fix: 'Define the secret under secrets, and use its name here. Never store a password in this file.',
     };
   yield* checkParent([...path, 'on'], place, all, [name]);
 }
@@ -110,13 +110,13 @@ function* checkParent(path: string[], place: Place, all: Places, above: string[]
   const parent = name === THIS_LAPTOP ? 'laptop' : all[name];
   const allowed = MAY_LIE_ON[kindOf(place)];
   if (above.includes(name))
-    yield { path, message: `These places lie on each other: ${above.join(', ')}.`, fix: 'Remove one "on".' };
+    yield { path, message: `These targets form a cycle: ${above.join(', ')}.`, fix: 'Remove one of the "on" fields.' };
   else if (parent === undefined) yield* above.length === 1 ? [unknown(path, 'place', name, Object.keys(all))] : [];
   else if (above.length === 1 && !allowed.includes(kindOf(parent)))
     yield {
       path,
-      message: `A place of the kind ${kindOf(place)} cannot lie on ${name}.`,
-      fix: `Name a place of one of these kinds: ${allowed.join(', ')}.`,
+      message: `A target of kind ${kindOf(place)} cannot be on ${name}.`,
+      fix: `Specify a target of one of these kinds: ${allowed.join(', ')}.`,
     };
   else yield* checkParent(path, parent, all, [...above, name]);
 }
@@ -128,9 +128,9 @@ function* checkSandbox(path: string[], sandbox: Place, live: Places, values: Val
   if (sandbox === 'laptop') return;
   const own = live[path.at(-1) ?? ''];
   if (own !== undefined && kindOf(own) !== kindOf(sandbox) && (own !== 'laptop' || kindOf(sandbox) !== 'ssh'))
-    yield { path, message: 'A sandbox must be of the same kind as its place.', fix: `Write it with ${kindOf(own)}.` };
+    yield { path, message: 'A sandbox must be of the same kind as its target.', fix: `Define it with ${kindOf(own)}.` };
   if ('kubernetes' in sandbox && sandbox.kubernetes === 'current' && (sandbox.kubeconfig ?? sandbox.on) === undefined)
-    yield { path, message: 'The current context may be the live cluster.', fix: 'Name a context or a kubeconfig.' };
+    yield { path, message: 'The current context may be the production cluster.', fix: 'Specify a context or a kubeconfig.' };
   // A nested target follows its parent into the parent's sandbox.
   const parent = parentNameOf(sandbox);
   if (parent !== undefined && parent !== THIS_LAPTOP) return;
@@ -140,8 +140,8 @@ function* checkSandbox(path: string[], sandbox: Place, live: Places, values: Val
   if (same !== undefined)
     yield {
       path,
-      message: `This sandbox is the live place ${same}, so a rehearsal would change it.`,
-      fix: 'Name another place, or remove the line.',
+      message: `This sandbox is the same as the live target ${same}, so a rehearsal would modify production.`,
+      fix: 'Specify a different target, or remove the line.',
     };
 }
 

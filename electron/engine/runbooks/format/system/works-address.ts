@@ -107,5 +107,5 @@ export function describeHostMismatch(runbook: Pick<Runbook, 'system' | 'front'>,
   const moved = servers.find(({ was, now, isSsh }) => was !== now && (isSsh || was === asked));
   if (moved === undefined || servers.some(({ now, isSsh }) => now === asked && (isSsh || !moved.isSsh))) return null;
   if (LOOPBACK.test(asked) && (!moved.isSsh || (works.on ?? THIS_LAPTOP) !== THIS_LAPTOP)) return null;
-  return `The server is now ${moved.now}, but the health check requests ${asked}. Make sure that ${asked} leads to the new server, or change the address of the health check.`;
+  return `The server is now ${moved.now}, but the health check uses ${asked}. Make sure that ${asked} points to the new server, or change the health check address.`;
 }

@@ -16,19 +16,19 @@ export function* checkWorks(system: SystemFile, values: Values): Iterable<System
     [['rehearsal', 'works', 'on'], rehearsal?.works?.on],
   ] as const)
     if (on !== undefined && on !== THIS_LAPTOP && !(on in places))
-      yield { path, message: `There is no place ${on}.`, fix: 'Add it to places, or correct the name.' };
+      yield { path, message: `Unknown target: ${on}.`, fix: 'Add it to the places field, or correct the name.' };
   yield* checkApplication(system, values);
   if (works === undefined && (application ?? rehearsal?.works) !== undefined)
     yield {
       path: application === undefined ? ['rehearsal', 'works'] : ['application'],
-      message: 'The system file does not say how to see that the system works.',
+      message: 'The system file does not define a health check.',
       fix: 'Add works: { http: ADDRESS }.',
     };
   if (works !== undefined && rehearsal?.works !== undefined && asksTheSame(works, rehearsal.works, values))
     yield {
       path: ['rehearsal', 'works'],
-      message: 'This is the live system, which a rehearsal never asks.',
-      fix: 'Name the address of a sandbox, or remove the line.',
+      message: 'This health check points to the production system, which a rehearsal never queries.',
+      fix: 'Specify a sandbox address, or remove the line.',
     };
 }
 
@@ -39,22 +39,22 @@ function* checkApplication(system: SystemFile, values: Values): Iterable<SystemF
     if (!isDataPlace(places[name]))
       yield {
         path: ['application', 'data', index],
-        message: `There is no database or folder ${name}.`,
-        fix: 'Name a place with postgres, mysql, sqlite or folder.',
+        message: `Unknown database or folder: ${name}.`,
+        fix: 'Specify a postgres, mysql, sqlite or folder target.',
       };
   for (const [name, value] of Object.entries(application.env ?? {}))
     if (typeof value === 'object' && system.secrets?.[value.secret] === undefined)
       yield {
         path: ['application', 'env', name],
-        message: `There is no secret ${value.secret}.`,
-        fix: 'Add it to secrets.',
+        message: `Unknown secret: ${value.secret}.`,
+        fix: 'Add it to the secrets field.',
       };
   for (const name of JSON.stringify(application).match(/(?<=\{\{)\w+(?=\}\})/gu) ?? [])
     if (!(name in values) && !BUILT_IN_VARIABLES.some((one) => one === name))
       yield {
         path: ['application'],
-        message: `There is no value ${name}.`,
-        fix: 'Add it to values, or correct the name.',
+        message: `Unknown parameter: ${name}.`,
+        fix: 'Add it to the values field, or correct the name.',
       };
 }
 

@@ -7,7 +7,7 @@ import { NoSandbox, type Scene, THIS_LAPTOP } from './scene.ts';
 import { expectations } from './step-placer.ts';
 
 export const PATIENCE = '5m';
-export const WHAT_TO_ADD = 'The field application or rehearsal.works in the system file.';
+export const WHAT_TO_ADD = 'The application or rehearsal.works field in the system file.';
 
 /**
  * Thrown when a rehearsal has nothing to run the health check against. The message states what is required to verify
@@ -49,8 +49,8 @@ export function questionOf(works: Works) {
     ...['--write-out', '%{stderr}HTTP %{http_code}', '--url', http],
   ];
   const expect: OutputAssertion[] = [
-    { title: `It answers ${status}`, stderr: { matches: `HTTP ${status}$` } },
-    ...(contains === undefined ? [] : [{ title: 'The page has the expected text', stdout: { contains } }]),
+    { title: `The HTTP status is ${status}`, stderr: { matches: `HTTP ${status}$` } },
+    ...(contains === undefined ? [] : [{ title: 'The response contains the expected text', stdout: { contains } }]),
   ];
   return { run, expect, ...patience };
 }

@@ -18,7 +18,7 @@ export function awsRegion(place: PlaceOf<'aws'>): PlaceBehaviour {
   const takes = (argv: readonly string[]): boolean => programOf(argv) === 'aws';
   const keys = credentials === undefined ? {} : { AWS_SHARED_CREDENTIALS_FILE: credentials };
   return {
-    title: account === undefined ? `AWS in ${region}` : `the AWS account ${account} in ${region}`,
+    title: account === undefined ? `AWS in ${region}` : `AWS account ${account} in ${region}`,
     fields: { region, account, endpoint },
     takes,
     enter(command) {

@@ -83,8 +83,8 @@ export function refuseSecretFiles({ argv }: PlacedCommand, where: string): void 
 
 export function secretCannotEnter(secret: string, where: string): PlaceMistake {
   return new PlaceMistake(
-    `The secret ${secret} cannot be passed into ${where} in this way.`,
-    `Give it to the program with stdin: {secret: ${secret}}.`,
+    `The secret ${secret} cannot be passed to ${where} this way.`,
+    `Pass it with stdin: {secret: ${secret}}.`,
   );
 }
 

@@ -25,7 +25,7 @@ export function cluster(place: PlaceOf<'kubernetes'>, { name, parent, isPinned }
   const context = isPinned ? `{{place.${name}.context}}` : named;
   const which = isPinned ? `{{place.${name}.address}}` : (named ?? 'the current cluster');
   return {
-    title: namespace === undefined ? which : `the namespace ${namespace} of ${which}`,
+    title: namespace === undefined ? which : `the namespace ${namespace} in ${which}`,
     fields: { namespace, ...(isPinned ? {} : { context: named ?? '', address: which, kubeconfig: kubeconfig ?? '' }) },
     takes: (argv) => Object.hasOwn(CLIENTS, programOf(argv)),
     enter(command) {

@@ -23,7 +23,7 @@ export function sshHost({ ssh, via, port, identity, sudo }: PlaceOf<'ssh'>, { na
   );
   return {
     ...machine,
-    title: via === undefined ? ssh : `${ssh} through ${via}`,
+    title: via === undefined ? ssh : `${ssh} via ${via}`,
     fields: { host: ssh },
     enter(command) {
       const words = asWords(sudo === true ? asAccount(command, 'root', false) : command);

@@ -46,22 +46,22 @@ export function intoFolder(target: LoadTarget): StepAction[] {
   const form = (is: string): StepAction['only_if'] => ({ name: named('form'), is });
   const others = ['!', '-name', 'lost+found', '!', '-name', '.blackstart-*'];
   const remove = there(['rm', '-rf', fresh]);
-  const incomplete = { run: remove, left: `The incomplete folder ${fresh} may still be there. Delete it.` };
+  const incomplete = { run: remove, left: `The incomplete folder ${fresh} may still exist. Delete it.` };
   const halfMoved = {
-    left: `The folder ${path} may be incomplete. Old files are in ${kept}, and new files in ${fresh}.`,
+    left: `The folder ${path} may be incomplete. The previous files are in ${kept}, and the restored files are in ${fresh}.`,
   };
   return [
     ...(target.mode === 'new' ? [requireEmpty('The folder is empty', there(script(COUNT_IN_FOLDER, path)))] : []),
     {
-      title: 'Find room on the disk of the folder',
+      title: 'Select a staging location on the same file system',
       run: there(script(FIND_ROOM, path)),
       capture: { [named('room')]: { regex: String.raw`^/.*\.blackstart-$`, type: 'string' } },
     },
-    { title: 'Remove what an earlier attempt unpacked', run: remove },
+    { title: 'Remove files left by an earlier attempt', run: remove },
     ...onFailure(incomplete, [
-      { title: 'Create a folder for the new files', run: there(['mkdir', '-m', '700', fresh]) },
+      { title: 'Create the staging folder', run: there(['mkdir', '-m', '700', fresh]) },
       {
-        title: 'Unpack the files',
+        title: 'Extract the files',
         run: there(['tar', '-x', '-p', '--numeric-owner', '-f', '-', '-C', fresh], true),
         stdin: stagedFile(target, 'data'),
       },
@@ -69,32 +69,32 @@ export function intoFolder(target: LoadTarget): StepAction[] {
       {
         title: 'Count the files',
         run: there(script([String.raw`find "$1" -type f -print0 | tr -dc '\000' | wc -c`], fresh)),
-        verify: [{ title: 'It has all files of the backup', number: { equals: fact('files') } }],
+        verify: [{ title: 'The file count matches the backup', number: { equals: fact('files') } }],
       },
       {
-        title: 'Give the folder its owner and its mode',
+        title: 'Set the folder\'s owner and mode',
         run: there(script(OWN_THE_FOLDER, path, fresh, fact('form'), fact('mode'))),
       },
-      { title: 'Create a folder for the old files', run: there(['mkdir', '-m', '700', kept]) },
+      { title: 'Create a folder for the previous files', run: there(['mkdir', '-m', '700', kept]) },
     ]),
     ...onFailure(halfMoved, [
       {
-        title: 'Keep all that is there, if the whole folder is restored',
+        title: 'Move all existing files aside (if restoring the whole folder)',
         only_if: form('folder'),
         run: there(['find', `${path}/.`, ...ENTRIES, ...others, ...moveInto(kept)]),
       },
       {
-        title: 'Keep the files of the same names, if single files are restored',
+        title: 'Move conflicting files aside (if restoring individual files)',
         only_if: form('files'),
         run: there(['find', fresh, ...ENTRIES, '-exec', 'sh', '-c', KEEP_NAMESAKES, kept, path, '{}', '+']),
       },
       {
-        title: 'Move the new files in',
+        title: 'Move the restored files into the folder',
         run: there(['find', fresh, ...ENTRIES, ...moveInto(`${path}/.`)]),
       },
     ]),
     {
-      title: 'Remove the folders that are empty now',
+      title: 'Remove the empty temporary folders',
       run: there(
         script(
           ['rmdir "$1" || exit', 'if rmdir "$2" 2>/dev/null; then echo Kept: nothing; else echo "Kept: $2"; fi'],
@@ -110,7 +110,7 @@ export function intoFolder(target: LoadTarget): StepAction[] {
 /** On a rebuilt host, the application's UID may differ from the one in the backup. */
 function giveFiles({ name: path, owner, named, fact, onMachine }: LoadTarget, fresh: string): StepAction[] {
   const likeFolder: StepAction = {
-    title: 'Give the files to the owner of the folder, if the backup names no owners',
+    title: 'Assign the files to the folder\'s owner (if the backup has no owners)',
     only_if: { name: named('owners'), is: 'present' },
     run: onMachine(script([`${IF_ROOT} chown -hR "$(stat -c %u:%g "$1/.")" "$2"; fi`], path, fresh)),
   };
@@ -119,7 +119,7 @@ function giveFiles({ name: path, owner, named, fact, onMachine }: LoadTarget, fr
   return [
     likeFolder,
     {
-      title: 'Give the files of their main owner to the owner of the place',
+      title: 'Reassign the main owner\'s files to the target\'s owner',
       only_if: { name: named('owners'), is: 'place' },
       run: onMachine(['find', fresh, '-user', fact('main_owner'), ...chown]),
     },
@@ -159,29 +159,29 @@ export function intoSqlite(target: LoadTarget): StepAction[] {
   const [fresh, kept] = [`${path}.${fact('new')}`, `${path}.${fact('kept')}`];
   const incomplete = {
     run: there(['rm', '-f', '--', fresh, ...['', '-wal', '-shm', '-journal'].map((end) => `${kept}${end}`)]),
-    left: `The incomplete file ${fresh} may still be there. Delete it.`,
+    left: `The incomplete file ${fresh} may still exist. Delete it.`,
   };
   return [
-    ...(target.mode === 'new' ? [requireEmpty('The database is not there yet', there(script(COUNT_FILE, path)))] : []),
-    { title: 'Create the folder of the database, if it is missing', run: there(script(MAKE_FOLDER, path, owner)) },
+    ...(target.mode === 'new' ? [requireEmpty('The database does not exist yet', there(script(COUNT_FILE, path)))] : []),
+    { title: 'Create the database folder if it is missing', run: there(script(MAKE_FOLDER, path, owner)) },
     ...onFailure(incomplete, [
       {
-        title: 'Write the database beside what is there',
+        title: 'Write the database to a temporary file',
         // If cat were the last command, it would replace the shell and close stdout, and containerd would then close
         // stdin too.
         run: there(script(['set -e', 'umask 077', 'rm -f -- "$1"', 'cat > "$1"', 'echo written'], fresh), true),
         stdin: stagedFile(target, 'data'),
       },
       {
-        title: 'Compare it with the file that was counted',
+        title: 'Verify the checksum of the temporary file',
         run: there(['sha256sum', '--', fresh]),
-        verify: [{ title: 'Every byte has arrived', stdout: { contains: fact('staged_sha256') } }],
+        verify: [{ title: 'The checksum matches the verified backup', stdout: { contains: fact('staged_sha256') } }],
       },
-      { title: 'Give it its owner and its mode', run: there(script(OWN_THE_FILE, path, fresh, owner)) },
-      { title: 'Keep what is there, with its log', run: there(script(KEEP_THE_FILE, path, kept)) },
+      { title: 'Set the file\'s owner and mode', run: there(script(OWN_THE_FILE, path, fresh, owner)) },
+      { title: 'Save a copy of the existing database and its journal', run: there(script(KEEP_THE_FILE, path, kept)) },
     ]),
     {
-      title: 'Put the new database in its place',
+      title: 'Swap in the restored database',
       run: there(script(REPLACE_THE_FILE, path, fresh, kept)),
       on_failure: { left: `The restored database may still be in ${fresh}, and the previous one in ${kept}.` },
       capture: keptName(target),

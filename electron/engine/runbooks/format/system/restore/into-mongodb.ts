@@ -31,14 +31,14 @@ export function intoMongoDb(target: LoadTarget): StepAction[] {
   const inScript = (lines: string[], argv: string[]): string[] =>
     target.onMachine(script(lines, ...target.withLogin(argv)), true);
   const load = (form: string, what: string, run: string[]): StepAction => ({
-    title: `Load the dump, if it is ${what}`,
+    title: `Load the dump (if it is ${what})`,
     only_if: { name: target.named('form'), is: form },
     run,
     stdin: stagedFile(target, 'data'),
     hides_rows: 'mongodb',
     // mongorestore exits with 0 even if it has skipped every file.
     verify: [
-      { title: 'Documents were restored, and none failed', stdout: { matches: '^[1-9]\\d* restored, 0 failed$' } },
+      { title: 'Documents were restored without failures', stdout: { matches: '^[1-9]\\d* restored, 0 failed$' } },
     ],
   });
   return [
@@ -46,7 +46,7 @@ export function intoMongoDb(target: LoadTarget): StepAction[] {
       title: NOTHING_REPLACED,
       run: inScript(LIST_FILLED, ['mongoexport', '--limit=1', '--fields=_id']),
       stdin: stagedFile(target, 'collections'),
-      verify: [{ title: 'No collection of the dump has documents on the server', stdout: { equals: ALL_CHECKED } }],
+      verify: [{ title: 'All collections in the dump are empty on the server', stdout: { equals: ALL_CHECKED } }],
     },
     ...onFailure(incompleteServer(target), [
       load('archive', 'an archive', target.client([...restore, '--archive'], true)),

@@ -50,7 +50,7 @@ function commandsOf(target: LoadTarget) {
       hides_rows: 'mysql',
     }),
     count: (database: string, what: string): StepAction => ({
-      title: `Count the rows of ${what}`,
+      title: `Count the rows in ${what}`,
       run: reading(rows, database),
       stdin: stagedFile(target, 'counts'),
       verify: HAS_ALL_ROWS,
@@ -72,7 +72,7 @@ export function intoMysql(target: LoadTarget): StepAction[] {
       return loadAndReplace(target);
     case 'new':
       return [
-        requireEmpty('The database is not there yet', ask(`SELECT count(*) ${ofDatabase(database)}`)),
+        requireEmpty('The database does not exist yet', ask(`SELECT count(*) ${ofDatabase(database)}`)),
         ...loadAndReplace(target),
       ];
     case 'create':
@@ -82,7 +82,7 @@ export function intoMysql(target: LoadTarget): StepAction[] {
       ];
     case 'add':
       return fill({
-        left: `The database ${database} may now contain incomplete tables of the backup, such as {{${target.named('tables')}}}. Drop them before you restore again.`,
+        left: `The database ${database} may now contain partially restored tables, such as {{${target.named('tables')}}}. Drop them before you restore again.`,
       });
     case 'all-databases':
       return loadAllDatabases(target);
@@ -94,7 +94,7 @@ function loadAllDatabases(target: LoadTarget): StepAction[] {
   return [
     requireEmpty('The server has no data', ask(COUNT_ON_SERVER.mysql)),
     {
-      title: 'Create the missing accounts that views and routines run as, locked',
+      title: 'Create missing definer accounts (locked)',
       run: loading(NO_DATABASE),
       stdin: stagedFile(target, 'roles'),
     },
@@ -102,7 +102,7 @@ function loadAllDatabases(target: LoadTarget): StepAction[] {
     // This must run last, because it may change the current user's password. It is not permitted on a temporary server.
     ...(target.isTemporary === true
       ? []
-      : [{ title: 'Activate the accounts of the dump', run: ask('FLUSH PRIVILEGES') }]),
+      : [{ title: 'Activate the restored accounts', run: ask('FLUSH PRIVILEGES') }]),
   ];
 }
 
@@ -115,11 +115,11 @@ function loadAndReplace(target: LoadTarget): StepAction[] {
   const isThere = { name: named('present'), is: '1' };
   const options = "concat(max(default_character_set_name), ' COLLATE ', max(default_collation_name))";
   const halfReplaced = {
-    left: `The database ${live} may be incomplete. The restored data is in ${fresh}, and the previous data, if there was any, in ${kept}.`,
+    left: `The database ${live} may be incomplete. The restored data is in ${fresh}, and any previous data is in ${kept}.`,
   };
   return [
     {
-      title: 'Read whether the database is there, and its character set',
+      title: 'Check whether the database exists, and read its character set',
       run: ask(`SELECT count(*), concat('CHARACTER SET ', coalesce(${options}, 'utf8mb4')) ${ofDatabase(live)}`),
       capture: {
         [named('present')]: { regex: String.raw`^\d+`, type: 'int' },
@@ -127,22 +127,22 @@ function loadAndReplace(target: LoadTarget): StepAction[] {
       },
     },
     ...onFailure(incompleteDatabase(fresh, ask(drop(fresh))), [
-      { title: 'Create an empty database beside it, in place of what an earlier attempt loaded', run: renew(fresh) },
-      load(fresh, 'the database beside it'),
-      count(fresh, 'the database beside it'),
+      { title: 'Create an empty staging database, replacing any earlier attempt', run: renew(fresh) },
+      load(fresh, 'the staging database'),
+      count(fresh, 'the staging database'),
       ...grantToOwner(target, ask),
     ]),
     ...onFailure(incompleteDatabase(`${kept} or ${fresh}`, ask(drop(kept), drop(fresh))), [
-      { title: 'If the database is there, create one for its copy', only_if: isThere, run: ask(create(kept)) },
-      { title: 'If the database is there, copy it', only_if: isThere, pipe: copy(live, kept), hides_rows: 'mysql' },
+      { title: 'Create a database for the previous data (if any)', only_if: isThere, run: ask(create(kept)) },
+      { title: 'Copy the previous data (if any)', only_if: isThere, pipe: copy(live, kept), hides_rows: 'mysql' },
     ]),
     ...onFailure(halfReplaced, [
-      { title: 'Empty the database', run: renew(live) },
+      { title: 'Recreate the database', run: renew(live) },
       load(live, 'the database'),
       count(live, 'the database'),
     ]),
     {
-      title: 'Remove the database beside it',
+      title: 'Drop the staging database',
       run: ask(
         `DROP DATABASE ${name(fresh)}`,
         `SELECT concat('Kept: ', coalesce(max(schema_name), 'nothing')) ${ofDatabase(kept)}`,
@@ -164,13 +164,13 @@ function grantToOwner(target: LoadTarget, ask: (...statements: string[]) => stri
   const present = "group_concat(concat(quote(user), '@', quote(host)))";
   return [
     {
-      title: 'Find the accounts of the owner',
+      title: 'Look up the owner\'s accounts',
       only_if: isGiven,
       run: ask(`SELECT coalesce(${present}, ${missing}) ${ofOwner}`),
       capture: { [named('accounts')]: { regex: "^'.+'$", type: 'string' } },
     },
     {
-      title: 'Give the owner all rights to the database',
+      title: 'Grant the owner all privileges on the database',
       only_if: isGiven,
       run: ask(
         `SELECT concat('Created:', if(count(*) = 0, concat(' locked=', hex(${missing})), '')) ${ofOwner}`,

@@ -85,12 +85,12 @@ function commandsOf(target: LoadTarget) {
     reading,
     server,
     roles: {
-      title: 'Create the roles that are missing',
+      title: 'Create missing roles',
       ...reading('roles', ...PSQL, '-At', `--dbname=${server}`, '--file=-'),
       capture: createdRoles(target),
     } satisfies StepAction,
     readOptions: {
-      title: 'Read the owner and the encoding of the database',
+      title: 'Read the database owner and encoding',
       run: psql(server, askOptions(target)),
       capture: { [named('options')]: { regex: '^OWNER .+$', type: 'string' } },
     } satisfies StepAction,
@@ -102,13 +102,13 @@ function commandsOf(target: LoadTarget) {
     ],
     load: (database: string): StepAction[] => [
       {
-        title: 'Load the dump, if it is an archive',
+        title: 'Load the dump (if it is an archive)',
         only_if: { name: named('form'), is: 'archive' },
         hides_rows: 'postgres',
         ...reading('data', ...PG_RESTORE, '--no-tablespaces', '--single-transaction', `--dbname=${database}`),
       },
       {
-        title: 'Load the dump, if it is SQL',
+        title: 'Load the dump (if it is plain SQL)',
         only_if: { name: named('form'), is: 'sql' },
         hides_rows: 'postgres',
         ...reading('data', ...PSQL, '--single-transaction', `--dbname=${database}`, '--file=-'),
@@ -130,7 +130,7 @@ export function intoPostgres(target: LoadTarget): StepAction[] {
       return loadAndSwap(target);
     case 'new': {
       const present = psql('postgres', `SELECT count(*) FROM pg_database WHERE datname = ${text(name)}`);
-      return [requireEmpty('The database is not there yet', present), ...loadAndSwap(target)];
+      return [requireEmpty('The database does not exist yet', present), ...loadAndSwap(target)];
     }
     case 'create':
       return [
@@ -167,20 +167,20 @@ function loadAndSwap(target: LoadTarget): StepAction[] {
     readOptions,
     ...onFailure(incompleteDatabase(fresh, psql(server, ...drop(fresh))), [
       {
-        title: 'Create an empty database beside it, in place of what an earlier attempt loaded',
+        title: 'Create an empty staging database, replacing any earlier attempt',
         run: psql(server, ...drop(fresh), create(fresh)),
       },
       ...load(fresh),
       {
-        title: 'Give everything to the owner of the database, if the dump gives it nothing',
+        title: 'Assign all objects to the database owner (if the dump assigns it none)',
         only_if: { name: named('owners'), is: 'place' },
         run: psql(fresh, GIVE_TO_OWNER),
       },
       count(fresh),
-      { title: 'Copy the rights and the settings of the database', run: psql(server, names, COPY_SETTINGS) },
+      { title: 'Copy the database privileges and settings', run: psql(server, names, COPY_SETTINGS) },
     ]),
     {
-      title: 'End all sessions, keep the database under another name, and put the new one in its place',
+      title: 'Terminate all sessions, rename the existing database and swap in the restored one',
       run: psql(
         server,
         names,

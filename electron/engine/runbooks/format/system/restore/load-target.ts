@@ -66,7 +66,7 @@ export const incompleteDatabase = (name: string, drop: string[]): StepAction['on
 });
 
 export const incompleteServer = ({ fact }: LoadTarget): StepAction['on_failure'] => ({
-  left: `The server may now contain incomplete data of the backup (${fact('databases')}). Drop it before you restore again.`,
+  left: `The server may now contain partially restored data (${fact('databases')}). Drop it before you restore again.`,
 });
 
 /** Values are passed as arguments, so the shell never parses them. */

@@ -20,10 +20,10 @@ type Restore = WrittenStepOf<'restore'>;
 const SQL_QUOTES = { "'": 'sql', '"': 'sqlname' };
 const KINDS = {
   postgres: { quotes: SQL_QUOTES, input: 'the dump' },
-  mysql: { quotes: { "'": 'mysql', '`': 'mysqlname' }, input: 'the dump, without lines with USE,' },
+  mysql: { quotes: { "'": 'mysql', '`': 'mysqlname' }, input: 'the dump, with any USE statements removed,' },
   sqlite: { quotes: SQL_QUOTES, input: 'the database file' },
-  mongodb: { quotes: {}, input: 'the archive, or a tar archive of the content of the dump folder,' },
-  folder: { quotes: {}, input: 'a tar archive of the content of the folder' },
+  mongodb: { quotes: {}, input: 'the archive, or a tar archive of the dump folder\'s contents,' },
+  folder: { quotes: {}, input: 'a tar archive of the folder\'s contents' },
 } as const;
 
 export function spellRestore(
@@ -35,8 +35,8 @@ export function spellRestore(
   const into = kindOf(place.definition);
   if (!isTarget(into))
     throw new PlaceMistake(
-      `Nothing can be restored onto ${place.name}.`,
-      'Name a place with postgres, mysql, mongodb, sqlite or folder.',
+      `Target ${place.name} does not support restores.`,
+      'Specify a postgres, mysql, mongodb, sqlite or folder target.',
     );
   const mode = modeOf(step, into);
   const prefix = step.id.replaceAll('-', '_').slice(0, 48);
@@ -83,7 +83,7 @@ const isTarget = (kind: string): kind is StageOrder['into'] => Object.hasOwn(KIN
 function modeOf({ all_databases: isAll, replace }: Restore, into: StageOrder['into']): LoadTarget['mode'] {
   if (isAll !== true && into !== 'mongodb') return replace === false ? 'new' : 'replace';
   if (into === 'folder' || into === 'sqlite')
-    throw new PlaceMistake('all_databases needs a database server.', 'Remove it, or name another place.', [
+    throw new PlaceMistake('all_databases requires a database server.', 'Remove it, or specify a different target.', [
       'all_databases',
     ]);
   if (replace === true)
@@ -102,7 +102,7 @@ function findBackup({ backup: name }: Restore, { system }: Scene): Backup {
   if (backup !== undefined) return backup;
   const meant = closestWord(name, Object.keys(system?.backups ?? {}));
   const fix = meant === null ? 'Add it to backups in the system file.' : `Did you mean ${meant}?`;
-  throw new PlaceMistake(`There is no backup ${name}.`, fix, ['backup']);
+  throw new PlaceMistake(`Unknown backup: ${name}.`, fix, ['backup']);
 }
 
 /** `credentials` can refer to a secret, a profile or a file. */
@@ -115,21 +115,21 @@ function stageAction(stage: StageOrder, { named, fact }: LoadTarget): StepAction
   const { name, backup, before, into, all_databases: isAll = false } = stage;
   const { at, or_at: other, only, cipher } = backup;
   const sentences = [
-    `Take the newest copy at ${at}${other === undefined ? '' : `, or else at ${other.at}`}.`,
-    ...(before === '' ? [] : [`It must be from before ${before}, if that is given.`]),
-    ...(stage.copy === undefined ? [] : ['If the run names another copy, take that one.']),
-    `Fetch it, ${cipher === undefined ? '' : `decrypt it with ${cipher.secret}, `}and unpack it.`,
-    ...(only === undefined ? [] : [`Take ${only} out of it.`]),
+    `Use the latest backup at ${at}${other === undefined ? '' : `, falling back to ${other.at}`}.`,
+    ...(before === '' ? [] : [`If a cutoff is set (${before}), the backup must be older than that.`]),
+    ...(stage.copy === undefined ? [] : ['If the run specifies a restore point, use that instead.']),
+    `Fetch it${cipher === undefined ? '' : `, decrypt it with ${cipher.secret}`} and unpack it.`,
+    ...(only === undefined ? [] : [`Extract ${only} from it.`]),
     `Save ${isAll && into !== 'mongodb' ? 'the whole dump' : KINDS[into].input} as ${fact('staged')}/data.`,
     ...(isAll ? [] : [`Choose two unused names for ${fact('new')} and ${fact('kept')}.`]),
-    ...(into === 'mongodb' ? ['In the file collections, write a line DATABASE COLLECTION for each one.'] : []),
+    ...(into === 'mongodb' ? ['In the file "collections", write one DATABASE COLLECTION line per collection.'] : []),
     ...(into === 'postgres' || (into === 'mysql' && isAll)
-      ? ['In place of roles.sql, create the roles that the dump names.']
+      ? ['Instead of running roles.sql, create the roles that the dump refers to.']
       : []),
-    ...(into === 'postgres' || into === 'mysql' ? ['In place of counts.sql, count the rows of the main tables.'] : []),
+    ...(into === 'postgres' || into === 'mysql' ? ['Instead of running counts.sql, count the rows in the main tables.'] : []),
   ];
   return {
-    title: `Choose a copy of ${name}, fetch it and read it to its end`,
+    title: `Select a restore point for ${name}, fetch it and read it in full`,
     stage,
     by_hand: sentences.join(' '),
     capture: Object.fromEntries(STAGE_FACTS.map((one) => [named(one), { json: `/${one}`, type: 'string' }])),
