@@ -45,7 +45,7 @@ function listCommand(): CliCommand {
 function lineOf(terminal: Terminal, finding: ActionItem): string {
   const { runbook, id, title, severity, status, owner, overdue_days } = finding;
   const due = describeDueDate(finding);
-  return `${overdue_days > 0 ? terminal.paint('red', due.padEnd(18)) : due.padEnd(18)} ${(severity ?? '–').padEnd(8)} ${ACTION_ITEM_STATUS_LABELS[status].padEnd(8)} ${runbook}/${id}: ${title}${owner === null ? ', unassigned' : `, ${owner}`}`;
+  return `${overdue_days > 0 ? terminal.paint('red', due.padEnd(18)) : due.padEnd(18)} ${(severity ?? '–').padEnd(8)} ${ACTION_ITEM_STATUS_LABELS[status].padEnd(11)} ${runbook}/${id}: ${title}${owner === null ? ', unassigned' : `, ${owner}`}`;
 }
 
 function showCommand(): CliCommand {

@@ -201,10 +201,10 @@ function printIncident(terminal: Terminal, incident: IncidentView): void {
 }
 
 const LOOKS: Readonly<Record<IncidentMember['state'], { sign: string; colour: Colour; word: string }>> = {
-  recovered: { sign: '●', colour: 'green', word: 'back' },
+  recovered: { sign: '●', colour: 'green', word: 'recovered' },
   open: { sign: '▶', colour: 'blue', word: 'in progress' },
   ready: { sign: '○', colour: 'amber', word: 'ready' },
-  blocked: { sign: '‖', colour: 'dim', word: 'waits' },
+  blocked: { sign: '‖', colour: 'dim', word: 'waiting' },
   ended: { sign: '✕', colour: 'red', word: 'ended, not recovered' },
 };
 

@@ -87,10 +87,9 @@ function formatProgress(
 }
 
 export function printProof(terminal: Terminal, proof: BackupProof): void {
-  const isStreamed = factsOf(proof.evidence).streamed === true;
   const [colour, verdict] = VERDICTS[proof.outcome];
   terminal.line(
-    `${terminal.paint(colour, isStreamed ? verdict.replace('Restored', 'Read') : verdict)}: ${proof.summary}`,
+    `${terminal.paint(colour, verdict)}: ${proof.summary}`,
   );
   if (proof.tree !== undefined && proof.tree.parts.length > 0) printTree(terminal, proof.tree);
   for (const group of groupTables(proof).slice(0, GROUPS_SHOWN)) printTables(terminal, group);

@@ -84,5 +84,5 @@ function printFirstPage({ terminal, command }: Session, folder: DataFolder, id: 
   terminal.line(`\n${terminal.paint('bold', headline)}`);
   for (const { label, value, judgement } of figures) terminal.line(`${label}: ${value}, ${judgement}`);
   for (const { title, paragraphs } of sections) terminal.line(`\n${terminal.paint('bold', title)}`, ...paragraphs);
-  terminal.line('\nTo export the full report, run:', `  ${command(['incident', 'report', id, '-o', 'outage.html'])}`);
+  terminal.line('\nTo export the full report, run:', `  ${command(['incident', 'report', id, '-o', 'incident.html'])}`);
 }

@@ -18,7 +18,7 @@ type Climb = Pick<OpenedNode, 'label' | 'wanted' | 'levels' | 'facts'>;
 
 /** Each phrase completes the sentence "The backup is …". */
 const describeLevels = (done: string): Readonly<Record<ProofLevel, string>> => ({
-  seen: 'there',
+  seen: 'present',
   listed: 'a readable archive',
   intact: 'intact',
   restored: done,

@@ -99,7 +99,7 @@ function excused(part: JudgedPart, all: readonly JudgedPart[]): JudgedPart {
 }
 
 function describePart({ name, outcome, summary }: ProofNode): string {
-  const state = { fail: 'fails', unknown: 'is not verified', warn: 'has a warning', pass: 'is verified' }[outcome];
+  const state = { fail: 'failed', unknown: 'is not verified', warn: 'has a warning', pass: 'is verified' }[outcome];
   return `The part ${name} ${state}. ${toSentence(summary)}`;
 }
 

@@ -232,7 +232,7 @@ function describeBriefly({ outcome, evidence }: ProbeResult): string {
   if (alarm !== undefined) return `FAILED (${RANSOMWARE.toLowerCase()}; ${describeLastClean(alarm)})`;
   if (outcome === 'warn' && changes !== undefined) return 'verified, but differs from the previous backup';
   if (outcome === 'warn' && unopened !== undefined) return 'verified with a warning (a database in the backup was not restored)';
-  if (isProven(outcome)) return outcome === 'pass' ? 'proven' : 'verified with a warning';
+  if (isProven(outcome)) return outcome === 'pass' ? 'verified' : 'verified with a warning';
   const cause = outcome === 'fail' ? fault : reason;
   return `${outcome === 'fail' ? 'FAILED' : 'NOT verified'}${cause === undefined ? '' : ` (${cause.replaceAll('-', ' ')})`}`;
 }

@@ -15,7 +15,7 @@ import { FORMATS } from '../../backup/formats/formats.ts';
 import { isProven } from '../../../contract/nightly.ts';
 import { isFailedBackup } from '../../../contract/failed-backup.ts';
 
-const LOWERED = ' (for the newest copy; this older one needs only 1)';
+const LOWERED = ' (for the latest backup; this older one needs only 1)';
 
 /**
  * Input for bisecting and for the auditor's selection. `runbook` is an id or path, and defaults to the runbook that

@@ -49,7 +49,7 @@ function formatSteps(steps: readonly PlannedStep[], untried: Untried | null): st
   return steps.flatMap((step) => {
     const { title, prose = '', id, kind, ...fields } = step;
     const mark =
-      untried?.steps.includes(id) === true ? `**Untried.** ${step === first ? asProse(untried.why) : ''}` : '';
+      untried?.steps.includes(id) === true ? `**Untested.** ${step === first ? asProse(untried.why) : ''}` : '';
     const texts = [prose, mark.trim()].filter((text) => text !== '');
     return [`### ${title}`, ...texts, formatBlock('step', { id, kind, ...fields })];
   });

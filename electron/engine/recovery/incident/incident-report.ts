@@ -108,9 +108,9 @@ function systemsTable(members: readonly IncidentMember[]): ReportBlock {
 
 function resultOf({ met, state, target_s }: IncidentMember): ReportCell {
   if (met !== null) return met ? statusMark('good', 'met') : statusMark('bad', 'missed');
-  if (state === 'recovered') return statusMark('quiet', target_s === null ? 'recovered, no RTO' : 'back');
+  if (state === 'recovered') return statusMark('quiet', target_s === null ? 'recovered, no RTO' : 'recovered');
   if (state === 'ended') return statusMark('care', 'run ended', '×');
-  return statusMark('care', { blocked: 'waits', ready: 'not started', open: 'running' }[state]);
+  return statusMark('care', { blocked: 'waiting', ready: 'not started', open: 'running' }[state]);
 }
 
 function pathTable(critical: readonly CriticalPathPart[]): ReportBlock {

@@ -279,7 +279,7 @@ function backupSection({ id, backup, copy, choice, evidence, level, runbook, che
 }
 
 function describeChoice({ by, among, draw }: BackupProof['choice']): string {
-  const copies = pluralize(among, 'copy', 'copies');
+  const copies = pluralize(among, 'restore point', 'restore points');
   switch (by) {
     case 'newest':
       return among === 1 ? 'Only restore point available' : `Latest of ${copies}`;

@@ -19,7 +19,7 @@ export async function withLoadProgress<T>(
     for (const { size } = statSync(dump); ;) {
       await pause(EVERY_MS, null, { signal: loaded.signal });
       const [, received = 0] = (await scratch.query("SHOW GLOBAL STATUS LIKE 'Bytes_received'", 'mysql')).split('\t');
-      context.progress('restoring to a temporary server', Math.min(size, Number(received)), size, 'bytes');
+      context.progress('restoring into a temporary server', Math.min(size, Number(received)), size, 'bytes');
     }
   };
   // If this query fails, only progress reporting is lost. The restore continues.

@@ -69,7 +69,7 @@ function listedBy({
   filteredTables,
 }: MysqlReading): Pick<BackupInspection, 'listed' | 'facts'> {
   const by = 'reading to the end';
-  const content = `${tables} tables, ${inserts === 0 ? 'no rows' : `${inserts} INSERT statements`}`;
+  const content = `${pluralize(tables, 'table', 'tables')}, ${inserts === 0 ? 'no rows' : pluralize(inserts, 'INSERT statement', 'INSERT statements')}`;
   if (isOfXorm) return listedXormText(content);
   if (parts.length > 0 || adminer.isSeen) {
     const writer = adminer.isSeen ? 'Adminer' : parts[0]?.hasComments === true ? 'mysqldump' : 'dump';
